@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /** What the leader says to requests about members. */
 class MemberKeeperTest {
-    /** So long that nothing is done about the rows while a test looks. */
-    private static final long PERIOD_NANOS = 60_000_000_000L;
+    /** A removal waits for the next round. */
+    private static final long PERIOD_NANOS = 1_000_000_000L;
 
     private final Node.Links links = new Node.Links();
     private final ThreadScheduler scheduler = new ThreadScheduler(1);

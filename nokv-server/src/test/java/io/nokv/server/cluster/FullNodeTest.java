@@ -1,7 +1,6 @@
 package io.nokv.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.FileName;
@@ -139,7 +138,12 @@ class FullNodeTest {
         try (NamespaceClient client = connect(full % 3 + 1)) {
             write(client);
         }
-        assertNotEquals(full, cluster.leader());
+        // It looks at its disk now and then, and may have taken all of these writes before.
+        while (cluster.leader() == full) {
+            Thread.yield();
+        }
+        assertEquals("its disk is full", cluster.node(full).describe().getProblem());
+        serveClientsOf(full);
         Files.delete(ballast);
     }
 
