@@ -25,7 +25,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
 
     /** Known names, as documented in {@link NokvDriver}. */
     static final Set<String> NAMES = Set.of("user", "password", "passwordFile", "mount", "timeZone",
-            "statementTimeoutMillis",
+            "statementTimeoutMillis", "maxStalenessMillis",
             "connectTimeoutMillis", "networkTimeoutMillis", "fetchSize", "ssl", "sslmode", "sslrootcert", "sslcert",
             "sslkey");
 
@@ -138,7 +138,8 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
             properties.remove("password");
         }
         zone(properties);
-        for (String name : new String[]{"statementTimeoutMillis", "connectTimeoutMillis", "networkTimeoutMillis",
+        for (String name : new String[]{"statementTimeoutMillis", "maxStalenessMillis", "connectTimeoutMillis",
+                "networkTimeoutMillis",
                 "fetchSize"}) {
             number(properties, name, 0);
         }

@@ -37,6 +37,7 @@ import org.apache.calcite.avatica.UnregisteredDriver;
  * <li>{@code timeZone}: the session's zone, in which times are read and written as text; the JVM's unless given. A
  * TIMESTAMP is an instant in any zone
  * <li>{@code statementTimeoutMillis}: limit of statements that set none with setQueryTimeout; 0 for none; the server has a default
+ * <li>{@code maxStalenessMillis}: a query outside a transaction may miss what a cluster acknowledged within so long before it; 0 unless given
  * <li>{@code fetchSize}: rows per round trip, 1 to 5,000; 1,000 unless given
  * <li>{@code connectTimeoutMillis}: 10,000 unless given
  * <li>{@code sslmode}: disable, require (encrypts, and does not ask who answers), verify-ca or verify-full (also checks
@@ -152,7 +153,7 @@ public final class NokvDriver extends UnregisteredDriver {
         Map<String, String> out = new HashMap<>();
         out.put("timeZone", ConnectionUrl.zone(properties).getID());
         out.put("instants", "true");
-        for (String name : new String[]{"user", "password", "mount", "statementTimeoutMillis"}) {
+        for (String name : new String[]{"user", "password", "mount", "statementTimeoutMillis", "maxStalenessMillis"}) {
             boolean told = !name.equals("password") || !url.kind().equals("remote");
             if (told && properties.containsKey(name)) {
                 out.put(name, properties.get(name));

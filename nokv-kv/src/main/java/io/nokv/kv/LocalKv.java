@@ -17,7 +17,6 @@ import io.nokv.kv.gc.Lifetimes;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.gc.TimestampFence;
 import io.nokv.kv.gc.VersionFilter;
-import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.mvcc.ChangedKeys;
 import io.nokv.kv.mvcc.DeadRows;
@@ -32,7 +31,6 @@ import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.ChangeLog;
 import io.nokv.kv.store.CommitListener;
 import io.nokv.kv.store.CommitSequencer;
-import io.nokv.kv.store.EngineFence;
 import io.nokv.kv.store.KvStore;
 import io.nokv.kv.store.LatchTable;
 import io.nokv.kv.store.LockIndex;
@@ -121,7 +119,7 @@ public final class LocalKv implements TransactionalStore {
         fence.follow(lifetimes);
         this.sequencer = new CommitSequencer(oracle, scheduler, written::durableSequence);
         this.changes = new ChangeLog(written, engine, before, oracle.current());
-        this.safePoint = new SafePoint(new EngineFence(written, FenceKey.SAFE_POINT), scheduler);
+        this.safePoint = SafePoint.of(written, scheduler);
         this.sweeper = new GarbageSweeper(written, safePoint, this::sweepLater);
         this.parts = new SharedParts(written, scheduler);
         this.store = new KvStore(written, engine, regions, locks, dead, parts,
@@ -420,6 +418,9 @@ public final class LocalKv implements TransactionalStore {
         requireOpen();
         requireNotAhead(last);
         store.awaitReadable(last);
+        if (written instanceof ReplicatedEngine replicated) {
+            replicated.changeLog().await();
+        }
         return changes.read(after, last);
     }
 

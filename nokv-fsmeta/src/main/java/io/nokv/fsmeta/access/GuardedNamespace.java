@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
@@ -19,7 +20,6 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Quota;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
@@ -68,7 +68,7 @@ final class GuardedNamespace implements LocalNamespace {
     /** Makes a change of what the user may change at this moment. */
     private <T> T change(Consumer<StepRights> check, Function<StepRights, T> change) {
         rights.requireUser();
-        StepRights required = new StepRights(rights, () -> all.view(0));
+        StepRights required = new StepRights(rights, this::present);
         try (required) {
             check.accept(required);
         }
@@ -77,6 +77,11 @@ final class GuardedNamespace implements LocalNamespace {
         } catch (NamespaceException e) {
             throw required.shown(e);
         }
+    }
+
+    /** The right to change something is never judged by a stale view. */
+    private NamespaceView present() {
+        return CallContext.current().withMaxStalenessMillis(0).call(() -> all.view(0));
     }
 
     private LocalNamespace administer(String what) {
@@ -267,7 +272,7 @@ final class GuardedNamespace implements LocalNamespace {
     @Override
     public NamespaceTxn begin(long version) {
         rights.requireUser();
-        return new GuardedTxn(all.begin(version), rights, () -> all.view(0));
+        return new GuardedTxn(all.begin(version), rights, this::present);
     }
 
     @Override

@@ -10,12 +10,23 @@ import java.util.function.Supplier;
  *     place in the order of all changes, and reads show all that have one. Until the next {@link Namespace#sync} a crash can undo some of them, the last
  *     ones first. A change is VERSION_TOO_OLD when another leader is there meanwhile
  * @param identity whom the call is made for; null: permissions of inodes do not count
+ * @param maxStalenessMillis a read of the latest version may miss what was acknowledged within so long before it, and a replica need not ask
+ *     the leader then; 0: it misses nothing
  */
-public record CallContext(long asyncLeader, Identity identity) {
+public record CallContext(long asyncLeader, Identity identity, long maxStalenessMillis) {
+    /** Ten minutes: well within the time for which versions are kept. */
+    public static final long MOST_STALENESS_MILLIS = 600_000;
     /** Of a call without more. */
-    public static final CallContext PLAIN = new CallContext(0, null);
+    public static final CallContext PLAIN = new CallContext(0, null, 0);
 
     private static final ScopedValue<CallContext> CURRENT = ScopedValue.newInstance();
+
+    public CallContext {
+        if (maxStalenessMillis < 0 || maxStalenessMillis > MOST_STALENESS_MILLIS) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a staleness of " + maxStalenessMillis + " ms; it is 0 to " + MOST_STALENESS_MILLIS);
+        }
+    }
 
     /** That of the flow that asks. */
     public static CallContext current() {
@@ -24,11 +35,15 @@ public record CallContext(long asyncLeader, Identity identity) {
 
     /** For {@code who}, and otherwise that of the flow that asks. */
     public static CallContext of(Identity who) {
-        return new CallContext(current().asyncLeader, who);
+        return new CallContext(current().asyncLeader, who, current().maxStalenessMillis);
     }
 
     public CallContext withAsyncLeader(long leader) {
-        return leader == asyncLeader ? this : new CallContext(leader, identity);
+        return leader == asyncLeader ? this : new CallContext(leader, identity, maxStalenessMillis);
+    }
+
+    public CallContext withMaxStalenessMillis(long millis) {
+        return millis == maxStalenessMillis ? this : new CallContext(asyncLeader, identity, millis);
     }
 
     /** Makes calls with this. */

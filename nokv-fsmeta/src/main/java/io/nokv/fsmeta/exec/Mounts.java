@@ -1,6 +1,8 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
@@ -81,7 +83,7 @@ final class Mounts {
             return numberFromElsewhere(view, name);
         }
         byte[] key = Keys.registry(name.getBytes(StandardCharsets.UTF_8));
-        View.Versioned row = key.length > 1_024 ? null : view.getVersioned(key);
+        View.Versioned row = key.length > 1_024 ? null : registration(view, key);
         if (row == null) {
             counters.mountRejects.increment();
             throw new NamespaceException(Reason.MOUNT_NOT_FOUND, "there is no mount " + name);
@@ -91,6 +93,21 @@ final class Mounts {
             known.putIfAbsent(name, new Known(number, row.version()));
         }
         return number;
+    }
+
+    /** The history of the names may be gone where a snapshot has kept that of a mount in a region of its own. */
+    private View.Versioned registration(View view, byte[] key) {
+        try {
+            return view.getVersioned(key);
+        } catch (NokvException e) {
+            View.Versioned row = e.code() == FailureCode.VERSION_TOO_OLD
+                    ? core.runner.latest().getVersioned(key)
+                    : null;
+            if (row == null || row.version() > view.version()) {
+                throw e;
+            }
+            return row;
+        }
     }
 
     /** A mount is there once this store has its rows, too. */

@@ -44,6 +44,7 @@ import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.ChangeFeed;
+import io.nokv.fsmeta.watch.FeedEvents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -149,9 +150,13 @@ public final class NamespaceExecutor implements LocalNamespace {
     /** The store at {@code version}, 0 for latest. */
     private View viewAt(long version) {
         if (version == 0) {
-            return CallContext.current().asyncLeader() == core.openedAt
-                    ? core.runner.ordered()
-                    : core.runner.latest();
+            CallContext context = CallContext.current();
+            if (context.asyncLeader() == core.openedAt) {
+                return core.runner.ordered();
+            }
+            return context.maxStalenessMillis() == 0
+                    ? core.runner.latest()
+                    : core.runner.recent(context.maxStalenessMillis());
         }
         if (version < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "version " + version + " is negative");
@@ -205,7 +210,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public Mount mount(String name) {
-        return call(() -> core.mounts.mount(core.runner.latest(), name));
+        return call(() -> core.mounts.mount(viewAt(0), name));
     }
 
     @Override
@@ -241,7 +246,9 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public long readVersion() {
-        return call(core.runner::readVersion);
+        return call(() -> CallContext.current().maxStalenessMillis() == 0
+                ? core.runner.readVersion()
+                : viewAt(0).version());
     }
 
     /** The names of mounts by the numbers that keys have. */
@@ -441,9 +448,10 @@ public final class NamespaceExecutor implements LocalNamespace {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "leader " + leader + ", version " + version);
         }
         return change(() -> {
-            core.mounts.number(core.runner.latest(), mount);
+            long number = core.mounts.number(core.runner.latest(), mount);
             core.runner.viewAt(core.runner.ordered().version());
-            if (version != 0 && leader != core.openedAt && !core.runner.hasCommitted(version)) {
+            if (version != 0 && leader != core.openedAt && !core.runner.hasCommitted(version,
+                    annotation -> FeedEvents.concern(annotation, of -> of == number))) {
                 throw new NamespaceException(Reason.CHANGES_LOST,
                         "changes of mount " + mount + " up to version " + version
                                 + " were not durable when its leader ended");

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.route;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
@@ -42,6 +43,8 @@ class RoutedView<V extends NamespaceView> implements NamespaceView {
     private final Map<LocalNamespace, V> open = Collections.synchronizedMap(new LinkedHashMap<>());
     /** Others took their place; what was read from them may be in use. */
     private final List<V> replaced = new ArrayList<>();
+    /** Of the call that opened this: its parts are opened later. */
+    private final CallContext context = CallContext.current();
     private long version;
 
     /** @param version 0: the latest */
@@ -66,6 +69,9 @@ class RoutedView<V extends NamespaceView> implements NamespaceView {
      * to find it: waits for those commits then.
      */
     private V openPresent(LocalNamespace namespace) {
+        if (context.maxStalenessMillis() != 0) {
+            return context.call(() -> opening.open(namespace, 0));
+        }
         long least = routes.heard();
         V view = opening.open(namespace, 0);
         if (view.version() >= least) {

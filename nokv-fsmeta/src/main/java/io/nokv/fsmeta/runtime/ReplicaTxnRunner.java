@@ -36,6 +36,12 @@ public final class ReplicaTxnRunner implements TxnRunner {
     }
 
     @Override
+    public View recent(long maxStalenessMillis) {
+        requireOpen();
+        return viewAt(kv.readVersion(maxStalenessMillis * 1_000_000L).value());
+    }
+
+    @Override
     public View viewAt(long version) {
         requireOpen();
         if (version < 0) {

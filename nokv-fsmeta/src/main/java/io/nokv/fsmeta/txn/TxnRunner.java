@@ -3,6 +3,7 @@ package io.nokv.fsmeta.txn;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** A transactional, versioned store of byte strings. Thread-safe. Versions are hybrid timestamps: {@code millis << 18 | logical}. */
 public interface TxnRunner extends AutoCloseable {
@@ -89,10 +90,20 @@ public interface TxnRunner extends AutoCloseable {
      */
     Changes changes(long after, long last);
 
-    /** Whether there is a commit with an annotation at {@code version}. False when it is so old that nobody knows. */
-    default boolean hasCommitted(long version) {
+    /** As {@link #latest}, or without what was acknowledged in the last {@code maxStalenessMillis} when that saves a question to another machine. */
+    default View recent(long maxStalenessMillis) {
+        return latest();
+    }
+
+    /** Whether there is a commit at {@code version} whose annotation is {@code wanted}. False when it is so old that nobody knows. */
+    default boolean hasCommitted(long version, Predicate<byte[]> wanted) {
         try (Changes changes = changes(version - 1, version)) {
-            return changes.next();
+            while (changes.next()) {
+                if (wanted.test(changes.annotation())) {
+                    return true;
+                }
+            }
+            return false;
         } catch (NokvException e) {
             if (e.code() == FailureCode.VERSION_TOO_OLD || e.code() == FailureCode.INVALID_ARGUMENT) {
                 return false;

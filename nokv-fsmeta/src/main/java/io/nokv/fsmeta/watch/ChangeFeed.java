@@ -230,9 +230,10 @@ public final class ChangeFeed implements CommitObserver {
         int events = 0;
         long reached = position;
         try (TxnRunner.Changes changes = store.changes(position, last)) {
-            for (int i = 0; i < COMMITS_PER_PART && events < EVENTS_PER_PART; i++) {
-                if (!changes.next()) {
-                    return new Part(found, last);
+            for (int i = 0; changes.next(); i++) {
+                // Regions that were merged may have committed at one version.
+                if ((i >= COMMITS_PER_PART || events >= EVENTS_PER_PART) && changes.version() != reached) {
+                    return new Part(found, reached);
                 }
                 reached = changes.version();
                 byte[] annotation = changes.annotation();
@@ -249,7 +250,7 @@ public final class ChangeFeed implements CommitObserver {
             }
             throw NamespaceException.of(e);
         }
-        return new Part(found, reached);
+        return new Part(found, last);
     }
 
     // ---- subtrees ---------------------------------------------------------------------------------------------

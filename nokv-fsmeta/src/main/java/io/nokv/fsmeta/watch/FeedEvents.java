@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * The annotation of a commit: {@code version varint:count event*}, an event being kind, mount, mount name, directory,
@@ -78,6 +79,24 @@ public final class FeedEvents {
             in.skipBytes();
         }
         return false;
+    }
+
+    /** Whether one of the events is of a mount whose number {@code mounts} takes; a commit without events may be of any. */
+    public static boolean concern(byte[] annotation, LongPredicate mounts) {
+        List<FeedEvent> events = decode(annotation);
+        return events.isEmpty() || events.stream().anyMatch(event -> mounts.test(event.mount()));
+    }
+
+    /** The name of the mount that the first event is of; null when there is none. */
+    public static String firstMount(byte[] annotation) {
+        ByteReader in = new ByteReader(annotation);
+        header(in);
+        if (in.varint(MOST_EVENTS) == 0) {
+            return null;
+        }
+        in.u8();
+        in.varint();
+        return new String(in.bytes(), StandardCharsets.UTF_8);
     }
 
     /** Tells {@code consumer} of every inode of the mount that something happened to, perhaps more than once. */

@@ -1,20 +1,24 @@
 package io.nokv.kv.gc;
 
-import io.nokv.base.error.FailureCode;
-import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Scheduler;
 import io.nokv.control.Fence;
 import io.nokv.control.time.Timestamp;
+import io.nokv.kv.layout.FenceKey;
+import io.nokv.lsm.Durability;
+import io.nokv.lsm.Engine;
+import io.nokv.lsm.Family;
+import io.nokv.lsm.WriteBatch;
 import io.nokv.raft.log.FlowMutex;
-import io.nokv.base.port.Scheduler;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 
 /** The version below which history may be gone, and who holds it back. Thread-safe. */
 public final class SafePoint {
-    private final Fence fence;
+    private final Consumer<SafePoints> save;
     private final FlowMutex advancing;
 
     /** Guards the fields below; memory only. */
@@ -25,35 +29,48 @@ public final class SafePoint {
 
     /** What is being made durable; holds below come too late. */
     private Timestamp pending;
-    private volatile Timestamp published;
+    private volatile SafePoints published;
 
     public SafePoint(Fence fence, Scheduler scheduler) {
-        this.fence = fence;
-        this.advancing = new FlowMutex(scheduler);
-        this.published = new Timestamp(fence.load());
-        this.pending = published;
+        this(new SafePoints(new Timestamp(fence.load()), List.of()), next -> fence.save(next.least().value()),
+                scheduler);
     }
 
-    /** Durable; nothing at or above was ever dropped. */
+    private SafePoint(SafePoints stored, Consumer<SafePoints> save, Scheduler scheduler) {
+        this.save = save;
+        this.advancing = new FlowMutex(scheduler);
+        this.published = stored;
+        this.pending = stored.least();
+    }
+
+    /** The one that {@code engine} keeps in family LOCAL. */
+    public static SafePoint of(Engine engine, Scheduler scheduler) {
+        byte[] key = FenceKey.SAFE_POINT.key();
+        return new SafePoint(SafePoints.decode(engine.get(Family.LOCAL, key, null)),
+                next -> engine.write(new WriteBatch().put(Family.LOCAL, key, next.encode()), Durability.FSYNC),
+                scheduler);
+    }
+
+    /** Durable; garbage is collected below. */
     public Timestamp get() {
+        return published.least();
+    }
+
+    /** What a read or a commit checks its keys against. */
+    public SafePoints ofRows() {
         return published;
     }
 
     /** VERSION_TOO_OLD when history at {@code version} may be gone. Call it when what is to be read is pinned already. */
     public void check(Timestamp version) {
-        Timestamp now = published;
-        if (version.isBefore(now)) {
-            throw tooOld(version, now);
-        }
+        published.check(version);
     }
 
     /** Holds the safe point at or below {@code version} until closed; VERSION_TOO_OLD when it is past that. */
     public Hold hold(Timestamp version, String holder) {
         guard.lock();
         try {
-            if (version.isBefore(pending)) {
-                throw tooOld(version, pending);
-            }
+            SafePoints.require(version, pending);
             Hold hold = new Hold(version, holder, nextId++);
             holds.add(hold);
             return hold;
@@ -71,14 +88,15 @@ public final class SafePoint {
             try {
                 target = holds.isEmpty() ? wanted : Timestamp.min(wanted, holds.first().version);
                 if (!target.isAfter(pending)) {
-                    return published;
+                    return published.least();
                 }
                 pending = target;
             } finally {
                 guard.unlock();
             }
-            fence.save(target.value());
-            published = target;
+            SafePoints next = published.advancedTo(target);
+            save.accept(next);
+            published = next;
             return target;
         } finally {
             advancing.release();
@@ -93,11 +111,6 @@ public final class SafePoint {
         } finally {
             guard.unlock();
         }
-    }
-
-    private static NokvException tooOld(Timestamp version, Timestamp safePoint) {
-        return new NokvException(FailureCode.VERSION_TOO_OLD,
-                "version " + version.value() + " is below the safe point " + safePoint.value());
     }
 
     /** A hold on the safe point. */

@@ -2,17 +2,23 @@ package io.nokv.kv.layout;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.codec.Bytes;
 import io.nokv.control.time.Timestamp;
 import io.nokv.lsm.Range;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 
 /**
  * The keys of the change log in family DEFAULT, oldest first, below all escaped user keys: {@code 00 02 u64:commitTs} of a change,
- * {@code 00 03 u64:timestamp} of an opening of the store.
+ * {@code 00 03 u64:timestamp} of an opening of the store. A change that was copied from another region has a digest of its annotation behind:
+ * two regions can commit at one timestamp.
  */
 public final class ChangeKey {
     private static final int CHANGE = 0x0002;
     private static final int OPENING = 0x0003;
     private static final int PREFIX_BYTES = 2;
+    private static final int DIGEST_BYTES = 8;
 
     private ChangeKey() {}
 
@@ -22,6 +28,16 @@ public final class ChangeKey {
 
     public static byte[] of(Timestamp commitTs) {
         return key(CHANGE, commitTs);
+    }
+
+    /** The same key however often the change is copied. */
+    public static byte[] ofCopy(Timestamp commitTs, byte[] annotation) {
+        try {
+            return Bytes.concat(of(commitTs),
+                    Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(annotation), DIGEST_BYTES));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
     }
 
     public static byte[] ofOpening(Timestamp first) {

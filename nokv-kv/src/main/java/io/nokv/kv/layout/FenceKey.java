@@ -12,7 +12,9 @@ public enum FenceKey {
     /** Versions below may be gone. */
     SAFE_POINT("safe-point"),
     /** Changes that were committed at or below may be gone from the change log. */
-    CHANGES("changes");
+    CHANGES("changes"),
+    /** The key at which a region ended when it was led last; missing: the end of the keys. */
+    REGION_END("region-end");
 
     private final byte[] key;
 

@@ -45,7 +45,7 @@ public record Member(long id, String address, String directory, State state, Str
     }
 
     /** Whether it votes, or is about to. */
-    boolean isToVote() {
+    public boolean isToVote() {
         return state == State.ACTIVE || state == State.DRAINED;
     }
 

@@ -29,6 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Has the members of a region be what the rows say, one change after the other, and takes requests to change the rows. For one leadership.
@@ -354,6 +355,16 @@ public final class MemberKeeper implements AutoCloseable {
                 return refused("all other nodes are drained: nobody could lead");
             }
             return write(member.with(drained ? State.DRAINED : State.ACTIVE));
+        });
+    }
+
+    /** Changes what the cluster does by itself; answers with the member that leads. */
+    public MemberAnswer schedule(UnaryOperator<Scheduling> change) {
+        return alone(() -> {
+            rows.write(
+                    new WriteBatch().put(Family.LOCAL, Scheduling.KEY, change.apply(Scheduling.read(applied)).encode()),
+                    Durability.FSYNC);
+            return new MemberAnswer.Done(members().get(store.storeId()));
         });
     }
 

@@ -1,27 +1,28 @@
 package io.nokv.kv.replica;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
 import io.nokv.control.time.Horizon;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.LocalKv;
-import io.nokv.kv.shared.Stores;
 import io.nokv.kv.gc.VersionFilter;
-import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.layout.VersionedKey;
-import io.nokv.lsm.Durability;
+import io.nokv.kv.shared.Stores;
 import io.nokv.lsm.Engine;
-import io.nokv.lsm.Family;
-import io.nokv.lsm.WriteBatch;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionEpoch;
 import io.nokv.raft.region.RegionRefusal;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
+import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.store.TopologyOutcome;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
 
 /**
  * Opens the transactional store, and what works on it, while this node leads the region that holds it, and closes both when
@@ -32,8 +33,10 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
     private static final long RETRY_NANOS = 50_000_000L;
     /** Nobody is told that a change may or may not have happened when the next leader says so soon. */
     private static final long SETTLE_NANOS = 300_000_000L;
-    /** A region is cut when it has no part of a transaction over several regions. */
+    /** A region is cut or merged when it has no part of a transaction over several regions. */
     private static final long DRAIN_NANOS = 10_000_000_000L;
+    private static final TopologyOutcome NOT_DRAINED = new TopologyOutcome.Rejected(
+            "transactions over several regions are not over yet");
 
     /** What the leader does and nobody else. */
     public interface Duty {
@@ -52,8 +55,8 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         }
     }
 
-    /** A region that is to be cut, by whoever works. */
-    private record Cut(long regionId, List<byte[]> boundaries, Promise<TopologyOutcome> over) {}
+    /** A split or a merge, which the working flow carries out. */
+    private record RangeChange(long regionId, Function<Holding, TopologyOutcome> work, Promise<TopologyOutcome> over) {}
 
     private record Holding(Term term, ReplicatedEngine writes, LocalKv kv, AutoCloseable duty) {}
 
@@ -69,7 +72,7 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
     private final ReentrantLock guard = new ReentrantLock();
     private RaftStore store;
     private Term wanted;
-    private Cut cut;
+    private RangeChange change;
     private boolean lost;
     private boolean working;
     private boolean closed;
@@ -146,18 +149,28 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
      * region of their own, and so on. Nobody writes meanwhile: what works here ends, and begins again as with another leader. Waits.
      *
      * @param userPrefixes ascending
+     * @param concerns whether the annotation of a commit belongs into the change log of a region with that range
      */
-    public TopologyOutcome cut(long regionId, List<byte[]> userPrefixes) {
-        Cut mine = new Cut(regionId, userPrefixes.stream().map(VersionedKey::escapedBeginning).toList(),
-                ports.scheduler().promise());
+    public TopologyOutcome cut(long regionId, List<byte[]> userPrefixes, BiPredicate<KeyRange, byte[]> concerns) {
+        List<byte[]> boundaries = userPrefixes.stream().map(VersionedKey::escapedBeginning).toList();
+        return request(regionId, led -> cut(led, boundaries, concerns));
+    }
+
+    /** Gives the rows of the region to {@code targetId}, the region before it. Both begin again as one, as with another leader. Waits. */
+    public TopologyOutcome merge(long regionId, long targetId) {
+        return request(regionId, led -> merge(led, targetId));
+    }
+
+    private TopologyOutcome request(long regionId, Function<Holding, TopologyOutcome> work) {
+        RangeChange mine = new RangeChange(regionId, work, ports.scheduler().promise());
         guard.lock();
         try {
-            if (closed || cut != null) {
+            if (closed || change != null) {
                 return new TopologyOutcome.Refused(closed
                         ? new RegionRefusal.NotLeader(regionId, 0)
-                        : new RegionRefusal.Overloaded(regionId, "another cut under way"));
+                        : new RegionRefusal.Overloaded(regionId, "another split or merge is under way"));
             }
-            cut = mine;
+            change = mine;
         } finally {
             guard.unlock();
         }
@@ -192,11 +205,12 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
     private void workOff() {
         while (true) {
             Term next;
-            Cut due;
+            RangeChange due;
+            boolean fits;
             guard.lock();
             try {
-                due = cut;
-                boolean fits = holding == null ? wanted == null : holding.term.isSame(wanted) && !lost;
+                due = change;
+                fits = holding == null ? wanted == null : holding.term.isSame(wanted) && !lost;
                 if (fits && due == null) {
                     working = false;
                     return;
@@ -206,61 +220,105 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
             } finally {
                 guard.unlock();
             }
-            if (due != null && holding != null && !isDrained(holding)) {
-                answer(due, new TopologyOutcome.Rejected("transactions over several regions are not over yet"));
-            } else if (due != null) {
-                if (holding != null) {
-                    end(holding, true);
-                    holding = null;
-                }
-                carryOut(due, next);
+            if (due != null && (fits || holding == null)) {
+                carryOut(due);
             } else if (holding != null) {
                 end(holding, isClosing());
                 holding = null;
-            } else if (!begin(next)) {
+            } else if (!begin(next) || !takeChanges(holding)) {
                 ports.scheduler().pause(RETRY_NANOS);
             }
         }
     }
 
-    private void carryOut(Cut due, Term term) {
+    private void carryOut(RangeChange due) {
         TopologyOutcome outcome;
         try {
-            outcome = term == null
-                    ? new TopologyOutcome.Refused(new RegionRefusal.NotLeader(due.regionId, 0))
-                    : cut(due.boundaries, term.region);
+            outcome = holding == null ? notLeader(due.regionId) : due.work.apply(holding);
         } catch (RuntimeException e) {
             outcome = new TopologyOutcome.Unknown(e.toString());
+            // The next beginning clears away what is left of it.
+            onLost();
         }
-        answer(due, outcome);
-    }
-
-    private void answer(Cut due, TopologyOutcome outcome) {
         guard.lock();
         try {
-            cut = null;
+            change = null;
         } finally {
             guard.unlock();
         }
         due.over.complete(outcome);
     }
 
-    /** The new regions begin with what this one knows of timestamps and garbage, so that theirs go on from there. */
-    private TopologyOutcome cut(List<byte[]> boundaries, RegionDescriptor region) {
-        ReplicatedEngine writes = ReplicatedEngine.begin(engine, store, region, ports.scheduler(),
+    private static TopologyOutcome notLeader(long regionId) {
+        return new TopologyOutcome.Refused(new RegionRefusal.NotLeader(regionId, 0));
+    }
+
+    /** Ends the work of the leader, unless parts of transactions over several regions stay for too long. */
+    private boolean stop(Holding led) {
+        if (!led.kv.shared().drain(DRAIN_NANOS, () -> isWanted(led.term))) {
+            return false;
+        }
+        end(led, true);
+        holding = null;
+        return true;
+    }
+
+    /** The region with its present members; null when another node may have led it since {@code term}. */
+    private RegionDescriptor stillLed(Term term) {
+        guard.lock();
+        try {
+            return term.isSame(wanted) ? wanted.region : null;
+        } finally {
+            guard.unlock();
+        }
+    }
+
+    private TopologyOutcome merge(Holding led, long targetId) {
+        RegionStatus target = store.status(targetId);
+        byte[] origin = led.term.region.range().from();
+        if (target == null || target.region() == null || !Arrays.equals(target.region().range().to(), origin)
+                || !Arrays.equals(MergedRegions.of(engine, new RegionLayout(target.region().range())).end(), origin)) {
+            return new TopologyOutcome.Refused(
+                    new RegionRefusal.Overloaded(targetId, "the region before it has just changed"));
+        }
+        if (!stop(led)) {
+            return NOT_DRAINED;
+        }
+        RegionDescriptor region = stillLed(led.term);
+        if (region == null) {
+            return notLeader(led.term.region.id());
+        }
+        Promise<TopologyOutcome> outcome = ports.scheduler().promise();
+        store.merge(region.header(), targetId).whenDone((what, failure) -> outcome
+                .complete(failure == null ? what : new TopologyOutcome.Unknown(failure.toString())));
+        // Without a majority the answer never comes, and this node must be able to close.
+        while (!outcome.isDone() && !isClosing()) {
+            ports.scheduler().pause(RETRY_NANOS / 5);
+        }
+        outcome.complete(new TopologyOutcome.Unknown("this node closes"));
+        return outcome.await();
+    }
+
+    private TopologyOutcome cut(Holding led, List<byte[]> boundaries, BiPredicate<KeyRange, byte[]> concerns) {
+        KeyRange range = led.term.region.range();
+        if (!boundaries.stream().allMatch(key -> range.contains(key) && !Arrays.equals(key, range.from()))) {
+            return new TopologyOutcome.Refused(new RegionRefusal.EpochMismatch(List.of(led.term.region)));
+        }
+        RegionSplit split = new RegionSplit(range, boundaries, concerns);
+        split.prepare(led.writes, led.kv, () -> isWanted(led.term));
+        if (!stop(led)) {
+            takeChanges(led);
+            return NOT_DRAINED;
+        }
+        RegionDescriptor region;
+        ReplicatedEngine writes = ReplicatedEngine.begin(engine, store, led.term.region, ports.scheduler(),
                 ports.entropy().nextLong(), () -> {});
         try {
-            WriteBatch batch = new WriteBatch();
-            for (byte[] boundary : boundaries) {
-                RegionLayout next = new RegionLayout(new KeyRange(boundary, null));
-                for (FenceKey fence : List.of(FenceKey.TIMESTAMPS, FenceKey.TIMESTAMPS_AHEAD, FenceKey.SAFE_POINT)) {
-                    byte[] value = writes.get(Family.LOCAL, fence.key(), null);
-                    if (value != null) {
-                        batch.put(Family.DEFAULT, next.keyOf(Family.LOCAL, fence.key()), value);
-                    }
-                }
+            region = stillLed(led.term);
+            if (region == null) {
+                return notLeader(led.term.region.id());
             }
-            writes.write(batch, Durability.FSYNC);
+            split.finish(writes);
         } finally {
             writes.close();
         }
@@ -277,6 +335,7 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         try {
             ReplicatedEngine leading = ReplicatedEngine.begin(engine, store, term.region, ports.scheduler(),
                     ports.entropy().nextLong(), this::onLost);
+            MergedRegions.of(engine, leading.layout).takeFences(leading);
             kv = LocalKv.lead(leading, filter, options, ports, new LeaderLease(store, term.region.header(), term.term),
                     horizon, others);
             open = kv;
@@ -299,8 +358,16 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         }
     }
 
-    private boolean isDrained(Holding led) {
-        return led.kv.shared().drain(DRAIN_NANOS, () -> isWanted(led.term));
+    /** False when the leadership has to begin again. */
+    private boolean takeChanges(Holding led) {
+        try {
+            MergedRegions.of(engine, led.writes.layout).takeChanges(led.writes, () -> isWanted(led.term));
+            led.writes.changeLog().complete(null);
+            return true;
+        } catch (NokvException e) {
+            led.writes.close();
+            return false;
+        }
     }
 
     private boolean isWanted(Term term) {

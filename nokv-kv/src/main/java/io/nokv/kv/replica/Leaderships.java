@@ -4,9 +4,10 @@ import io.nokv.base.port.Ports;
 import io.nokv.control.time.Horizon;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.LocalKv;
-import io.nokv.kv.shared.Stores;
 import io.nokv.kv.gc.VersionFilter;
+import io.nokv.kv.shared.Stores;
 import io.nokv.lsm.Engine;
+import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionRefusal;
 import io.nokv.raft.store.ApplyObserver;
@@ -15,6 +16,7 @@ import io.nokv.raft.store.TopologyOutcome;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 
 /** A {@link Leadership} for each region of this node, whoever leads it at the moment. Thread-safe. */
 public final class Leaderships implements ApplyObserver, AutoCloseable {
@@ -86,11 +88,19 @@ public final class Leaderships implements ApplyObserver, AutoCloseable {
     }
 
     /** As {@link Leadership#cut}, of a region that this node leads. */
-    public TopologyOutcome cut(long regionId, List<byte[]> userPrefixes) {
+    public TopologyOutcome cut(long regionId, List<byte[]> userPrefixes, BiPredicate<KeyRange, byte[]> concerns) {
         Leadership known = regions.get(regionId);
         return known == null
                 ? new TopologyOutcome.Refused(new RegionRefusal.NotLeader(regionId, 0))
-                : known.cut(regionId, userPrefixes);
+                : known.cut(regionId, userPrefixes, concerns);
+    }
+
+    /** As {@link Leadership#merge}, of a region that this node leads. */
+    public TopologyOutcome merge(long regionId, long targetId) {
+        Leadership known = regions.get(regionId);
+        return known == null
+                ? new TopologyOutcome.Refused(new RegionRefusal.NotLeader(regionId, 0))
+                : known.merge(regionId, targetId);
     }
 
     /** Ends all of them and waits for that. To be called before the store of regions closes. */

@@ -1,12 +1,16 @@
 package io.nokv.kv.replica;
 
+import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.Invariant;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.layout.FenceKey;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
 import io.nokv.lsm.Snapshot;
+import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.WriteBatch.Op;
 import io.nokv.raft.region.KeyRange;
 
@@ -45,6 +49,27 @@ record RegionLayout(KeyRange range) {
     /** Where the rows of {@code family} are in the region. */
     static Family familyOf(Family family) {
         return family == Family.LOCAL ? Family.DEFAULT : family;
+    }
+
+    /** A fence of the region as {@code stored}, the engine below, has it; null when there is none. */
+    byte[] fence(Engine stored, FenceKey fence) {
+        return stored.get(Family.DEFAULT, keyOf(Family.LOCAL, fence.key()), null);
+    }
+
+    /** The same as a timestamp; ZERO when there is none. */
+    Timestamp version(Engine stored, FenceKey fence) {
+        byte[] value = fence(stored, fence);
+        return value == null ? Timestamp.ZERO : new Timestamp(new ByteReader(value).u64());
+    }
+
+    /** Adds a fence to a batch of whoever leads its place. @param value null deletes it */
+    void setFence(WriteBatch batch, FenceKey fence, byte[] value) {
+        byte[] key = keyOf(Family.LOCAL, fence.key());
+        if (value == null) {
+            batch.delete(Family.DEFAULT, key);
+        } else {
+            batch.put(Family.DEFAULT, key, value);
+        }
     }
 
     byte[] tokenKey() {

@@ -1,15 +1,11 @@
 package io.nokv.kv.replica;
 
-import java.util.Map;
-import java.util.HashMap;
-import java.util.ArrayList;
-import io.nokv.kv.mvcc.VersionReader;
-import io.nokv.kv.store.SharedParts;
-import io.nokv.kv.layout.SharedTxn;
-import io.nokv.kv.layout.PartRecord;
-import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.Bytes;
 import io.nokv.kv.layout.FenceKey;
+import io.nokv.kv.layout.PartRecord;
+import io.nokv.kv.layout.SharedTxn;
+import io.nokv.kv.mvcc.VersionReader;
+import io.nokv.kv.store.SharedParts;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
@@ -18,9 +14,12 @@ import io.nokv.lsm.Range;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.RaftStore;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 
 /** Where a store that works alone has what a replica has, and the way from one to the other. */
@@ -74,12 +73,7 @@ public final class ReplicaCopy {
                 batch.delete(Family.DEFAULT, RegionLayout.FIRST.keyOf(Family.LOCAL, stored.key()));
             }
         }
-        for (RegionDescriptor region : regions) {
-            RegionLayout layout = new RegionLayout(region.range());
-            if (!layout.isFirst()) {
-                join(layout, copy, rows, batch);
-            }
-        }
+        join(regions, copy, rows, batch);
         rows.forEach((key, value) -> batch.put(Family.LOCAL, key, value));
         copy.write(batch, Durability.FSYNC);
     }
@@ -111,31 +105,23 @@ public final class ReplicaCopy {
     }
 
     /**
-     * Adds what a further region says of its rows: where timestamps and garbage collection of all of them have come to. What the region tells of
-     * its past changes is left out, so watchers from before begin anew.
+     * Joins the fences of all regions. What further regions tell of their past changes is left out, so watchers from before begin anew.
      */
-    private static void join(RegionLayout region, Engine copy, TreeMap<byte[], byte[]> rows, WriteBatch batch) {
-        byte[] timestamps = FenceKey.TIMESTAMPS.key();
-        byte[] last = copy.get(Family.DEFAULT, region.keyOf(Family.LOCAL, timestamps), null);
-        if (number(last) > number(rows.get(timestamps))) {
-            rows.put(timestamps, last);
-            byte[] ahead = copy.get(Family.DEFAULT, region.keyOf(Family.LOCAL, FenceKey.TIMESTAMPS_AHEAD.key()), null);
-            if (ahead == null) {
-                rows.remove(FenceKey.TIMESTAMPS_AHEAD.key());
-            } else {
-                rows.put(FenceKey.TIMESTAMPS_AHEAD.key(), ahead);
+    private static void join(List<RegionDescriptor> regions, Engine copy, TreeMap<byte[], byte[]> rows,
+            WriteBatch batch) {
+        rows.remove(FenceKey.REGION_END.key());
+        List<RegionLayout> further = new ArrayList<>();
+        for (RegionDescriptor region : regions) {
+            RegionLayout layout = new RegionLayout(region.range());
+            if (!layout.isFirst()) {
+                further.add(layout);
             }
+            further.addAll(MergedRegions.of(copy, layout).sources());
         }
-        byte[] safePoint = copy.get(Family.DEFAULT, region.keyOf(Family.LOCAL, FenceKey.SAFE_POINT.key()), null);
-        if (number(safePoint) > number(rows.get(FenceKey.SAFE_POINT.key()))) {
-            rows.put(FenceKey.SAFE_POINT.key(), safePoint);
+        if (!further.isEmpty()) {
+            new MergedRegions(RegionLayout.FIRST, further, null).fences(copy).withoutChanges()
+                    .forEach((fence, value) -> rows.put(fence.key(), value));
+            further.forEach(region -> batch.deleteRange(Family.DEFAULT, region.own().from(), region.own().to()));
         }
-        rows.put(FenceKey.CHANGES.key(), rows.get(timestamps));
-        Range own = region.own();
-        batch.deleteRange(Family.DEFAULT, own.from(), own.to());
-    }
-
-    private static long number(byte[] fence) {
-        return fence == null ? 0 : new ByteReader(fence).u64();
     }
 }

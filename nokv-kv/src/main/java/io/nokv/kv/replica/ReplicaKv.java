@@ -1,6 +1,5 @@
 package io.nokv.kv.replica;
 
-import io.nokv.base.codec.ByteReader;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
@@ -10,14 +9,15 @@ import io.nokv.base.system.WaitFree;
 import io.nokv.control.time.Horizon;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.RowReader;
+import io.nokv.kv.gc.SafePoints;
 import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.mvcc.ChangedKeys;
 import io.nokv.kv.store.ChangeLog;
 import io.nokv.lsm.Engine;
-import io.nokv.lsm.Family;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
@@ -32,6 +32,8 @@ public final class ReplicaKv {
     private static final long BEHIND_NANOS = 10_000_000_000L;
     /** The same when the leader can read instead. */
     private static final long LENT_NANOS = 1_000_000_000L;
+    /** Readers who accept a stale version have it renewed at this age, so that their bound is left for a time without a leader. */
+    private static final long REFRESH_NANOS = 200_000_000L;
 
     /**
      * The present, as the leader has it.
@@ -40,6 +42,9 @@ public final class ReplicaKv {
      * @param index a replica that has applied the log up to here has all of it
      */
     public record Position(Timestamp version, long index) {}
+
+    /** A version that is all here, and has everything that was acknowledged before a moment of the monotonic clock. */
+    private record Fresh(Timestamp version, long asOfNanos, KeyRange range) {}
 
     /** Whoever leads the region. */
     public interface Leader {
@@ -51,6 +56,11 @@ public final class ReplicaKv {
          * @param wanted to be read at: the present one is not below, unless this is ahead of the leader's clock. ZERO: any
          */
         Position position(long applied, Timestamp horizon, Timestamp wanted);
+
+        /** The replica of the region that this one was merged into; null while it exists. */
+        default ReplicaKv successor() {
+            return null;
+        }
 
         /** How long the calling flow waits for answers at most. */
         default long patienceNanos() {
@@ -75,6 +85,11 @@ public final class ReplicaKv {
     private Timestamp newest = Timestamp.ZERO;
     /** It was not in time when somebody waited for it last. */
     private volatile boolean behind;
+    /** Null until the leader has answered. */
+    private volatile Fresh fresh;
+    private final AtomicBoolean refreshing = new AtomicBoolean();
+    /** As it was seen last; null before. */
+    private volatile RegionLayout layout;
 
     /**
      * @param engine of {@code store}
@@ -90,6 +105,7 @@ public final class ReplicaKv {
         this.leaderRows = leaderRows;
         this.ports = ports;
         this.horizon = horizon;
+        look();
     }
 
     /** For what must look below: statistics. */
@@ -123,6 +139,34 @@ public final class ReplicaKv {
             ports.scheduler().execute("read-version", () -> askUntil(null));
         }
         return awaitFor(patience, mine);
+    }
+
+    /**
+     * A version at which every commit is visible that was acknowledged more than {@code maxStalenessNanos} ago. Needs no leader while the last
+     * answer of one is that young; else as {@link #readVersion()}.
+     */
+    public Timestamp readVersion(long maxStalenessNanos) {
+        Fresh last = fresh;
+        long age = last == null ? Long.MAX_VALUE : ports.clock().monotonicNanos() - last.asOfNanos;
+        if (age > maxStalenessNanos || last.version.isBefore(safePoint()) || !last.range.equals(range())
+                || applied() == 0) {
+            return readVersion();
+        }
+        if (age > Math.min(maxStalenessNanos / 2, REFRESH_NANOS) && refreshing.compareAndSet(false, true)) {
+            ports.scheduler().execute("read-version", this::refresh);
+        }
+        return Timestamp.max(last.version, newest());
+    }
+
+    private void refresh() {
+        try {
+            readVersion();
+        } catch (NokvException e) {
+            // The first reader whose bound is over hears of it.
+            return;
+        } finally {
+            refreshing.set(false);
+        }
     }
 
     private Timestamp awaitFor(long nanos, Promise<Timestamp> answer) {
@@ -190,19 +234,40 @@ public final class ReplicaKv {
     }
 
     private Timestamp ask(Timestamp wanted) {
-        Position position = leader.position(applied(), horizon.newest(), wanted);
-        horizon.saw(position.version);
-        behind = !awaitApplied(position.index);
-        if (behind) {
-            return position.version;
+        RegionLayout region = layout();
+        // The leader may not have noticed yet that its region has got the rows of another, with newer versions.
+        Timestamp inherited = MergedRegions.of(engine, region).lastVersion(engine);
+        horizon.saw(inherited);
+        long askedAt = ports.clock().monotonicNanos();
+        Position position;
+        try {
+            position = leader.position(applied(), horizon.newest(), Timestamp.max(wanted, inherited));
+        } catch (NokvException e) {
+            ReplicaKv successor = leader.successor();
+            if (successor == null) {
+                throw e;
+            }
+            Timestamp present = successor.ask(wanted);
+            reached(successor.newest());
+            return present;
         }
+        horizon.saw(position.version);
+        boolean isHere = awaitApplied(position.index);
+        behind = !isHere;
+        if (isHere) {
+            reached(position.version);
+            fresh = new Fresh(position.version, askedAt, region.range());
+        }
+        return position.version;
+    }
+
+    private void reached(Timestamp version) {
         guard.lock();
         try {
-            newest = Timestamp.max(newest, position.version);
+            newest = Timestamp.max(newest, version);
         } finally {
             guard.unlock();
         }
-        return position.version;
     }
 
     /** How far this replica is; 0 while it cannot be read. */
@@ -248,9 +313,8 @@ public final class ReplicaKv {
                 return leaderRows.apply(version);
             }
         }
-        ReplicaReader reader = new ReplicaReader(engine, version, this::check);
-        check(version);
-        return reader;
+        safePoints().check(version);
+        return new ReplicaReader(engine, version, this::safePoints);
     }
 
     /**
@@ -260,16 +324,25 @@ public final class ReplicaKv {
      */
     public RowReader readerAtKept(Timestamp version) {
         requireKept(version);
-        return new ReplicaReader(engine, version, this::requireKept);
+        return new ReplicaReader(engine, version, this::safePointsOfKept);
     }
 
     /** Returns when {@code version} is still here: VERSION_TOO_OLD below the safe point, OVERLOADED when the replica has gone. */
     public void requireKept(Timestamp version) {
-        if (applied() == 0) {
+        safePointsOfKept().check(version);
+    }
+
+    private SafePoints safePointsOfKept() {
+        return applied() == 0 ? successor().safePointsOfKept() : safePoints();
+    }
+
+    private ReplicaKv successor() {
+        ReplicaKv successor = leader.successor();
+        if (successor == null) {
             throw new NokvException(FailureCode.OVERLOADED,
                     "this node has no replica of region " + regionId + " any more");
         }
-        check(version);
+        return successor;
     }
 
     /** The keys that were written or deleted above {@code after}, up to {@code last}, which {@link #readerAt} has taken; close them. */
@@ -297,7 +370,7 @@ public final class ReplicaKv {
 
     /** Versions below this may be gone from this replica. */
     public Timestamp safePoint() {
-        return fence(FenceKey.SAFE_POINT);
+        return safePoints().least();
     }
 
     /** What of the keys of {@link #engine} belongs to the region, as far as this replica has applied its log. */
@@ -306,15 +379,22 @@ public final class ReplicaKv {
     }
 
     private RegionLayout layout() {
-        RegionStatus status = store.status(regionId);
-        return status == null || status.region() == null
-                ? RegionLayout.FIRST
-                : new RegionLayout(status.region().range());
+        look();
+        RegionLayout last = layout;
+        return last == null ? RegionLayout.FIRST : last;
     }
 
-    private Timestamp fence(FenceKey key) {
-        byte[] stored = engine.get(Family.DEFAULT, layout().keyOf(Family.LOCAL, key.key()), null);
-        return stored == null ? Timestamp.ZERO : new Timestamp(new ByteReader(stored).u64());
+    /** False when the store does not have the region. */
+    private boolean look() {
+        RegionStatus status = store.status(regionId);
+        if (status == null || status.region() == null) {
+            return false;
+        }
+        RegionLayout last = layout;
+        if (last == null || last.range() != status.region().range()) {
+            layout = new RegionLayout(status.region().range());
+        }
+        return true;
     }
 
     /**
@@ -324,19 +404,26 @@ public final class ReplicaKv {
      */
     public ChangeLog.Changes changes(Timestamp after, Timestamp last) {
         requireHere(last);
-        return ChangeLog.read(new RegionEngine(engine, layout()), () -> {
-            Timestamp forgotten = fence(FenceKey.CHANGES);
-            // No leader of the region has begun a log yet, so it does not tell of anything.
+        RegionLayout region = layout();
+        boolean isWhole = look() && MergedRegions.of(engine, region).sources().isEmpty();
+        return ChangeLog.read(new RegionEngine(engine, region), () -> {
+            Timestamp forgotten = isWhole ? region.version(engine, FenceKey.CHANGES) : Timestamp.ZERO;
+            // No leader of the region has begun a log yet, or taken over that of a merged one.
             return forgotten.equals(Timestamp.ZERO) ? Timestamp.MAX : forgotten;
         }, after, last);
     }
 
-    /** To be called after a read: the safe point is written before anything is dropped by it. */
-    private void check(Timestamp version) {
-        Timestamp safePoint = safePoint();
-        if (version.isBefore(safePoint)) {
-            throw new NokvException(FailureCode.VERSION_TOO_OLD, "version " + version.value()
-                    + " is below the safe point " + safePoint.value());
+    private SafePoints safePoints() {
+        if (!look()) {
+            return successor().safePoints();
         }
+        RegionLayout region = layout;
+        MergedRegions merged = MergedRegions.of(engine, region);
+        if (!merged.sources().isEmpty()) {
+            return merged.fences(engine).safePoints();
+        }
+        byte[] stored = region.fence(engine, FenceKey.SAFE_POINT);
+        boolean isMerged = stored == null && !region.isFirst() && region.fence(engine, FenceKey.TIMESTAMPS) == null;
+        return isMerged ? successor().safePoints() : SafePoints.decode(stored);
     }
 }

@@ -4,6 +4,7 @@ import io.nokv.base.codec.KeyValues;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.RowReader;
+import io.nokv.kv.gc.SafePoints;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.mvcc.DeadRows;
 import io.nokv.kv.mvcc.VersionReader;
@@ -13,7 +14,7 @@ import io.nokv.lsm.Engine;
 import io.nokv.raft.region.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The rows of a replica at a version of which it has everything. */
 final class ReplicaReader implements RowReader {
@@ -23,14 +24,14 @@ final class ReplicaReader implements RowReader {
     private final Engine engine;
     private final VersionReader versions;
     private final Timestamp at;
-    private final Consumer<Timestamp> check;
+    private final Supplier<SafePoints> safePoints;
 
-    /** @param check throws when versions that {@code at} sees may be gone */
-    ReplicaReader(Engine engine, Timestamp at, Consumer<Timestamp> check) {
+    /** @param safePoints asked after each read: they are written before anything is dropped by them */
+    ReplicaReader(Engine engine, Timestamp at, Supplier<SafePoints> safePoints) {
         this.engine = engine;
         this.versions = new VersionReader(engine);
         this.at = at;
-        this.check = check;
+        this.safePoints = safePoints;
     }
 
     @Override
@@ -41,7 +42,7 @@ final class ReplicaReader implements RowReader {
     @Override
     public ReadAnswer.Row get(byte[] key) {
         ReadAnswer.Row row = read(key);
-        check.accept(at);
+        safePoints.get().check(at, key);
         return row;
     }
 
@@ -51,7 +52,7 @@ final class ReplicaReader implements RowReader {
         for (byte[] key : sortedKeys) {
             rows.add(read(key));
         }
-        check.accept(at);
+        safePoints.get().check(at, sortedKeys);
         return rows;
     }
 
@@ -60,19 +61,19 @@ final class ReplicaReader implements RowReader {
         if (record == null || !record.isPresentAt(at.millis())) {
             return null;
         }
-        return new ReadAnswer.Row(orTooOld(() -> versions.valueOf(key, record)), record.commitTs());
+        return new ReadAnswer.Row(orTooOld(() -> key, () -> versions.valueOf(key, record)), record.commitTs());
     }
 
     private interface Value {
         byte[] read();
     }
 
-    private byte[] orTooOld(Value value) {
+    private byte[] orTooOld(Value key, Value value) {
         try {
             return value.read();
         } catch (NokvException missing) {
             // Collected while this read was on its way, if the safe point has passed it; else it is damage.
-            check.accept(at);
+            safePoints.get().check(at, key.read());
             throw missing;
         }
     }
@@ -82,7 +83,7 @@ final class ReplicaReader implements RowReader {
         byte[] end = new KeyRange(from, to).isEmpty() ? from : to;
         VersionScan scan = new VersionScan(engine, UNKNOWN, from, end, at, at.millis(), reverse);
         try {
-            check.accept(at);
+            safePoints.get().check(at, new KeyRange(from, end));
         } catch (RuntimeException e) {
             scan.close();
             throw e;
@@ -109,7 +110,7 @@ final class ReplicaReader implements RowReader {
 
         @Override
         public byte[] value() {
-            return orTooOld(scan::value);
+            return orTooOld(scan::key, scan::value);
         }
 
         @Override

@@ -1,6 +1,5 @@
 package io.nokv.kv.replica;
 
-import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
@@ -47,6 +46,7 @@ public final class ReplicatedEngine extends RegionEngine {
     private final long token;
     private final Runnable onLost;
     private final PendingWrites pending = new PendingWrites();
+    private final Promise<Void> changeLog;
     private volatile ApplyObserver observer;
 
     /** Guards the fields below, and the order of proposals; nobody waits in it. */
@@ -80,6 +80,7 @@ public final class ReplicatedEngine extends RegionEngine {
         this.token = token;
         this.appliedIndex = begunAt;
         this.onLost = onLost;
+        this.changeLog = scheduler.promise();
     }
 
     /**
@@ -110,6 +111,11 @@ public final class ReplicatedEngine extends RegionEngine {
     /** What is applied, as the store on top knows it. */
     public Engine applied() {
         return layout.isFirst() ? engine : new RegionEngine(engine, layout);
+    }
+
+    /** Completed when the change log has the changes of all regions that were merged into this one. */
+    public Promise<Void> changeLog() {
+        return changeLog;
     }
 
     /** What the region covers, in keys of the engine. */
@@ -243,6 +249,7 @@ public final class ReplicatedEngine extends RegionEngine {
             guard.unlock();
         }
         left.forEach(batch -> batch.over.fail(reason));
+        changeLog.fail(reason);
         if (isFirst) {
             onLost.run();
         }

@@ -87,6 +87,9 @@ public final class SharedCommits {
      * @throws NokvException UNKNOWN_OUTCOME when another leader of this store will find out what became of it
      */
     public CommitAnswer commit(Timestamp readTs, List<Mutation> mutations, Annotation annotation, Ballot ballot) {
+        if (ballot.txn().stores().stream().filter(isHere).count() > 1) {
+            throw new NokvException(FailureCode.OVERLOADED, "two regions of the transaction have been merged");
+        }
         if (draining) {
             return new CommitAnswer.NotYet(Timestamp.ZERO);
         }
@@ -222,21 +225,30 @@ public final class SharedCommits {
         return answers;
     }
 
-    /** What this store has of each. May wait. OVERLOADED when another leader has to answer. */
-    public List<Status> status(List<SharedTxn> txns) {
+    /**
+     * What the store {@code of} has of each. May wait. OVERLOADED when another leader has to answer.
+     *
+     * @param of one of {@link SharedTxn#stores}: this store, or one that was merged into it
+     */
+    public List<Status> status(byte[] of, List<SharedTxn> txns) {
         requireOpen.run();
         List<Status> answers = new ArrayList<>(txns.size());
         for (SharedTxn txn : txns) {
             // From here on no part can come any more.
             oracle.passBy(txn.commitTs());
             Part part = parts.get(txn);
-            answers.add(part == null || !part.awaitWritten()
+            answers.add(part == null || isMerged(of, part) || !part.awaitWritten()
                     ? Status.ABSENT
                     : part.record().committed() ? Status.NOTED : Status.DURABLE);
         }
         // Afterwards: another leader may have taken a part meanwhile.
         requireOpen.run();
         return answers;
+    }
+
+    /** A region has no parts when it is merged into the one before it, whose part must not count for both. */
+    private boolean isMerged(byte[] of, Part part) {
+        return part.txn().stores().stream().anyMatch(other -> Bytes.ORDER.compare(other, of) < 0 && isHere.test(other));
     }
 
     // ---- forgetting ----------------------------------------------------------------------------------------------

@@ -14,8 +14,8 @@ import io.nokv.kv.layout.SharedTxn;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.mvcc.ChangedKeys;
 import io.nokv.kv.mvcc.DeadRows;
-import io.nokv.kv.mvcc.VersionScan;
 import io.nokv.kv.mvcc.VersionReader;
+import io.nokv.kv.mvcc.VersionScan;
 import io.nokv.kv.percolator.CheckTxnStatus;
 import io.nokv.kv.percolator.Commit;
 import io.nokv.kv.percolator.Evaluation;
@@ -115,7 +115,7 @@ public final class KvStore {
         if (refusal != null) {
             return new Answer.Refused<>(refusal);
         }
-        safePoint.check(request.readTs());
+        safePoint.ofRows().check(request.readTs(), keys);
         OnePhaseCommit.Outcome outcome;
         CommitSlot slot = null;
         RegionTicket seen = null;
@@ -187,7 +187,7 @@ public final class KvStore {
         if (refusal != null) {
             return new Answer.Refused<>(refusal);
         }
-        safePoint.check(request.readTs());
+        safePoint.ofRows().check(request.readTs(), keys);
         LatchTable.Held held = latches.acquire(keys);
         try {
             SharedParts.Part other = parts.on(keys);
@@ -282,7 +282,7 @@ public final class KvStore {
     }
 
     public Answer<Prewrite.Outcome> prewrite(RegionHeader header, Prewrite.Request request) {
-        safePoint.check(request.readTs());
+        safePoint.ofRows().check(request.readTs(), keysOf(request.mutations()));
         return run(header, keysOf(request.mutations()), state -> Prewrite.evaluate(request, state));
     }
 
@@ -431,7 +431,7 @@ public final class KvStore {
         }
         ReadAnswer answer = read(key, point);
         // Afterwards: history at the read point may have been collected while this read was on its way.
-        safePoint.check(point.at());
+        safePoint.ofRows().check(point.at(), key);
         return new Answer.Done<>(answer);
     }
 
@@ -447,7 +447,7 @@ public final class KvStore {
             return new ReadAnswer.Row(versions.valueOf(key, record), record.commitTs());
         } catch (NokvException missing) {
             // Collected while this read was on its way, if the safe point has passed it; else it is damage.
-            safePoint.check(point.at());
+            safePoint.ofRows().check(point.at(), key);
             throw missing;
         }
     }
@@ -475,7 +475,7 @@ public final class KvStore {
         for (byte[] key : sortedKeys) {
             answers.add(read(key, point));
         }
-        safePoint.check(point.at());
+        safePoint.ofRows().check(point.at(), sortedKeys);
         return new Answer.Done<>(answers);
     }
 
@@ -527,7 +527,7 @@ public final class KvStore {
         VersionScan scan = new VersionScan(durable, dead, range.from(), range.to(), point.at(),
                 Math.min(point.at().millis(), lifetimes.now()), reverse);
         try {
-            safePoint.check(point.at());
+            safePoint.ofRows().check(point.at(), range);
         } catch (RuntimeException e) {
             scan.close();
             throw e;

@@ -1,13 +1,7 @@
 package io.nokv.kv.replica;
 
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicInteger;
-import io.nokv.raft.store.RegionStatus;
-import io.nokv.kv.shared.Stores;
-import io.nokv.kv.layout.VersionedKey;
-import io.nokv.kv.layout.SharedTxn;
-import io.nokv.base.error.NokvException;
 import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Net;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
@@ -18,6 +12,9 @@ import io.nokv.control.time.Horizon;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.VersionFilter;
+import io.nokv.kv.layout.SharedTxn;
+import io.nokv.kv.layout.VersionedKey;
+import io.nokv.kv.shared.Stores;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.MemVfs;
@@ -33,12 +30,15 @@ import io.nokv.raft.storage.RaftLogs;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RaftStoreOptions;
 import io.nokv.raft.store.RaftStoreSetup;
+import io.nokv.raft.store.RegionStatus;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** One store of a small cluster in this process, with a disk that outlives it. */
 final class Node {
@@ -63,7 +63,7 @@ final class Node {
                                     : null;
                     try {
                         if (kv != null) {
-                            return kv.shared().status(txns);
+                            return kv.shared().status(of, txns);
                         }
                     } catch (NokvException e) {
                         // Another one leads.

@@ -1,5 +1,6 @@
 package io.nokv.kv.replica;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -11,6 +12,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.client.CommitAnswer;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.ChangeLog;
@@ -26,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 
 /** A region that is cut loses nothing, and its parts are stores of their own, each led by whoever leads it. */
 class SeveralRegionsTest {
@@ -116,16 +119,90 @@ class SeveralRegionsTest {
         Timestamp from = put(regions.get(1), "b1", "one");
         put(regions.get(2), "c", "one");
         put(regions.get(1), "b2", "two");
-        nodes.on(regions.get(1), kv -> {
-            List<String> told = new ArrayList<>();
-            try (ChangeLog.Changes changes = kv.changes(from, kv.readVersion())) {
+        assertEquals(List.of("put b2"), changes(regions.get(1), from));
+    }
+
+    private List<String> changes(long region, Timestamp after) {
+        List<String> told = new ArrayList<>();
+        nodes.on(region, kv -> {
+            told.clear();
+            try (ChangeLog.Changes changes = kv.changes(after, kv.readVersion())) {
                 while (changes.next()) {
                     told.add(new String(changes.annotation(), StandardCharsets.UTF_8));
                 }
             }
-            assertEquals(List.of("put b2"), told);
             return null;
         });
+        return told;
+    }
+
+    @Test
+    void changesAreToldOnceThroughSplitsAndMerges() {
+        long left = regions.get(1);
+        Timestamp from = put(left, "b1", "one");
+        put(left, "b2", "one");
+        List<String> expected = new ArrayList<>(List.of("put b2"));
+        for (String key : List.of("b3", "b4")) {
+            long right = nodes.cut(left, "b2").getLast();
+            put(right, key, "one");
+            expected.add("put " + key);
+            assertEquals(expected, changes(right, from));
+            nodes.merge(right, left);
+            assertEquals(expected, changes(left, from));
+        }
+    }
+
+    @Test
+    void aCommitAfterAMergeIsAboveWhatWasReadInTheSource() {
+        Timestamp ahead = Timestamp.ofMillis(System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1));
+        nodes.on(regions.get(2), kv -> {
+            kv.oracle().passBy(ahead);
+            return kv.readerAt(ahead).get(key("c"));
+        });
+        nodes.merge(regions.get(2), regions.get(1));
+        nodes.merge(regions.get(1), regions.get(0));
+        assertTrue(put(regions.get(0), "c", "later").isAfter(ahead));
+    }
+
+    /** One region has collected further than the other, which a snapshot holds back. */
+    @Test
+    void rowsKeepTheirSafePointsInAMergeAndInACopy() {
+        Timestamp kept = put(regions.get(1), "b1", "kept");
+        put(regions.get(1), "b1", "newer");
+        nodes.all.forEach(node -> node.horizon.saw(kept));
+        Timestamp newer = put(regions.get(0), "a", "newer");
+        Node node = nodes.on(regions.get(0), kv -> {
+            while (!kv.safePoint().isAfter(newer)) {
+                kv.collectGarbage();
+            }
+            return null;
+        });
+        node.replica(regions.get(1), (_, _, wanted) -> nodes.position(regions.get(1), wanted)).readVersion();
+        try (LocalKv alone = node.alone()) {
+            assertOnlyBIsKept(alone.readerAt(kept));
+        }
+        nodes.merge(regions.get(1), regions.get(0));
+        nodes.on(regions.get(0), kv -> {
+            assertOnlyBIsKept(kv.readerAt(kept));
+            assertTooOld(() -> kv.commit(kept, List.of(new Mutation.Put(key("a"), key("late"), 0)), null));
+            return null;
+        });
+        assertOnlyBIsKept(
+                node.replica(regions.get(0), (_, _, wanted) -> nodes.position(regions.get(0), wanted)).readerAt(kept));
+    }
+
+    private static void assertOnlyBIsKept(RowReader past) {
+        assertArrayEquals(key("kept"), past.get(key("b1")).value());
+        assertTooOld(() -> past.get(key("a")));
+        assertTooOld(() -> past.multiGet(List.of(key("a"), key("b1"))));
+        assertTooOld(() -> past.scan(key("a"), key("c"), false).next());
+    }
+
+    private static void assertTooOld(Executable read) {
+        NokvException refusal = assertThrows(NokvException.class, read);
+        if (refusal.code() != FailureCode.VERSION_TOO_OLD) {
+            throw refusal;
+        }
     }
 
     @Test

@@ -163,7 +163,7 @@ class SharedBankTest {
         while (true) {
             for (Node node : nodes) {
                 if (node.leading != null && node.leaderships.cut(Node.REGION,
-                        List.of(key("b"))) instanceof TopologyOutcome.Done done) {
+                        List.of(key("b")), (_, _) -> true) instanceof TopologyOutcome.Done done) {
                     return done;
                 }
             }

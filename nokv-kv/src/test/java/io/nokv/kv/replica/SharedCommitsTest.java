@@ -201,4 +201,18 @@ class SharedCommitsTest {
         nodes.cut(regions.get(1), "c");
         assertReads("1");
     }
+
+    /** The region that has both ranges now must not take its own part for that of the other. */
+    @Test
+    void aPartIsTakenBackWhenTheRegionThatLacksItsOwnIsMerged() {
+        Vote vote = new Vote(txn(), new CountDownLatch(2), Decision.ABORT);
+        CompletableFuture<CommitAnswer> a = part(0, put("a", "1"), vote);
+        while (vote.durable.getCount() > 1) {
+            assertFalse(a.isDone(), "it is not decided yet");
+        }
+        nodes.merge(regions.get(1), regions.get(0));
+        assertEquals("0 0", read(0, "a") + " " + read(0, "b"));
+        vote.durable.countDown();
+        a.exceptionally(_ -> null).join();
+    }
 }

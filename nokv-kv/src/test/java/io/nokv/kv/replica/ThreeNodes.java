@@ -6,6 +6,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.LocalKv;
+import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.TopologyOutcome;
 import java.nio.charset.StandardCharsets;
@@ -66,10 +67,26 @@ final class ThreeNodes implements AutoCloseable {
         List<byte[]> at = Stream.of(keys).map(key -> key.getBytes(StandardCharsets.UTF_8)).toList();
         TopologyOutcome outcome;
         do {
-            outcome = on(region, _ -> null).leaderships.cut(region, at);
+            outcome = on(region, _ -> null).leaderships.cut(region, at, (_, _) -> true);
         } while (outcome instanceof TopologyOutcome.Rejected || outcome instanceof TopologyOutcome.Refused);
         return assertInstanceOf(TopologyOutcome.Done.class, outcome).regions().stream().map(RegionDescriptor::id)
                 .toList();
+    }
+
+    /** Merges a region into the one before it, and waits until that is led with all rows. */
+    void merge(long source, long target) {
+        KeyRange[] range = new KeyRange[1];
+        TopologyOutcome outcome;
+        do {
+            outcome = on(source, kv -> range[0] = kv.range()).leaderships.merge(source, target);
+        } while (outcome instanceof TopologyOutcome.Rejected || outcome instanceof TopologyOutcome.Refused);
+        assertInstanceOf(TopologyOutcome.Done.class, outcome);
+        on(target, kv -> {
+            if (!kv.range().contains(range[0].from())) {
+                throw new NokvException(FailureCode.OVERLOADED, "the leader has not begun again");
+            }
+            return null;
+        });
     }
 
     @Override

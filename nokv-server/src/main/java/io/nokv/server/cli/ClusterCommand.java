@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
                 "", "Example: nokv cluster up && nokv sql jdbc:nokv://127.0.0.1:8765/default"}, subcommands = {
                         ClusterCommand.Up.class, ClusterCommand.Down.class, ClusterStatus.class, BeginCommand.class,
                         MemberCommands.Nodes.class, MemberCommands.Add.class, MemberCommands.Remove.class,
-                        MemberCommands.Drain.class, RegionCommands.Regions.class, RegionCommands.Split.class})
+                        MemberCommands.Drain.class, RegionCommands.Regions.class, RegionCommands.Split.class,
+                        RegionCommands.Merge.class, RegionCommands.Operators.class})
 final class ClusterCommand implements Runnable {
     @Spec
     private CommandSpec spec;

@@ -19,7 +19,8 @@ import picocli.CommandLine.Spec;
                                 MountCommand.class, QuotaCommand.class, UserCommand.class, SnapshotCommand.class,
                                 RemoveCommand.class, TrashCommand.class,
                                 BackupCommand.class, RestoreCommand.class, ExportCommand.class, LoadCommand.class,
-                                StatsCommand.class, ConfigCommand.class, DoctorCommand.class, McpCommand.class,
+                                StatsCommand.class, ExecutionCommand.class, ConfigCommand.class, DoctorCommand.class,
+                                McpCommand.class,
                                 FsckCommand.class, ManifestCommand.class, VlogCommand.class, VersionCommand.class,
                                 HelpCommand.class})
 final class NokvCommand implements Runnable {

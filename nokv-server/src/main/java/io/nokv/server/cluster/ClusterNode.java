@@ -24,6 +24,7 @@ import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.EngineStats;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.proto.cluster.v1.ListMembersResponse;
+import io.nokv.proto.cluster.v1.ListOperatorsResponse;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.raft.admin.RaftAdminService;
 import io.nokv.raft.region.KeyRange;
@@ -118,6 +119,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     /** Null until it is known which node this is. */
     private volatile Membership membership;
     private volatile RaftStore store;
+    private volatile RegionKeeper regionKeeper;
     private volatile Serving serving;
     private volatile boolean closing;
     private volatile boolean removed;
@@ -278,7 +280,9 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         regions.start(opening);
         opened.register(this::handOver);
         opened.register(regions);
-        opened.register(RegionKeeper.start(regions, opening, engine, scheduler));
+        regionKeeper = RegionKeeper.start(regions, opening, engine, ports,
+                id -> canLead(nodes.ask(membership.addressOf(id))), new RangeChanges(this, nodes, scheduler));
+        opened.register(regionKeeper);
         opened.register(StorageWatch.start(engine, opening, scheduler, this::handOver));
         opened.register(LeaderWatch.start(membership.id(), () -> {
             RegionStatus status = opening.status(NodeRegions.FIRST);
@@ -391,6 +395,12 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     @Override
     public String leaderAddress() {
         return regions.leaderAddress(NodeRegions.FIRST);
+    }
+
+    @Override
+    public ListOperatorsResponse operators() {
+        RegionKeeper keeper = regionKeeper;
+        return keeper == null ? ListOperatorsResponse.getDefaultInstance() : keeper.operators();
     }
 
     @Override
@@ -564,7 +574,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         ReplicaServer reads = replica;
         RegionStatus status = regions == null ? null : regions.status(NodeRegions.FIRST);
         File disk = directory.toFile();
-        Node.Builder node = Node.newBuilder().setHostsRegions(true).setKnowsIndexes(true)
+        Node.Builder node = Node.newBuilder().setHostsRegions(true).setKnowsIndexes(true).setMergesRegions(true)
                 .setDiskFreeBytes(disk.getUsableSpace())
                 .setDiskSizeBytes(disk.getTotalSpace()).setId(membership.id()).setServes(serving != null && !closing)
                 .setClusterId(membership.clusterId())

@@ -20,14 +20,20 @@ import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.JoinResponse;
 import io.nokv.proto.cluster.v1.ListMembersRequest;
 import io.nokv.proto.cluster.v1.ListMembersResponse;
+import io.nokv.proto.cluster.v1.ListOperatorsRequest;
+import io.nokv.proto.cluster.v1.ListOperatorsResponse;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.ListRegionsResponse;
 import io.nokv.proto.cluster.v1.LookAtUsersRequest;
 import io.nokv.proto.cluster.v1.LookAtUsersResponse;
+import io.nokv.proto.cluster.v1.MergeRegionRequest;
+import io.nokv.proto.cluster.v1.MergeRegionResponse;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.proto.cluster.v1.Position;
 import io.nokv.proto.cluster.v1.RemoveMemberRequest;
 import io.nokv.proto.cluster.v1.RemoveMemberResponse;
+import io.nokv.proto.cluster.v1.SetSchedulingRequest;
+import io.nokv.proto.cluster.v1.SetSchedulingResponse;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.proto.cluster.v1.SplitMountResponse;
 import io.nokv.proto.cluster.v1.TransferLeaderRequest;
@@ -61,6 +67,9 @@ final class ClusterService extends ClusterNodeImplBase {
 
         /** All members, as this node sees them. */
         ListMembersResponse members();
+
+        /** Those that this node carries out. */
+        ListOperatorsResponse operators();
 
         boolean isClosing();
 
@@ -128,8 +137,29 @@ final class ClusterService extends ClusterNodeImplBase {
 
     @Override
     public void splitMount(SplitMountRequest request, StreamObserver<SplitMountResponse> out) {
-        answer(out, () -> SplitMountResponse.newBuilder().setRegionId(new MountSplit(host, nodes, scheduler)
+        answer(out, () -> SplitMountResponse.newBuilder().setRegionId(new RangeChanges(host, nodes, scheduler)
                 .split(request.getMount(), request.getPassedOn())).build());
+    }
+
+    @Override
+    public void mergeRegion(MergeRegionRequest request, StreamObserver<MergeRegionResponse> out) {
+        answer(out, () -> MergeRegionResponse.newBuilder().setRegionId(new RangeChanges(host, nodes, scheduler)
+                .merge(request.getRegionId(), request.getPassedOn())).build());
+    }
+
+    @Override
+    public void listOperators(ListOperatorsRequest request, StreamObserver<ListOperatorsResponse> out) {
+        answer(out, () -> request.getPassedOn() ? host.operators() : OperatorCalls.ofAll(host, nodes));
+    }
+
+    @Override
+    public void setScheduling(SetSchedulingRequest request, StreamObserver<SetSchedulingResponse> out) {
+        answer(out, () -> lead(request.getPassedOn(), false,
+                (keeper, _) -> done(
+                        keeper.schedule(before -> OperatorCalls.changed(before, request, host.regions().all()))) == null
+                                ? null
+                                : SetSchedulingResponse.getDefaultInstance(),
+                (leader, _) -> leader.setScheduling(request.toBuilder().setPassedOn(true).build())));
     }
 
     @Override

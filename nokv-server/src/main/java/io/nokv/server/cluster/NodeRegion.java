@@ -1,13 +1,12 @@
 package io.nokv.server.cluster;
 
-import io.nokv.base.system.WaitFree;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.runtime.ReplicaTxnRunner;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.replica.ReplicaKv;
-import io.nokv.raft.region.RegionDescriptor;
 import java.util.function.Function;
 
 /** A region as one node sees it: what it leads of it, and how it reads its replica. Thread-safe. */
@@ -19,15 +18,13 @@ final class NodeRegion implements AutoCloseable {
     private final ReplicaKv rows;
     private final ReplicaTxnRunner replica;
     private final Function<ReplicaTxnRunner, NamespaceExecutor> opening;
-    private volatile RegionDescriptor region;
     private volatile Led led;
     /** Opened by the first who reads it. */
     private volatile NamespaceExecutor reads;
 
     /** @param opening the namespace that a replica has; fails while nobody leads the region */
-    NodeRegion(RegionDescriptor region, ReplicaKv rows, Function<ReplicaTxnRunner, NamespaceExecutor> opening) {
-        this.id = region.id();
-        this.region = region;
+    NodeRegion(long id, ReplicaKv rows, Function<ReplicaTxnRunner, NamespaceExecutor> opening) {
+        this.id = id;
         this.rows = rows;
         this.replica = new ReplicaTxnRunner(rows);
         this.opening = opening;
@@ -35,14 +32,6 @@ final class NodeRegion implements AutoCloseable {
 
     long id() {
         return id;
-    }
-
-    RegionDescriptor region() {
-        return region;
-    }
-
-    void changed(RegionDescriptor now) {
-        region = now;
     }
 
     /** Null while another node leads. */

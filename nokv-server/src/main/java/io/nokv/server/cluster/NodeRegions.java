@@ -1,13 +1,5 @@
 package io.nokv.server.cluster;
 
-import io.nokv.kv.members.MemberList;
-import io.nokv.kv.shared.Stores;
-import io.nokv.kv.layout.VersionedKey;
-import io.nokv.kv.layout.SharedTxn;
-import io.nokv.fsmeta.route.Coordinator;
-import io.nokv.fsmeta.route.StoresBeside;
-import io.nokv.fsmeta.exec.OpenPart;
-import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
@@ -17,12 +9,16 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.ExecutorOptions;
 import io.nokv.fsmeta.exec.MountNames;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.exec.OpenPart;
+import io.nokv.fsmeta.route.Coordinator;
 import io.nokv.fsmeta.route.RoutedNamespace;
 import io.nokv.fsmeta.route.Routes;
+import io.nokv.fsmeta.route.StoresBeside;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.runtime.MountRegions;
 import io.nokv.fsmeta.runtime.ReplicaTxnRunner;
@@ -30,8 +26,12 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.VersionFilter;
+import io.nokv.kv.layout.SharedTxn;
+import io.nokv.kv.layout.VersionedKey;
+import io.nokv.kv.members.MemberList;
 import io.nokv.kv.replica.Leaderships;
 import io.nokv.kv.replica.ReplicaKv;
+import io.nokv.kv.shared.Stores;
 import io.nokv.lsm.Engine;
 import io.nokv.proto.cluster.v1.ListRegionsResponse;
 import io.nokv.proto.cluster.v1.Region;
@@ -40,10 +40,8 @@ import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
-import io.nokv.raft.store.TopologyOutcome;
 import io.nokv.server.database.Database;
 import io.nokv.sql.api.Topology;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -80,15 +78,13 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
     private final Horizon horizon;
     private final Leaderships leaderships;
     private final Coordinator coordinator;
-    private final Map<Long, RegionDescriptor> known = new ConcurrentHashMap<>();
+    private final RegionMap known = new RegionMap();
     private final Map<Long, NodeRegion> regions = new ConcurrentHashMap<>();
     /** Mounts keep their numbers for ever. */
     private final Map<String, Long> numbers = new ConcurrentHashMap<>();
     private final Map<String, Place> places = new ConcurrentHashMap<>();
     private final Map<String, Namespace> leaders = new ConcurrentHashMap<>();
     private final Namespace leaderOfFirst;
-    /** By range. */
-    private volatile List<RegionDescriptor> ordered = List.of();
     private volatile RaftStore store;
     private volatile boolean closed;
 
@@ -131,21 +127,8 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
 
     @Override
     public void changed(RegionDescriptor region) {
-        RegionDescriptor now = known.merge(region.id(), region, NodeRegions::newer);
-        NodeRegion open = regions.get(region.id());
-        if (open != null) {
-            open.changed(now);
-        }
-        order();
+        known.changed(region);
         leaderships.changed(region);
-    }
-
-    /** What is told from different flows need not come in order. */
-    private static RegionDescriptor newer(RegionDescriptor before, RegionDescriptor after) {
-        boolean isOlder = after.epoch().version() < before.epoch().version()
-                || after.epoch().version() == before.epoch().version()
-                        && after.epoch().confVersion() < before.epoch().confVersion();
-        return isOlder ? before : after;
     }
 
     @Override
@@ -161,25 +144,14 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
 
     @Override
     public void gone(RegionDescriptor region) {
-        known.remove(region.id());
-        order();
-    }
-
-    private synchronized void order() {
-        List<RegionDescriptor> now = known.values().stream()
-                .sorted(Comparator.comparing((RegionDescriptor region) -> region.range().from(),
-                        Arrays::compareUnsigned))
-                .toList();
-        if (!now.equals(ordered)) {
-            ordered = now;
-        }
+        known.gone(region);
     }
 
     // ---- regions -------------------------------------------------------------------------------------------------
 
     /** By range. */
     List<RegionDescriptor> all() {
-        return ordered;
+        return known.ordered();
     }
 
     /** OVERLOADED when this node has no replica of it yet. */
@@ -193,10 +165,11 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
             throw new NokvException(FailureCode.OVERLOADED, "this node has no replica of region " + id + " yet");
         }
         return regions.computeIfAbsent(id, _ -> {
-            PresentVersion present = new PresentVersion(id, () -> ledStore(id), () -> leaderAddress(id), nodes, ports);
+            PresentVersion present = new PresentVersion(id, () -> ledStore(id), () -> leaderAddress(id),
+                    () -> successor(id), nodes, ports);
             ReplicaKv replica = new ReplicaKv(engine, store, id, present,
                     version -> new LeaderRows(id, version, () -> leaderAddress(id), nodes, ports), ports, horizon);
-            return new NodeRegion(region, replica, rows -> reads(id, rows));
+            return new NodeRegion(id, replica, rows -> reads(id, rows));
         });
     }
 
@@ -205,15 +178,22 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
             return NamespaceExecutor.start(rows, ports, options, names());
         }
         NamespaceExecutor first = NamespaceExecutor.start(rows, ports, options);
-        first.keepUsersWhile(() -> ledStore(id) == null && leaderAddress(id) == null);
+        first.keepUsersWhile(() -> ledStore(id) == null && !hearsLeader(id));
         return first;
+    }
+
+    /** A node that does not vote never gives its leader up. */
+    private boolean hearsLeader(long id) {
+        RegionStatus status = store.status(id);
+        return status != null && leaderAddress(id) != null
+                && store.silentNanos(status.leaderStoreId()) < RegionKeeper.SILENT_NANOS;
     }
 
     /** A node that has just started gets it soon; null when that takes too long. */
     private RegionDescriptor awaitFirst() {
         WaitFree.refuse();
         Patience patience = new Patience(ports);
-        while ((store == null || !known.containsKey(FIRST)) && !closed
+        while ((store == null || known.get(FIRST) == null) && !closed
                 && !patience.isOver()) {
             patience.pause();
             if (store != null) {
@@ -257,7 +237,7 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
     ListRegionsResponse list() {
         SortedMap<String, Long> names = mounts();
         ListRegionsResponse.Builder all = ListRegionsResponse.newBuilder();
-        for (RegionDescriptor region : ordered) {
+        for (RegionDescriptor region : known.ordered()) {
             RegionStatus status = store.status(region.id());
             Region.Builder one = all.addRegionsBuilder().setId(region.id());
             region.peers().stream().map(Peer::storeId).sorted().forEach(one::addMembers);
@@ -304,12 +284,14 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
         };
     }
 
-    /** Gives a mount a region of its own, when this node leads the one that it is in. */
-    TopologyOutcome split(String mount) {
-        long number = number(mount);
-        RegionDescriptor region = regionOf(mount, number);
-        List<byte[]> cuts = MountRegions.cuts(region.range(), number);
-        return cuts.isEmpty() ? new TopologyOutcome.Done(List.of(region)) : leaderships.cut(region.id(), cuts);
+    Leaderships leaderships() {
+        return leaderships;
+    }
+
+    /** The region that one was merged into; null when it was not. */
+    NodeRegion successor(long id) {
+        RegionDescriptor next = known.successor(id);
+        return next == null ? null : region(next.id());
     }
 
     // ---- transactions over several regions -----------------------------------------------------------------------
@@ -334,12 +316,12 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
         if (kv == null) {
             throw new NokvException(FailureCode.OVERLOADED, "this node does not lead region " + region.id());
         }
-        return kv.shared().status(txns);
+        return kv.shared().status(of, txns);
     }
 
     private RegionDescriptor regionOf(byte[] key) {
         byte[] place = VersionedKey.escapedBeginning(key);
-        return ordered.stream().filter(region -> region.range().contains(place)).findFirst()
+        return known.ordered().stream().filter(region -> region.range().contains(place)).findFirst()
                 .orElseThrow(
                         () -> new NokvException(FailureCode.OVERLOADED, "this node has no replica of a region yet"));
     }
@@ -417,7 +399,7 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
         return numbers.containsKey(mount) || home().names().number(mount) != 0;
     }
 
-    private long number(String mount) {
+    long number(String mount) {
         Long number = numbers.get(mount);
         if (number != null) {
             return number;
@@ -430,8 +412,8 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
         return asked;
     }
 
-    private RegionDescriptor regionOf(String mount, long number) {
-        for (RegionDescriptor region : ordered) {
+    RegionDescriptor regionOf(String mount, long number) {
+        for (RegionDescriptor region : known.ordered()) {
             if (MountRegions.has(region.range(), number)) {
                 return region;
             }
@@ -442,7 +424,7 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
     /** MOUNT_NOT_FOUND; OVERLOADED when it is not here yet. */
     private <T> T inRegionOf(String mount, Function<NodeRegion, T> action) {
         try {
-            List<RegionDescriptor> now = ordered;
+            List<RegionDescriptor> now = known.ordered();
             Place place = places.get(mount);
             if (place == null || place.regions != now) {
                 place = new Place(now, region(regionOf(mount, number(mount)).id()));
@@ -495,33 +477,21 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
     }
 
     boolean isOne() {
-        List<RegionDescriptor> now = ordered;
-        return now.isEmpty() || now.size() == 1 && isWhole(now);
-    }
-
-    /** Whether they have every mount: of a region that is cut this node hears part by part. */
-    private static boolean isWhole(List<RegionDescriptor> regions) {
-        byte[] next = {};
-        for (RegionDescriptor region : regions) {
-            if (next == null || !Arrays.equals(next, region.range().from())) {
-                return false;
-            }
-            next = region.range().to();
-        }
-        return next == null;
+        List<RegionDescriptor> now = known.ordered();
+        return now.isEmpty() || now.size() == 1 && RegionMap.isWhole(now);
     }
 
     /** All of them, by range; waits for those that are to come. OVERLOADED when that takes too long. */
     private List<RegionDescriptor> awaitAll() {
         Patience patience = new Patience(ports);
-        List<RegionDescriptor> now = ordered;
-        while (!isWhole(now)) {
+        List<RegionDescriptor> now = known.ordered();
+        while (!RegionMap.isWhole(now)) {
             if (patience.isOver()) {
                 throw new NamespaceException(Reason.OVERLOADED, "this node has no replica of some mounts yet");
             }
             patience.pause();
             look();
-            now = ordered;
+            now = known.ordered();
         }
         return now;
     }
@@ -581,7 +551,7 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
 
     /** Waits until the replicas of this node have everything that was acknowledged before. */
     private void catchUp() {
-        ordered.stream().filter(region -> region.id() != FIRST)
+        known.ordered().stream().filter(region -> region.id() != FIRST)
                 .forEach(region -> region(region.id()).rows().readVersion());
     }
 
@@ -596,7 +566,7 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
 
         @Override
         public LocalNamespace only() {
-            if (ordered.isEmpty()) {
+            if (known.ordered().isEmpty()) {
                 awaitAll();
             }
             return isOne() ? home() : null;

@@ -18,6 +18,7 @@ final class PresentVersion implements ReplicaKv.Leader {
     private final long region;
     private final Supplier<LocalKv> here;
     private final Supplier<String> leaderAddress;
+    private final Supplier<NodeRegion> successor;
     private final Nodes nodes;
     private final Ports ports;
 
@@ -25,8 +26,11 @@ final class PresentVersion implements ReplicaKv.Leader {
      * @param region whose version
      * @param here the store of this node while it leads; else null
      * @param leaderAddress where another node that leads is reached; null when there is none
+     * @param successor the region that this one was merged into; null while it exists
      */
-    PresentVersion(long region, Supplier<LocalKv> here, Supplier<String> leaderAddress, Nodes nodes, Ports ports) {
+    PresentVersion(long region, Supplier<LocalKv> here, Supplier<String> leaderAddress, Supplier<NodeRegion> successor,
+            Nodes nodes, Ports ports) {
+        this.successor = successor;
         this.region = region;
         this.here = here;
         this.leaderAddress = leaderAddress;
@@ -43,13 +47,19 @@ final class PresentVersion implements ReplicaKv.Leader {
             if (position != null) {
                 return position;
             }
-            if (patience.isOver()) {
+            if (patience.isOver() || successor.get() != null) {
                 throw new NokvException(FailureCode.OVERLOADED, region == NodeRegions.FIRST
                         ? "no node of the cluster leads"
                         : "no node of the cluster leads region " + region);
             }
             patience.pause();
         }
+    }
+
+    @Override
+    public ReplicaKv successor() {
+        NodeRegion next = successor.get();
+        return next == null ? null : next.rows();
     }
 
     @Override

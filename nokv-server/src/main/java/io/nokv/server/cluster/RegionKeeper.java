@@ -1,144 +1,150 @@
 package io.nokv.server.cluster;
 
+import io.grpc.StatusRuntimeException;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.port.Scheduler;
+import io.nokv.base.port.Ports;
+import io.nokv.kv.LocalKv;
 import io.nokv.kv.members.Member;
 import io.nokv.kv.members.MemberList;
+import io.nokv.kv.members.Scheduling;
 import io.nokv.lsm.Engine;
-import io.nokv.raft.region.Peer;
-import io.nokv.raft.region.Peer.Role;
-import io.nokv.raft.region.RegionDescriptor;
-import io.nokv.raft.store.PeerChange;
+import io.nokv.proto.cluster.v1.ListOperatorsResponse;
+import io.nokv.proto.cluster.v1.OperatorStatus;
+import io.nokv.raft.region.RegionHeader;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.store.TopologyOutcome;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 
 /**
- * Looks after the regions that this node leads, but for the first: each has its replicas where the first one has them, and the nodes lead about as
- * many regions each. Thread-safe.
+ * Carries out the {@linkplain ClusterView#operators operators} of the regions that this node leads, and remembers the last ones. Members and
+ * leadership of the first region are left to {@link io.nokv.kv.members.MemberKeeper}. Thread-safe.
  */
 final class RegionKeeper implements AutoCloseable {
     private static final long LOOK_NANOS = 500_000_000L;
-
     /** Who is silent for so long is not given a leadership. */
-    private static final long SILENT_NANOS = 2_000_000_000L;
-
+    static final long SILENT_NANOS = 2_000_000_000L;
     /** A leadership is not moved before it has lasted for so many looks. */
     private static final int SETTLED = 6;
-
+    private static final int MOST_DONE = 20;
+    private static final String PENDING = "pending";
     private static final System.Logger LOG = System.getLogger(RegionKeeper.class.getName());
 
     private final NodeRegions regions;
     private final RaftStore store;
     private final Engine engine;
-    private final Scheduler scheduler;
+    private final Ports ports;
+    private final LongPredicate hasSpace;
+    private final RangeChanges ranges;
     /** For how many looks this node has led a region. */
     private final Map<Long, Integer> led = new HashMap<>();
+    private final Map<Long, RegionLoad> loads = new HashMap<>();
+    /** Guarded by this, as the next. */
+    private final Map<Operator, OperatorStatus> due = new LinkedHashMap<>();
+    private final Deque<OperatorStatus> done = new ArrayDeque<>();
     private volatile boolean closed;
 
-    private RegionKeeper(NodeRegions regions, RaftStore store, Engine engine, Scheduler scheduler) {
+    private RegionKeeper(NodeRegions regions, RaftStore store, Engine engine, Ports ports, LongPredicate hasSpace,
+            RangeChanges ranges) {
         this.regions = regions;
         this.store = store;
         this.engine = engine;
-        this.scheduler = scheduler;
+        this.ports = ports;
+        this.hasSpace = hasSpace;
+        this.ranges = ranges;
     }
 
-    /** @param engine of the node, which has the rows of members */
-    static RegionKeeper start(NodeRegions regions, RaftStore store, Engine engine, Scheduler scheduler) {
-        RegionKeeper keeper = new RegionKeeper(regions, store, engine, scheduler);
-        scheduler.execute("region-keeper", keeper::run);
+    /**
+     * @param engine of the node, which has the rows of members
+     * @param hasSpace asks another node
+     */
+    static RegionKeeper start(NodeRegions regions, RaftStore store, Engine engine, Ports ports, LongPredicate hasSpace,
+            RangeChanges ranges) {
+        RegionKeeper keeper = new RegionKeeper(regions, store, engine, ports, hasSpace, ranges);
+        ports.scheduler().execute("region-keeper", keeper::run);
         return keeper;
     }
 
     private void run() {
         while (!closed) {
-            regions.look();
-            if (!regions.isOne()) {
+            try {
+                regions.look();
                 look();
+            } catch (NokvException | StatusRuntimeException e) {
+                // The engine closes, or this node leads no more: the next leader goes on.
+                LOG.log(System.Logger.Level.DEBUG, "regions are not looked after now", e);
             }
-            scheduler.pause(LOOK_NANOS);
+            ports.scheduler().pause(LOOK_NANOS);
         }
     }
 
     private void look() {
-        try {
-            RegionStatus first = store.status(NodeRegions.FIRST);
-            List<RegionStatus> mine = store.regions().stream()
-                    .filter(region -> region.isLeader() && region.region() != null
-                            && region.regionId() != NodeRegions.FIRST)
-                    .toList();
-            led.keySet().retainAll(mine.stream().map(RegionStatus::regionId).toList());
-            if (first == null || first.region() == null) {
-                return;
+        Scheduling scheduling = Scheduling.read(engine);
+        SortedMap<Long, ClusterView.RegionView> seen = regions(scheduling);
+        if (!seen.containsKey(NodeRegions.FIRST)) {
+            return;
+        }
+        MemberList members = MemberList.read(engine);
+        Set<Long> eligible = members.byId().values().stream().filter(member -> member.state() == Member.State.ACTIVE)
+                .map(Member::id).filter(this::isAlive).collect(Collectors.toSet());
+        List<Operator> operators = new ClusterView(store.storeId(), seen, members, eligible, scheduling).operators();
+        if (operators.stream().anyMatch(Operator.TransferLeader.class::isInstance)) {
+            // A node without space would hand the leadership back at once.
+            eligible = eligible.stream().filter(hasSpace::test).collect(Collectors.toSet());
+            operators = new ClusterView(store.storeId(), seen, members, eligible, scheduling).operators();
+        }
+        show(operators, scheduling);
+        for (Operator operator : operators) {
+            if (state(operator, scheduling).equals(PENDING)
+                    && carryOut(operator, seen.get(operator.region()).descriptor().header())) {
+                LOG.log(System.Logger.Level.INFO, "operator {0} is done: {1}", operator.id(), operator.what());
+                finished(operator);
+                // It takes a moment until all nodes see that.
+                led.clear();
+                loads.remove(operator.region());
             }
-            for (RegionStatus region : mine) {
-                led.merge(region.regionId(), 1, Integer::sum);
-                List<PeerChange> changes = changes(first.region(), region.region(), store.storeId());
-                if (changes == null) {
-                    handOver(region.region(), first.region());
-                } else if (!changes.isEmpty()) {
-                    change(region.region(), changes);
-                }
-            }
-            balance(mine);
-        } catch (NokvException e) {
-            // The engine closes, or this node leads no more: the next leader goes on.
-            LOG.log(System.Logger.Level.DEBUG, "regions are not looked after now", e);
         }
     }
 
-    /**
-     * What makes the members of {@code own} those of {@code first}: nothing while either changes; null when the leader itself is to go.
-     *
-     * @param leader of {@code own}
-     */
-    static List<PeerChange> changes(RegionDescriptor first, RegionDescriptor own, long leader) {
-        List<PeerChange> changes = new ArrayList<>();
-        if (isChanging(first) || isChanging(own)) {
-            return changes;
+    private SortedMap<Long, ClusterView.RegionView> regions(Scheduling scheduling) {
+        List<RegionStatus> all = store.regions().stream().filter(region -> region.region() != null).toList();
+        List<Long> mine = all.stream().filter(RegionStatus::isLeader).map(RegionStatus::regionId).toList();
+        led.keySet().retainAll(mine);
+        loads.keySet().retainAll(mine);
+        SortedMap<Long, ClusterView.RegionView> seen = new TreeMap<>();
+        for (RegionStatus region : all) {
+            long id = region.regionId();
+            seen.put(id, region.isLeader()
+                    ? new ClusterView.RegionView(region.region(), store.storeId(),
+                            led.merge(id, 1, Integer::sum) >= SETTLED, load(id, scheduling))
+                    : new ClusterView.RegionView(region.region(), region.leaderStoreId(), false, Map.of()));
         }
-        for (Peer peer : first.peers()) {
-            Peer here = own.peerOn(peer.storeId());
-            if (here == null) {
-                return List.of(new PeerChange.AddLearner(peer.storeId()));
-            }
-            if (here.role() == Role.LEARNER && peer.role() == Role.VOTER) {
-                changes.add(new PeerChange.Promote(peer.storeId()));
-            }
-        }
-        for (Peer peer : own.peers()) {
-            if (first.peerOn(peer.storeId()) == null) {
-                if (peer.storeId() == leader) {
-                    return null;
-                }
-                changes.add(new PeerChange.Remove(peer.storeId()));
-            }
-        }
-        return changes;
+        return seen;
     }
 
-    private static boolean isChanging(RegionDescriptor region) {
-        return region.peers().stream().anyMatch(peer -> peer.role() != Role.VOTER && peer.role() != Role.LEARNER);
-    }
-
-    private void change(RegionDescriptor region, List<PeerChange> changes) {
-        TopologyOutcome outcome = store.changePeers(region.header(), changes).await();
-        if (outcome instanceof TopologyOutcome.Done) {
-            LOG.log(System.Logger.Level.INFO, "the members of region {0} change: {1}",
-                    String.valueOf(region.id()), changes);
+    private Map<String, Long> load(long region, Scheduling scheduling) {
+        LocalKv kv = scheduling.splitAbove() == 0 ? null : regions.ledStore(region);
+        if (kv != null) {
+            try {
+                RegionLoad load = loads.computeIfAbsent(region, _ -> new RegionLoad());
+                load.sample(kv);
+                return load.commitsPerSecond();
+            } catch (NokvException e) {
+                LOG.log(System.Logger.Level.DEBUG, "the load of a region is counted anew", e);
+            }
         }
-    }
-
-    private void handOver(RegionDescriptor region, RegionDescriptor first) {
-        region.peers().stream().filter(peer -> peer.role() == Role.VOTER && peer.storeId() != store.storeId()
-                && first.peerOn(peer.storeId()) != null).map(Peer::storeId).filter(this::isAlive).findFirst()
-                .ifPresent(id -> store.transferLeader(region.header(), id).await());
+        loads.remove(region);
+        return Map.of();
     }
 
     private boolean isAlive(long id) {
@@ -146,37 +152,53 @@ final class RegionKeeper implements AutoCloseable {
         return silent >= 0 && silent < SILENT_NANOS;
     }
 
-    /** Gives one away when another node leads at least two fewer, or when this one is to lead none. */
-    private void balance(List<RegionStatus> mine) {
-        Map<Long, Integer> leaders = new TreeMap<>();
-        for (RegionStatus region : store.regions()) {
-            leaders.merge(region.isLeader() ? store.storeId() : region.leaderStoreId(), 1, Integer::sum);
+    private boolean carryOut(Operator operator, RegionHeader region) {
+        boolean isFirst = operator.region() == NodeRegions.FIRST;
+        return switch (operator) {
+            case Operator.ChangePeers change ->
+                !isFirst && store.changePeers(region, change.changes()).await() instanceof TopologyOutcome.Done;
+            case Operator.TransferLeader move ->
+                !isFirst && store.transferLeader(region, move.to()).await() instanceof TopologyOutcome.Done;
+            case Operator.Split split -> {
+                ranges.split(split.mount(), true);
+                yield true;
+            }
+        };
+    }
+
+    private static String state(Operator operator, Scheduling scheduling) {
+        if (!Operator.isOptional(operator.kind())) {
+            return PENDING;
         }
-        MemberList members = MemberList.read(engine);
-        boolean isDrained = !mayLead(members.get(store.storeId()));
-        int own = leaders.getOrDefault(store.storeId(), 0);
-        for (RegionStatus region : mine) {
-            if (led.getOrDefault(region.regionId(), 0) < SETTLED) {
-                continue;
-            }
-            Long to = region.region().peers().stream()
-                    .filter(peer -> peer.role() == Role.VOTER && peer.storeId() != store.storeId()).map(Peer::storeId)
-                    .filter(id -> isAlive(id) && mayLead(members.get(id)))
-                    .min(Comparator.comparing(id -> leaders.getOrDefault(id, 0))).orElse(null);
-            if (to != null && (isDrained || own - leaders.getOrDefault(to, 0) >= 2)) {
-                if (store.transferLeader(region.region().header(), to).await() instanceof TopologyOutcome.Done) {
-                    LOG.log(System.Logger.Level.INFO, "node {0} leads region {1} now", to,
-                            String.valueOf(region.regionId()));
-                }
-                // It takes a moment until all nodes see that.
-                led.clear();
-                return;
-            }
+        return scheduling.cancelled().contains(operator.id()) ? "cancelled" : scheduling.paused() ? "paused" : PENDING;
+    }
+
+    private synchronized void show(List<Operator> operators, Scheduling scheduling) {
+        due.keySet().retainAll(operators);
+        for (Operator operator : operators) {
+            due.merge(operator, status(operator, state(operator, scheduling)),
+                    (before, now) -> before.getState().equals(now.getState()) ? before : now);
         }
     }
 
-    private static boolean mayLead(Member member) {
-        return member == null || member.state() == Member.State.ACTIVE;
+    private synchronized void finished(Operator operator) {
+        due.remove(operator);
+        done.addLast(status(operator, "done"));
+        if (done.size() > MOST_DONE) {
+            done.removeFirst();
+        }
+    }
+
+    private OperatorStatus status(Operator operator, String state) {
+        return OperatorStatus.newBuilder().setId(operator.id()).setWhat(operator.what()).setState(state)
+                .setSinceMillis(ports.clock().wallMillis()).build();
+    }
+
+    /** Those of this node. */
+    synchronized ListOperatorsResponse operators() {
+        Scheduling scheduling = Scheduling.read(engine);
+        return ListOperatorsResponse.newBuilder().addAllOperators(done).addAllOperators(due.values())
+                .setPaused(scheduling.paused()).setSplitAbove(scheduling.splitAbove()).build();
     }
 
     @Override

@@ -6,18 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.proto.cluster.v1.ListOperatorsRequest;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.Region;
@@ -39,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -88,7 +88,7 @@ class RegionsTest {
     }
 
     /** Somebody changes it all the time, at the node that gives it away. */
-    private void splitWhileItChanges(String mount) {
+    private void whileItChanges(String mount, Runnable action) {
         AtomicBoolean over = new AtomicBoolean();
         String leader = cluster.node(cluster.leader()).grpcAddress();
         try (NamespaceClient busy = NamespaceClient.connect(NamespaceClientOptions.of(leader, 1))) {
@@ -99,10 +99,7 @@ class RegionsTest {
                     busy.apply(new Mutation.Unlink(mount, Namespace.ROOT_INODE, name), null);
                 }
             });
-            // Whoever asks while a cut is under way hears of the same region.
-            CompletableFuture<Void> again = CompletableFuture.runAsync(() -> split(mount), Thread::startVirtualThread);
-            split(mount);
-            again.join();
+            action.run();
             over.set(true);
             changes.join();
         }
@@ -135,7 +132,13 @@ class RegionsTest {
     @Test
     void mountsAreUsedAsBefore() throws Exception {
         try (NamespaceView before = cluster.follower().regions().clients().view(0)) {
-            splitWhileItChanges("b");
+            whileItChanges("b", () -> {
+                // Whoever asks while a cut is under way hears of the same region.
+                CompletableFuture<Void> again = CompletableFuture.runAsync(() -> split("b"),
+                        Thread::startVirtualThread);
+                split("b");
+                again.join();
+            });
             assertEquals(List.of("a", "b", "c", "default"), before.mounts().stream().map(Mount::name).toList());
             assertNotNull(before.lookup("b", Namespace.ROOT_INODE, FileName.of("before")));
         }
@@ -302,6 +305,110 @@ class RegionsTest {
             assertEquals(expected, heard);
             expected.addFirst("before");
             assertEquals(expected, names("b"));
+        }
+    }
+
+    private CapturedRun command(String... words) {
+        return CapturedRun
+                .of(Stream.concat(Stream.of(words), Stream.of("--addr", cluster.address(2))).toArray(String[]::new));
+    }
+
+    @Test
+    void watchesAndReadersGoOnThroughASplitAndMerges() throws SQLException {
+        long cursor = client.readVersion();
+        try (Namespace.Watch live = client.watchSubtree("b", Namespace.ROOT_INODE, cursor)) {
+            create("b", "one");
+            whileItChanges("b", () -> split("b"));
+            create("b", "two");
+            try (NamespaceView before = cluster.follower().regions().clients().view(0)) {
+                assertNotNull(before.lookup("b", Namespace.ROOT_INODE, FileName.of("one")));
+                for (String mount : List.of("c", "b")) {
+                    whileItChanges("b",
+                            () -> command("cluster", "merge", Long.toString(regionOf(mount).getId())).expect(0));
+                    create("b", "merged " + mount);
+                }
+                assertNotNull(before.lookup("b", Namespace.ROOT_INODE, FileName.of("two")));
+            }
+            try (Namespace.Watch late = client.watch("b", Namespace.ROOT_INODE, cursor, 100)) {
+                List<WatchEvent> heard = until("merged b", live);
+                assertEquals(heard, until("merged b", late));
+                assertEquals(List.of("one", "two", "merged c", "merged b"),
+                        heard.stream().map(event -> event.name().toString()).filter(name -> !name.equals("passing"))
+                                .toList());
+            }
+        }
+        try (Connection b = connect("b")) {
+            assertEquals("5", query(b, "SELECT count(*) FROM entries"));
+            assertEquals("1", query(b, "SELECT count(DISTINCT region) FROM regions"));
+        }
+        assertEquals(5, client.quota("b", Namespace.ROOT_INODE).usedInodes());
+        assertTrue(command("cluster", "merge", "1").expect(1).err().contains("is the first"));
+        assertTrue(command("cluster", "merge", "7").expect(1).err().contains("there is no region 7"));
+        assertTrue(Stream.of(1, 2, 3).anyMatch(node -> CapturedRun.of("execution", "--addr", cluster.address(node))
+                .expect(0).out().contains("merge")));
+        aBackupIsOneDatabase();
+    }
+
+    private static List<WatchEvent> until(String last, Namespace.Watch watch) {
+        List<WatchEvent> heard = new ArrayList<>();
+        while (heard.isEmpty() || !heard.getLast().name().toString().equals(last)) {
+            WatchEvent event = watch.next(1_000);
+            if (event != null) {
+                heard.add(event);
+            }
+        }
+        return heard;
+    }
+
+    @Test
+    void aHotRegionIsSplitUnlessPeopleObject() {
+        command("cluster", "operators", "--pause", "--split-above", "1").expect(0);
+        changeTwoMountsUntilTheSplitIs("paused");
+        command("cluster", "operators", "--resume", "--cancel", "split-hot-region:1").expect(0);
+        changeTwoMountsUntilTheSplitIs("cancelled");
+        assertEquals(regionOf("a").getId(), regionOf("b").getId());
+        assertTrue(command("cluster", "operators", "--cancel", "change-peers:1").expect(1).err()
+                .contains("can be cancelled"));
+        command("cluster", "operators", "--resume").expect(0);
+        changeTwoMountsUntilTheSplitIs("done");
+        while (regionOf("a").getId() == regionOf("b").getId()) {
+            Thread.yield();
+        }
+    }
+
+    private void changeTwoMountsUntilTheSplitIs(String state) {
+        while (cluster.ask(node -> node.listOperators(ListOperatorsRequest.getDefaultInstance())).getOperatorsList()
+                .stream()
+                .noneMatch(one -> one.getId().equals("split-hot-region:1") && one.getState().equals(state))) {
+            for (String mount : List.of("a", "b")) {
+                create(mount, "passing");
+                unlink(client, mount, "passing");
+            }
+        }
+    }
+
+    @Test
+    void aNodeWithoutALeaderAnswersWhoAcceptsStaleness() throws SQLException {
+        split("b");
+        ClusterNode last = cluster.node(cluster.join("gateway"));
+        TestCluster.awaitReads(last);
+        String url = "jdbc:nokv://" + last.jdbcAddress() + "/b?statementTimeoutMillis=500&maxStalenessMillis=";
+        try (NamespaceClient there = NamespaceClient.connect(NamespaceClientOptions.of(last.grpcAddress(), 1))) {
+            while (last.regions().all().size() < 3) {
+                Thread.yield();
+            }
+            assertEquals(List.of("before"), names(there, "b"));
+            try (Connection strict = DriverManager.getConnection(url + 1)) {
+                List.of(1, 2, 3).forEach(cluster::stop);
+                assertThrows(SQLException.class, () -> query(strict, "SELECT name FROM entries"));
+            }
+            assertEquals(List.of("before"),
+                    CallContext.PLAIN.withMaxStalenessMillis(600_000).call(() -> names(there, "b")));
+            try (Connection lenient = DriverManager.getConnection(url.replace("=500", "=0") + 600_000)) {
+                assertEquals("before", query(lenient, "SELECT name FROM entries WHERE parent = INODE_OF('/')"));
+            }
+            assertEquals("22023",
+                    assertThrows(SQLException.class, () -> DriverManager.getConnection(url + 600_001)).getSQLState());
         }
     }
 }

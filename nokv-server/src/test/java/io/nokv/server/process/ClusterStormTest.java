@@ -52,6 +52,7 @@ class ClusterStormTest {
 
     private enum Fault {
         KILL, KILL_ALL, STAND_STILL, CUT_OFF, CUT_ONE_WAY, CLOCK_STEP, DISK_FULL, DISK_LOST, DRAIN, REMOVE, SPLIT,
+        MERGE,
         UPGRADE
     }
 
@@ -144,7 +145,7 @@ class ClusterStormTest {
         return switch (fault) {
             case DISK_FULL -> cluster.disksFill();
             case UPGRADE -> cluster.isMixed();
-            case SPLIT -> !cluster.isMixed();
+            case SPLIT, MERGE -> !cluster.isMixed();
             default -> true;
         };
     }
@@ -205,6 +206,7 @@ class ClusterStormTest {
             }
             case REMOVE -> cluster.remove(node);
             case UPGRADE -> cluster.upgrade(node);
+            case MERGE -> cluster.merge(random);
             case SPLIT -> cluster.split(MOUNTS.get(random.nextInt(1, MOUNTS.size())));
         }
     }

@@ -7,15 +7,18 @@ import io.grpc.StatusRuntimeException;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeBlockingStub;
 import io.nokv.proto.cluster.v1.DrainMemberRequest;
 import io.nokv.proto.cluster.v1.ListMembersRequest;
+import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.MemberRole;
+import io.nokv.proto.cluster.v1.MergeRegionRequest;
+import io.nokv.proto.cluster.v1.Region;
 import io.nokv.proto.cluster.v1.RemoveMemberRequest;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
-import io.nokv.server.cluster.HeldPorts;
-import io.nokv.server.cluster.Nodes;
 import io.nokv.raft.admin.AdminException;
 import io.nokv.raft.admin.RaftAdminClient;
 import io.nokv.raft.region.Peer;
+import io.nokv.server.cluster.HeldPorts;
+import io.nokv.server.cluster.Nodes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -261,6 +265,15 @@ final class StormCluster implements AutoCloseable {
     /** Gives a mount a region of its own, if it has none yet. */
     void split(String mount) {
         ask(any -> any.splitMount(SplitMountRequest.newBuilder().setMount(mount).build()));
+    }
+
+    /** Merges some region into the one before it, if there are several. */
+    void merge(RandomGenerator random) {
+        List<Region> all = ask(any -> any.listRegions(ListRegionsRequest.getDefaultInstance())).getRegionsList();
+        if (all.size() > 1) {
+            long id = all.get(random.nextInt(1, all.size())).getId();
+            ask(any -> any.mergeRegion(MergeRegionRequest.newBuilder().setRegionId(id).build()));
+        }
     }
 
     /** Asks one node after the other until one answers. */

@@ -21,12 +21,14 @@ import io.nokv.lsm.WriteBatch.Op;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.Applier;
 import io.nokv.raft.store.ApplyReader;
+import io.nokv.raft.store.RaftStore;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Mistakes that transactions over several regions invite, made around the classes that carry them out. The checks must find each. The rows that are
@@ -69,7 +71,7 @@ enum PlantedBug {
     /** A region says that it has no part, and takes one afterwards. */
     ABSENT_PARTS_MAY_COME {
         @Override
-        List<Status> status(LocalKv kv, List<SharedTxn> txns) {
+        List<Status> status(LocalKv kv, byte[] of, List<SharedTxn> txns) {
             return txns.stream().map(txn -> written(kv, txn)).toList();
         }
 
@@ -113,7 +115,24 @@ enum PlantedBug {
     CUTS_FORGET_TIMESTAMPS {
         @Override
         Engine engine(Engine right) {
-            return without(right, FenceKey.TIMESTAMPS);
+            return without(right, key -> endsWith(key, fenceKey(FenceKey.TIMESTAMPS)));
+        }
+    },
+    /** A region that has got the rows of another does not go on above the versions at which they were read and written there. */
+    MERGES_FORGET_TIMESTAMPS {
+        @Override
+        Engine engine(Engine right) {
+            byte[] fence = fenceKey(FenceKey.TIMESTAMPS);
+            return without(right, key -> endsWith(key, fence) && RaftStore.regionsIn(right).stream()
+                    .noneMatch(region -> Arrays.equals(key, Bytes.concat(region.range().from(), fence))));
+        }
+    },
+    /** A leader takes reads and changes at versions that the one before it has collected. */
+    LEADERS_FORGET_THE_SAFE_POINT {
+        @Override
+        Applier applier(Applier right) {
+            return new Changed(right,
+                    (_, op) -> op instanceof Op.Put put && endsWith(put.key(), FenceKey.SAFE_POINT.key()) ? null : op);
         }
     };
 
@@ -135,8 +154,8 @@ enum PlantedBug {
     }
 
     /** What a region says of its parts. */
-    List<Status> status(LocalKv kv, List<SharedTxn> txns) {
-        return kv.shared().status(txns);
+    List<Status> status(LocalKv kv, byte[] of, List<SharedTxn> txns) {
+        return kv.shared().status(of, txns);
     }
 
     /** What a leader says to a replica. */
@@ -181,13 +200,16 @@ enum PlantedBug {
                 rollback.startTs(), 0, rollback.commitTs(), false, null).encode());
     }
 
-    /** {@code right} as it was before anybody wrote this fence. */
-    private static Engine without(Engine right, FenceKey fence) {
-        byte[] hidden = Bytes.concat(new byte[]{0, 1}, fence.key());
+    private static byte[] fenceKey(FenceKey fence) {
+        return Bytes.concat(new byte[]{0, 1}, fence.key());
+    }
+
+    /** {@code right} as it was before anybody wrote some fences. */
+    private static Engine without(Engine right, Predicate<byte[]> hidden) {
         return (Engine) Proxy.newProxyInstance(Engine.class.getClassLoader(), new Class<?>[]{Engine.class},
                 (_, method, arguments) -> {
                     if (method.getName().equals("get") && arguments[0] == Family.DEFAULT
-                            && endsWith((byte[]) arguments[1], hidden)) {
+                            && hidden.test((byte[]) arguments[1])) {
                         return null;
                     }
                     try {

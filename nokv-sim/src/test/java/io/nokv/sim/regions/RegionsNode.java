@@ -30,10 +30,11 @@ import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.Applier;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
-import io.nokv.raft.store.ReadMode;
 import io.nokv.raft.store.RegionStatus;
+import io.nokv.raft.store.TopologyOutcome;
 import io.nokv.sim.store.StoreUser;
 import io.nokv.sim.world.SimNode;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -169,6 +170,28 @@ final class RegionsNode implements StoreUser {
         return led.names().all();
     }
 
+    /** Of the regions that it leads. */
+    void collectGarbage() {
+        for (Held held : List.copyOf(regions.values())) {
+            try {
+                if (held.led != null) {
+                    held.led.kv.collectGarbage();
+                }
+            } catch (NokvException e) {
+                // It leads no more, or its disk fails.
+                return;
+            }
+        }
+    }
+
+    /** Merges the region of a mount into the one before it. */
+    boolean merge(String mount) {
+        RegionDescriptor source = regionOf(mount);
+        return source.id() != FIRST && leaderships.merge(source.id(),
+                find(target -> Arrays.equals(target.range().to(), source.range().from()))
+                        .id()) instanceof TopologyOutcome.Done;
+    }
+
     Leaderships leaderships() {
         return leaderships;
     }
@@ -203,7 +226,7 @@ final class RegionsNode implements StoreUser {
         if (store == null) {
             throw new NokvException(FailureCode.OVERLOADED, "this node has only just started");
         }
-        return regions.computeIfAbsent(region, of -> new Held(new ReplicaKv(engine, store, of,
+        return regions.computeIfAbsent(region, of -> new Held(new ReplicaKv(story.bug().engine(engine), store, of,
                 (applied, heard, wanted) -> awaitPosition(of, applied, heard, wanted), null, node.ports(), horizon)));
     }
 
@@ -243,7 +266,7 @@ final class RegionsNode implements StoreUser {
             if (answer != null) {
                 return answer;
             }
-            if (node.clock().monotonicNanos() - begun > PATIENCE_NANOS) {
+            if (node.clock().monotonicNanos() - begun > PATIENCE_NANOS || store.status(region) == null) {
                 throw new NokvException(FailureCode.OVERLOADED, "no node of the cluster leads region " + region);
             }
             node.scheduler().pause(RETRY_NANOS);
@@ -279,7 +302,7 @@ final class RegionsNode implements StoreUser {
             return null;
         }
         if (position != null && applied < position.index()) {
-            store.read(store.status(region).region().header(), ReadMode.READ_INDEX);
+            store.tellCommit(region);
         }
         return position;
     }
@@ -294,20 +317,20 @@ final class RegionsNode implements StoreUser {
         List<Stores.Status> answers = leader == null
                 ? null
                 : leader == this
-                        ? status(region, txns)
-                        : story.wire().ask(this, leader, of -> of.status(region, txns));
+                        ? status(region, key, txns)
+                        : story.wire().ask(this, leader, of -> of.status(region, key, txns));
         if (answers == null) {
             throw new NokvException(FailureCode.OVERLOADED, "nobody answers for region " + region);
         }
         return answers;
     }
 
-    private List<Stores.Status> status(long region, List<SharedTxn> txns) {
+    private List<Stores.Status> status(long region, byte[] of, List<SharedTxn> txns) {
         LocalKv kv = leaderships.open(region);
         if (kv == null) {
             throw new NokvException(FailureCode.OVERLOADED, "this node does not lead region " + region);
         }
-        return story.bug().status(kv, txns);
+        return story.bug().status(kv, of, txns);
     }
 
     /** For another process. OVERLOADED when this one does not lead the region of {@code mount}. */

@@ -1,5 +1,10 @@
 package io.nokv.sim.regions;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Promise;
 import io.nokv.fsmeta.exec.ExecutorOptions;
 import io.nokv.fsmeta.exec.MountNames;
 import io.nokv.fsmeta.record.Keys;
@@ -27,12 +32,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /**
  * One run: a {@link Bank} in mounts that two or three regions have, whose leaders change, die, stand still and are cut off, as do those who
- * coordinate its transactions, between any two steps. In some runs a region is cut meanwhile. Then everything is repaired: soon nobody waits any more,
+ * coordinate its transactions, between any two steps. In some runs regions are cut and merged meanwhile, in some garbage is collected. Then everything is repaired: soon nobody waits any more,
  * and the history shows each transaction as a whole, at one version.
  */
 final class RegionsStory {
@@ -66,6 +72,9 @@ final class RegionsStory {
     private SortedMap<String, Long> numbers = new TreeMap<>();
     private boolean isOne = true;
     private int cuts;
+    private int merges;
+    private final boolean collects;
+    private boolean isStormOver;
 
     /** @param kept which faults of the seed's storm strike, by number; null: all */
     RegionsStory(World world, PlantedBug bug, List<Integer> kept) {
@@ -73,7 +82,9 @@ final class RegionsStory {
         this.bug = bug;
         this.random = world.entropy("regions");
         this.memtableBytes = random.between(4_000, random.chance(0.5) ? 20_000 : 200_000);
-        this.kvOptions = NamespaceStory.anyKvOptions(random).withSafePointIntervalMillis(random.between(500, 2_000));
+        this.collects = random.chance(0.3);
+        KvOptions any = NamespaceStory.anyKvOptions(random).withSafePointIntervalMillis(random.between(500, 2_000));
+        this.kvOptions = collects ? any.withRetentionMillis(random.between(300, 1_000)) : any;
         this.executorOptions = NamespaceStory.anyExecutorOptions(random);
         this.cluster = new StoreCluster(world, null, new RaftStoreOptions.Topology(0, 0, 50), this::user);
         this.wire = new Wire(cluster);
@@ -180,16 +191,20 @@ final class RegionsStory {
             found();
             wire.setCalm(false);
             bank.start((int) random.between(2, 5), random.between(1, 40) * 1_000_000);
-            if (random.chance(0.5)) {
-                world.driver().scheduler().execute("operator", () -> {
-                    pause(random.between(0, STORM_MILLIS));
-                    cut(mounts.getLast(), 20);
-                });
-            }
+            Promise<Void> operator = world.driver().scheduler().start("operator", this::operate);
+            Promise<Void> collector = world.driver().scheduler().start("collector", this::collect);
             cluster.suffer(faults, STORM_MILLIS);
+            isStormOver = true;
             cluster.repair();
             wire.setCalm(true);
+            operator.await();
+            collector.await();
             recover();
+            // Few merges get through a storm; the clocks are still wrong.
+            if (random.chance(0.3)) {
+                merge(mounts.get(1 + random.nextInt(2)));
+                recover();
+            }
             long since = world.nowNanos();
             pause(CALM_MILLIS);
             bank.requireShortWaits(since, LONGEST_WAIT_NANOS);
@@ -202,6 +217,7 @@ final class RegionsStory {
         tally.put("audits", bank.audits());
         tally.put("deaths between steps", wire.deaths());
         tally.put("cuts", cuts);
+        tally.put("merges", merges);
         tally.put("faults", faults.size());
         return tally;
     }
@@ -219,35 +235,72 @@ final class RegionsStory {
         });
         cluster.aim(register -> VersionedKey
                 .escapedBeginning(Keys.mountPrefix(number(mounts.get(register % mounts.size())))));
-        while (!cut(mounts.get(1), 1)) {
+        while (!cut(mounts.get(1))) {
             recover();
         }
         recover();
         isOne = false;
     }
 
-    /** Gives a mount a region of its own; false when that could not be. */
-    private boolean cut(String mount, int attempts) {
-        for (int i = 0; i < attempts; i++) {
-            for (RegionsNode node : up()) {
-                boolean[] done = {false};
-                if (node.leads(node.regionOf(mount).id())) {
-                    node.node().scheduler().start("cut", () -> done[0] = cut(node, mount)).await();
-                }
-                if (done[0]) {
-                    cuts++;
-                    return true;
-                }
+    private void operate() {
+        for (long left = random.between(0, 4); left > 0; left--) {
+            pause(random.between(0, STORM_MILLIS / 2));
+            String mount = mounts.get(random.nextInt(mounts.size()));
+            if (isStormOver) {
+                return;
+            } else if (random.chance(0.4)) {
+                cut(mount);
+            } else {
+                merge(mount);
             }
-            pause(100);
         }
-        return false;
+    }
+
+    private void merge(String mount) {
+        merges += atLeaderOf(mount, node -> node.merge(mount)) ? 1 : 0;
+    }
+
+    private void collect() {
+        while (collects && !isStormOver) {
+            pause(random.between(200, 1_000));
+            up().forEach(node -> on(node, node::collectGarbage));
+        }
+    }
+
+    /** Returns when it is done, or the process is gone. */
+    private void on(RegionsNode node, Runnable work) {
+        if (node.isUp()) {
+            Promise<Void> over = node.node().scheduler().start("operator", work);
+            while (!over.isDone() && node.node().isAlive()) {
+                pause(10);
+            }
+        }
+    }
+
+    private boolean atLeaderOf(String mount, Predicate<RegionsNode> change) {
+        boolean[] done = {false};
+        up().forEach(node -> on(node, () -> {
+            try {
+                done[0] = done[0] || node.leads(node.regionOf(mount).id()) && change.test(node);
+            } catch (NokvException e) {
+                assertEquals(FailureCode.OVERLOADED, e.code(), "it has no replica of the mount yet");
+            }
+        }));
+        return done[0];
+    }
+
+    /** Gives a mount a region of its own; false when that could not be. */
+    private boolean cut(String mount) {
+        boolean done = atLeaderOf(mount, node -> cut(node, mount));
+        cuts += done ? 1 : 0;
+        return done;
     }
 
     private boolean cut(RegionsNode node, String mount) {
         RegionDescriptor region = node.regionOf(mount);
         List<byte[]> at = MountRegions.cuts(region.range(), number(mount));
-        return at.isEmpty() || node.leaderships().cut(region.id(), at) instanceof TopologyOutcome.Done;
+        return at.isEmpty()
+                || node.leaderships().cut(region.id(), at, MountRegions::concerns) instanceof TopologyOutcome.Done;
     }
 
     /** Does it on a flow of the process that leads a region. */

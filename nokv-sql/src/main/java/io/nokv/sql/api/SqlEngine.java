@@ -20,8 +20,14 @@ public interface SqlEngine extends AutoCloseable {
      * @param principal who was let in, and what he may see decides; empty for everybody
      * @param zone in which times are read, written and taken apart; values of type TIMESTAMP are instants in any
      * @param ofPostgres whether the client is one of PostgreSQL, for which names of schemas are in lower case
+     * @param maxStalenessMillis a query outside a transaction may miss what was acknowledged within so long before it
      */
-    record SessionOptions(String mount, String user, String principal, ZoneId zone, boolean ofPostgres) {
+    record SessionOptions(String mount, String user, String principal, ZoneId zone, boolean ofPostgres,
+            long maxStalenessMillis) {
+        public SessionOptions(String mount, String user, String principal, ZoneId zone, boolean ofPostgres) {
+            this(mount, user, principal, zone, ofPostgres, 0);
+        }
+
         public SessionOptions(String mount, String user, String principal, ZoneId zone) {
             this(mount, user, principal, zone, false);
         }
@@ -37,7 +43,11 @@ public interface SqlEngine extends AutoCloseable {
         }
 
         public SessionOptions withZone(ZoneId other) {
-            return new SessionOptions(mount, user, principal, other, ofPostgres);
+            return new SessionOptions(mount, user, principal, other, ofPostgres, maxStalenessMillis);
+        }
+
+        public SessionOptions withMaxStalenessMillis(long millis) {
+            return new SessionOptions(mount, user, principal, zone, ofPostgres, millis);
         }
     }
 }

@@ -159,7 +159,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         try {
             session = engine.open(new SqlEngine.SessionOptions(mount,
                     context.principal().isEmpty() ? open.user() : context.principal(), context.principal(),
-                    open.zone()));
+                    open.zone()).withMaxStalenessMillis(open.maxStalenessMillis()));
             added = connections.add(new ClientConnection(ch.id, context.principal(), session,
                     open, options, connections.clock(), scheduler, keptFrames, connections.comesBack(ch.id)));
             if (!added) {

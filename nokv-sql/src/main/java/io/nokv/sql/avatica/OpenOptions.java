@@ -1,5 +1,6 @@
 package io.nokv.sql.avatica;
 
+import io.nokv.fsmeta.api.CallContext;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Map;
@@ -8,7 +9,7 @@ import java.util.TreeMap;
 
 /**
  * The properties with which a client opens a connection, read through an allowlist: user, mount, timeZone (or
- * timezone), instants, statementTimeoutMillis, and an empty password, which client tools send unasked. Everything else is
+ * timezone), instants, statementTimeoutMillis, maxStalenessMillis, and an empty password, which client tools send unasked. Everything else is
  * refused by name, because a property may name classes to load or files to read.
  *
  * @param zone of the session; UTC when the client names none
@@ -16,7 +17,8 @@ import java.util.TreeMap;
  *        Avatica's own client makes of them
  * @param statementTimeoutMillis 0 for none
  */
-record OpenOptions(String user, String mount, ZoneId zone, boolean instants, long statementTimeoutMillis) {
+record OpenOptions(String user, String mount, ZoneId zone, boolean instants, long statementTimeoutMillis,
+        long maxStalenessMillis) {
     private static final int MAX_LENGTH = 1_024;
 
     /** @param defaultTimeoutMillis when the client names none */
@@ -26,6 +28,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
         ZoneId zone = ZoneOffset.UTC;
         boolean instants = false;
         long timeout = defaultTimeoutMillis;
+        long staleness = 0;
         for (Map.Entry<String, String> e : new TreeMap<>(info).entrySet()) {
             String name = e.getKey();
             String value = e.getValue() == null ? "" : e.getValue();
@@ -39,6 +42,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
                 case "timeZone", "timezone" -> zone = zone(name, value);
                 case "instants" -> instants = Boolean.parseBoolean(value);
                 case "statementTimeoutMillis" -> timeout = millis(name, value);
+                case "maxStalenessMillis" -> staleness = millis(name, value);
                 case "password" -> {
                     if (!value.isEmpty()) {
                         throw Failures.of("28000", "PASSWORD_NOT_SUPPORTED",
@@ -49,7 +53,11 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
                         "connection property '" + shown(name) + "' is not supported");
             }
         }
-        return new OpenOptions(user, mount, zone, instants, timeout);
+        if (staleness > CallContext.MOST_STALENESS_MILLIS) {
+            throw Failures.of("22023", "BAD_PROPERTY",
+                    "connection property 'maxStalenessMillis' is at most " + CallContext.MOST_STALENESS_MILLIS);
+        }
+        return new OpenOptions(user, mount, zone, instants, timeout, staleness);
     }
 
     /** By the names that java.util.TimeZone knows, as Avatica's client uses it, which takes a typing error for GMT. */

@@ -1,6 +1,7 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -91,7 +92,8 @@ public final class NokvSqlEngine implements SqlEngine {
     private SqlSession open(SessionOptions options, LocalNamespace seen, BooleanSupplier administers) {
         requireOpen();
         try {
-            seen.mount(options.mount());
+            CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis())
+                    .call(() -> seen.mount(options.mount()));
         } catch (NamespaceException e) {
             throw SqlErrors.of(e);
         }

@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -21,9 +22,9 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.expr.ParameterValues;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ControlStatement;
+import io.nokv.sql.parse.DollarQuotes;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.NumberedParameters;
-import io.nokv.sql.parse.DollarQuotes;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.plan.PlannedStatement;
 import java.time.ZoneId;
@@ -215,7 +216,8 @@ final class Session implements SqlSession {
         NamespaceView own = null;
         NamespaceView view;
         if (!inBlock()) {
-            own = namespace.view(0);
+            own = CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis())
+                    .call(() -> namespace.view(0));
             view = own;
         } else {
             begin();

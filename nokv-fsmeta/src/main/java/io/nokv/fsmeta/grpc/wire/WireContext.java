@@ -9,6 +9,7 @@ import io.nokv.proto.fsmeta.v1.CallerIdentity;
 import io.nokv.proto.fsmeta.v1.PipelineCall;
 import java.util.HashSet;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,23 +22,27 @@ public final class WireContext {
     private static final Metadata.Key<String> IDENTITY = Metadata.Key.of("nokv-identity",
             Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> MAX_STALENESS = Metadata.Key.of("nokv-max-staleness-ms",
+            Metadata.ASCII_STRING_MARSHALLER);
+
     private WireContext() {}
 
     public static CallContext of(PipelineCall call) {
-        if (call.getAsyncLeader() == 0 && !call.hasIdentity()) {
+        if (call.getAsyncLeader() == 0 && !call.hasIdentity() && call.getMaxStalenessMs() == 0) {
             return CallContext.PLAIN;
         }
         CallerIdentity who = call.getIdentity();
         return new CallContext(call.getAsyncLeader(), call.hasIdentity()
                 ? new Identity(who.getUid(), who.getGid(), new HashSet<>(who.getGroupsList()), who.getUmask())
-                : null);
+                : null, call.getMaxStalenessMs());
     }
 
     public static PipelineCall put(CallContext context, PipelineCall call) {
         if (context.equals(CallContext.PLAIN)) {
             return call;
         }
-        PipelineCall.Builder out = call.toBuilder().setAsyncLeader(context.asyncLeader());
+        PipelineCall.Builder out = call.toBuilder().setAsyncLeader(context.asyncLeader())
+                .setMaxStalenessMs(context.maxStalenessMillis());
         Identity who = context.identity();
         if (who != null) {
             out.setIdentity(CallerIdentity.newBuilder().setUid(who.uid()).setGid(who.gid()).setUmask(who.umask())
@@ -48,17 +53,21 @@ public final class WireContext {
 
     /** INVALID_ARGUMENT. */
     public static CallContext of(Metadata headers) {
-        String leader = headers.get(ASYNC_LEADER);
-        String who = headers.get(IDENTITY);
-        if (leader == null && who == null) {
-            return CallContext.PLAIN;
-        }
+        long leader = read(headers, ASYNC_LEADER, Long::valueOf, 0L, "a number");
+        Identity who = read(headers, IDENTITY, WireContext::identity, null, "at least three numbers");
+        long staleness = read(headers, MAX_STALENESS, Long::valueOf, 0L, "a number");
+        return leader == 0 && who == null && staleness == 0
+                ? CallContext.PLAIN
+                : new CallContext(leader, who, staleness);
+    }
+
+    private static <T> T read(Metadata headers, Metadata.Key<String> key, Function<String, T> parser, T absent,
+            String form) {
+        String text = headers.get(key);
         try {
-            return new CallContext(leader == null ? 0 : Long.parseLong(leader), who == null ? null : identity(who));
+            return text == null ? absent : parser.apply(text);
         } catch (NumberFormatException | IndexOutOfBoundsException e) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "nokv-async-leader is a number and nokv-identity at least"
-                            + " three, not " + leader + " and " + who);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, key.name() + " is " + form + ", not " + text);
         }
     }
 
@@ -69,6 +78,9 @@ public final class WireContext {
     }
 
     public static void put(CallContext context, Metadata headers) {
+        if (context.maxStalenessMillis() != 0) {
+            headers.put(MAX_STALENESS, Long.toString(context.maxStalenessMillis()));
+        }
         if (context.asyncLeader() != 0) {
             headers.put(ASYNC_LEADER, Long.toString(context.asyncLeader()));
         }

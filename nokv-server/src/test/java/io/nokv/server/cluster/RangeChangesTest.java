@@ -6,9 +6,9 @@ import io.nokv.raft.region.RegionRefusal;
 import io.nokv.raft.store.TopologyOutcome;
 import org.junit.jupiter.api.Test;
 
-class MountSplitTest {
+class RangeChangesTest {
     private static String refused(RegionRefusal why) {
-        return MountSplit.reason(new TopologyOutcome.Refused(why), "m");
+        return RangeChanges.reason(new TopologyOutcome.Refused(why), "the region of mount m", "cut");
     }
 
     @Test
@@ -17,7 +17,8 @@ class MountSplitTest {
         assertEquals("the region of mount m cannot be cut yet: another cut under way",
                 refused(new RegionRefusal.Overloaded(1, "another cut under way")));
         assertEquals("the region of mount m was not cut: transactions over several regions are not over yet",
-                MountSplit.reason(
-                        new TopologyOutcome.Rejected("transactions over several regions are not over yet"), "m"));
+                RangeChanges.reason(
+                        new TopologyOutcome.Rejected("transactions over several regions are not over yet"),
+                        "the region of mount m", "cut"));
     }
 }

@@ -1,0 +1,68 @@
+package io.nokv.kv.replica;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.layout.ChangeKey;
+import io.nokv.lsm.Cursor;
+import io.nokv.lsm.Durability;
+import io.nokv.lsm.Engine;
+import io.nokv.lsm.Family;
+import io.nokv.lsm.WriteBatch;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/** Copies changes from the log of one region to that of another, both within the range of one leader. A repeated copy adds nothing. */
+final class ChangeLogCopy {
+    /** Of one write: commits of clients wait behind it. */
+    private static final int BATCH_BYTES = 128 << 10;
+    static final Timestamp LAST = Timestamp.MAX.previous();
+
+    private ChangeLogCopy() {}
+
+    /**
+     * Copies what was committed above {@code after}, up to {@code last}. Waits; OVERLOADED when the leadership ends.
+     *
+     * @param wanted chooses by the annotation
+     * @param goesOn asked between two writes
+     */
+    static void copy(ReplicatedEngine writes, RegionLayout from, RegionLayout to, Timestamp after, Timestamp last,
+            Predicate<byte[]> wanted, BooleanSupplier goesOn) {
+        Engine stored = writes.engine;
+        WriteBatch batch = new WriteBatch();
+        try (Cursor changes = from.cursor(stored, Family.DEFAULT, ChangeKey.range(after, last), null)) {
+            for (changes.seekToFirst(); changes.isValid(); changes.next()) {
+                Timestamp commitTs = ChangeKey.commitTsOf(changes.key());
+                byte[] annotation = changes.value();
+                // A region that gets its rows back still has the changes from before the split.
+                if (wanted.test(annotation)
+                        && !Arrays.equals(annotation,
+                                stored.get(Family.DEFAULT, to.keyOf(Family.DEFAULT, ChangeKey.of(commitTs)), null))) {
+                    batch.put(Family.DEFAULT, to.keyOf(Family.DEFAULT, ChangeKey.ofCopy(commitTs, annotation)),
+                            annotation);
+                }
+                if (batch.payloadBytes() >= BATCH_BYTES) {
+                    writes.write(batch, Durability.FSYNC);
+                    batch = new WriteBatch();
+                    if (!goesOn.getAsBoolean()) {
+                        throw new NokvException(FailureCode.OVERLOADED, "this node leads no more");
+                    }
+                }
+            }
+        }
+        if (!batch.isEmpty()) {
+            writes.write(batch, Durability.FSYNC);
+        }
+    }
+
+    /** Hands over key and value of each opening that the log of {@code region} has. */
+    static void openings(Engine stored, RegionLayout region, BiConsumer<byte[], byte[]> consumer) {
+        try (Cursor openings = region.cursor(stored, Family.DEFAULT, ChangeKey.openings(Timestamp.ZERO, LAST), null)) {
+            for (openings.seekToFirst(); openings.isValid(); openings.next()) {
+                consumer.accept(openings.key(), openings.value());
+            }
+        }
+    }
+}

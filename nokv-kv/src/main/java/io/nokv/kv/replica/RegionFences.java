@@ -1,0 +1,54 @@
+package io.nokv.kv.replica;
+
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.gc.SafePoints;
+import io.nokv.kv.layout.FenceKey;
+import io.nokv.lsm.Engine;
+import java.util.function.BiConsumer;
+
+/** How far timestamps, garbage collection and the change log of a region have come; see {@link FenceKey}. */
+record RegionFences(Timestamp timestamps, long aheadMillis, SafePoints safePoints, Timestamp changes) {
+    static RegionFences of(Engine stored, RegionLayout region) {
+        long ahead = region.version(stored, FenceKey.TIMESTAMPS_AHEAD).value();
+        SafePoints safePoints = SafePoints.decode(region.fence(stored, FenceKey.SAFE_POINT));
+        Timestamp changes = region.version(stored, FenceKey.CHANGES);
+        // Last: all are deleted together, and this one tells whether the others count.
+        return new RegionFences(region.version(stored, FenceKey.TIMESTAMPS), ahead, safePoints, changes);
+    }
+
+    /** Whether the region has none: it has not begun, or another one has taken them over. */
+    boolean isEmpty() {
+        return timestamps.equals(Timestamp.ZERO);
+    }
+
+    /** Of one region with the rows of this one, and from {@code boundary} on those of {@code right}. */
+    RegionFences join(byte[] boundary, RegionFences right) {
+        if (right.isEmpty()) {
+            return this;
+        }
+        RegionFences later = right.timestamps.isAfter(timestamps) ? right : this;
+        // Rows expire by the earlier of the two times, so that none lives shorter than it was promised.
+        long lifetime = Math.min(timestamps.millis() - aheadMillis, right.timestamps.millis() - right.aheadMillis);
+        return new RegionFences(later.timestamps, later.timestamps.millis() - lifetime,
+                safePoints.join(boundary, right.safePoints),
+                Timestamp.max(changes, right.changes));
+    }
+
+    /** With a change log that tells nothing of the past. */
+    RegionFences withoutChanges() {
+        return new RegionFences(timestamps, aheadMillis, safePoints, timestamps);
+    }
+
+    /** Hands over each as it is stored. */
+    void forEach(BiConsumer<FenceKey, byte[]> consumer) {
+        consumer.accept(FenceKey.TIMESTAMPS, encoded(timestamps.value()));
+        consumer.accept(FenceKey.TIMESTAMPS_AHEAD, encoded(aheadMillis));
+        consumer.accept(FenceKey.SAFE_POINT, safePoints.encode());
+        consumer.accept(FenceKey.CHANGES, encoded(changes.value()));
+    }
+
+    private static byte[] encoded(long value) {
+        return new ByteWriter(Long.BYTES).u64(value).toBytes();
+    }
+}
