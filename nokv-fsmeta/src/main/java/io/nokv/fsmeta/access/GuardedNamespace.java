@@ -25,6 +25,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.UsageReport;
@@ -61,7 +62,7 @@ final class GuardedNamespace implements LocalNamespace {
             return whole.get();
         }
         try (NamespaceView view = all.view(version)) {
-            return ofPart.apply(new SubtreeView(view, mount, directories));
+            return ofPart.apply(new SubtreeView(view, mount, directories, rights.identity()));
         }
     }
 
@@ -73,7 +74,7 @@ final class GuardedNamespace implements LocalNamespace {
             check.accept(required);
         }
         try {
-            return change.apply(required);
+            return rights.asUser(() -> change.apply(required));
         } catch (NamespaceException e) {
             throw required.shown(e);
         }
@@ -104,6 +105,12 @@ final class GuardedNamespace implements LocalNamespace {
     @Override
     public Mount retireMount(String name) {
         return administer("retire mounts").retireMount(name);
+    }
+
+    @Override
+    public Mount purgeMount(String name) {
+        rights.requireRead(name);
+        return administer("purge mounts").purgeMount(name);
     }
 
     @Override
@@ -158,7 +165,7 @@ final class GuardedNamespace implements LocalNamespace {
         return read(mount, version, () -> all.lookupInode(mount, inode, version), part -> {
             part.require(inode);
             Entry found = all.lookupInode(mount, inode, part.version());
-            return part.has(found.parent()) ? found : new Entry(0, null, found.attributes());
+            return part.lists(found.parent()) ? found : new Entry(0, null, found.attributes());
         });
     }
 
@@ -166,7 +173,7 @@ final class GuardedNamespace implements LocalNamespace {
     public byte[] getXattr(String mount, long inode, XattrName name, long version) {
         return read(mount, version, () -> all.getXattr(mount, inode, name, version), part -> {
             part.require(inode);
-            return all.getXattr(mount, inode, name, part.version());
+            return rights.asUser(() -> all.getXattr(mount, inode, name, part.version()));
         });
     }
 
@@ -174,13 +181,14 @@ final class GuardedNamespace implements LocalNamespace {
     public List<Xattr> listXattrs(String mount, long inode, long version) {
         return read(mount, version, () -> all.listXattrs(mount, inode, version), part -> {
             part.require(inode);
-            return all.listXattrs(mount, inode, part.version());
+            return all.listXattrs(mount, inode, part.version()).stream()
+                    .filter(xattr -> part.mayRead(inode, xattr.name())).toList();
         });
     }
 
     @Override
     public List<Entry> batchLookup(String mount, long parent, List<FileName> names, long version) {
-        return read(mount, version, () -> all.batchLookup(mount, parent, names, version), part -> part.has(parent)
+        return read(mount, version, () -> all.batchLookup(mount, parent, names, version), part -> part.lists(parent)
                 ? all.batchLookup(mount, parent, names, part.version())
                 : new ArrayList<>(Collections.nCopies(names.size(), null)));
     }
@@ -198,7 +206,7 @@ final class GuardedNamespace implements LocalNamespace {
                 return new NamePage(seen.entries().stream().map(entry -> new NamePage.Item(entry.name(), entry.inode(),
                         entry.attributes().type())).toList(), seen.next(), seen.version());
             }
-            part.require(directory);
+            part.requireList(directory);
             return all.readDir(mount, directory, after, limit, part.version());
         });
     }
@@ -218,7 +226,7 @@ final class GuardedNamespace implements LocalNamespace {
             if (directory == TRASH_INODE) {
                 return trash(part, mount, after, limit);
             }
-            part.require(directory);
+            part.requireList(directory);
             return all.readDirPlus(mount, directory, after, limit, part.version());
         });
     }
@@ -228,7 +236,7 @@ final class GuardedNamespace implements LocalNamespace {
     public List<DirPage> batchReadDir(String mount, List<Long> directories, int limit, long version) {
         return read(mount, version, () -> all.batchReadDir(mount, directories, limit, version),
                 part -> all.batchReadDir(mount,
-                        directories.stream().map(directory -> part.has(directory) ? directory : Long.valueOf(0))
+                        directories.stream().map(directory -> part.lists(directory) ? directory : Long.valueOf(0))
                                 .toList(),
                         limit, part.version()));
     }
@@ -238,6 +246,7 @@ final class GuardedNamespace implements LocalNamespace {
             long version) {
         return read(mount, version, () -> all.listSubtree(mount, directory, range, xattrs, limit, version), part -> {
             part.require(directory);
+            rights.requireWholeTrees("a listing of a whole tree");
             return all.listSubtree(mount, directory, range, xattrs, limit, part.version());
         });
     }
@@ -250,6 +259,7 @@ final class GuardedNamespace implements LocalNamespace {
     /** What is below a directory that is seen at both versions is seen, too. */
     @Override
     public Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
+        rights.requireWholeTrees("a comparison of trees");
         read(mount, from, () -> null, part -> {
             part.require(directory);
             return null;
@@ -310,7 +320,7 @@ final class GuardedNamespace implements LocalNamespace {
     @Override
     public Quota quota(String mount, long scope) {
         return read(mount, 0, () -> all.quota(mount, scope), part -> {
-            part.require(scope);
+            part.requireList(scope);
             return all.quota(mount, scope);
         });
     }
@@ -351,10 +361,29 @@ final class GuardedNamespace implements LocalNamespace {
     public XattrPage findByXattr(String mount, XattrName attribute, XattrValues values, byte[] after, int limit,
             long version) {
         return read(mount, version, () -> all.findByXattr(mount, attribute, values, after, limit, version), part -> {
+            rights.requireWholeTrees("finding inodes by an attribute");
             XattrPage page = all.findByXattr(mount, attribute, values, after, limit, part.version());
             return new XattrPage(page.found().stream().filter(found -> part.has(found.inode())).toList(), page.next(),
                     page.version());
         });
+    }
+
+    // ---- subtree authorities ----------------------------------------------------------------------------------
+
+    @Override
+    public SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
+            long era) {
+        rights.requireRead(mount);
+        if (action == SubtreeAuthority.Action.SEIZE) {
+            rights.requireAdministrator("seize a subtree");
+        }
+        return change(required -> required.requireWrite(mount, directory),
+                _ -> all.changeAuthority(mount, directory, action, owner, era));
+    }
+
+    @Override
+    public List<SubtreeAuthority> authorities(String mount) {
+        return read(mount, 0, () -> all.authorities(mount), SubtreeView::authorities);
     }
 
     // ---- snapshots --------------------------------------------------------------------------------------------
@@ -380,6 +409,7 @@ final class GuardedNamespace implements LocalNamespace {
     public RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
             boolean fromItself, LongConsumer progress) {
         boolean part = rights.requireWrite(mount) != null;
+        rights.requireWholeTrees("setting a tree back");
         if (part) {
             requireSeen(mount, directory, version);
         }
@@ -398,6 +428,7 @@ final class GuardedNamespace implements LocalNamespace {
     @Override
     public long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
             LongConsumer progress) {
+        rights.requireWholeTrees("a copy of a tree");
         requireSeen(mount, directory, version);
         return change(required -> required.requireWrite(mount, toParent),
                 _ -> all.cloneSubtree(mount, directory, version, toParent, toName, progress));
@@ -467,8 +498,8 @@ final class GuardedNamespace implements LocalNamespace {
     /** Without the other end of a rename when that is not seen. NOT_FOUND when the directory is not. */
     private WatchEvent shown(String mount, long directory, WatchEvent event) {
         return read(mount, 0, () -> event, part -> {
-            part.require(directory);
-            return event == null || event.otherParent() == 0 || part.has(event.otherParent())
+            part.requireList(directory);
+            return event == null || event.otherParent() == 0 || part.lists(event.otherParent())
                     ? event
                     : event.withoutOther();
         });
@@ -477,7 +508,11 @@ final class GuardedNamespace implements LocalNamespace {
     @Override
     public Watch watchSubtree(String mount, long directory, long cursor) {
         shown(mount, directory, null);
-        return new GuardedWatch(all.watchSubtree(mount, directory, cursor), event -> shown(mount, directory, event));
+        rights.requireWholeTrees("a watch of a whole tree");
+        return new GuardedWatch(all.watchSubtree(mount, directory, cursor), event -> {
+            rights.requireWholeTrees("a watch of a whole tree");
+            return shown(mount, directory, event);
+        });
     }
 
     // ---- copy ---------------------------------------------------------------------------------------------------

@@ -11,7 +11,6 @@ import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.SharedCommit;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -55,7 +54,7 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     private List<MutationResult> applyPermitted(List<Mutation> mutations) {
         mutations.forEach(mutation -> changed.add(mutation.mount()));
         try {
-            List<MutationResult> results = all.applyAll(mutations);
+            List<MutationResult> results = rights.asUser(() -> all.applyAll(mutations));
             for (int i = 0; i < results.size(); i++) {
                 if (mutations.get(i) instanceof Mutation.Create && !steps.inside().isEmpty()) {
                     created.add(results.get(i).entry().inode());
@@ -125,7 +124,7 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
         if (directories == null) {
             return;
         }
-        SubtreeView part = new SubtreeView(now, mount, directories);
+        SubtreeView part = new SubtreeView(now, mount, directories, rights.identity());
         List<Long> asked = inodes.stream().filter(inode -> !created.contains(inode) && !part.has(inode)).toList();
         for (Attributes attributes : now.batchGetAttr(mount, asked)) {
             // What is gone makes the commit fail by itself.

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.access;
 
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.api.User;
@@ -58,5 +59,10 @@ record GuardedUsers(Users users, Rights rights) implements Users {
     @Override
     public User setMember(String name, String role, boolean member) {
         return administer().setMember(name, role, member);
+    }
+
+    @Override
+    public User setIdentity(String name, Identity identity) {
+        return administer().setIdentity(name, identity);
     }
 }

@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrValues;
@@ -41,8 +42,8 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
             return null;
         }
         SubtreeView part = parts.get(mount);
-        if (part == null || !part.isOf(directories)) {
-            part = new SubtreeView(all, mount, directories);
+        if (part == null || !part.isOf(directories, rights.identity())) {
+            part = new SubtreeView(all, mount, directories, rights.identity());
             parts.put(mount, part);
         }
         return part;
@@ -103,7 +104,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     public List<Entry> namesOf(String mount, List<Long> inodes) {
         SubtreeView part = part(mount);
         List<Entry> names = all.namesOf(mount, inodes);
-        return part == null ? names : names.stream().filter(name -> part.has(name.parent())).toList();
+        return part == null ? names : names.stream().filter(name -> part.lists(name.parent())).toList();
     }
 
     @Override
@@ -148,6 +149,9 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public Rows<DirectoryCount> countBelow(String mount, long directory, int maxDepth) {
         SubtreeView part = part(mount);
+        if (rights.identity() != null) {
+            return NamespaceView.super.countBelow(mount, directory, maxDepth);
+        }
         return part == null ? all.countBelow(mount, directory, maxDepth) : part.countBelow(directory, maxDepth);
     }
 
@@ -187,6 +191,12 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     public List<XattrIndex> indexes(String mount) {
         rights.requireRead(mount);
         return all.indexes(mount);
+    }
+
+    @Override
+    public List<SubtreeAuthority> authorities(String mount) {
+        SubtreeView part = part(mount);
+        return part == null ? all.authorities(mount) : part.authorities();
     }
 
     @Override

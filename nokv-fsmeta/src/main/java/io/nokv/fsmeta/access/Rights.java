@@ -1,11 +1,16 @@
 package io.nokv.fsmeta.access;
 
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** The rules: what one user may do. Thread-safe; asks the users anew each time. */
 final class Rights {
@@ -29,6 +34,41 @@ final class Rights {
         return user;
     }
 
+    /** Whose modes and ACLs count for the user; null when none do. */
+    Identity identity() {
+        return identity(user());
+    }
+
+    private static Identity identity(User user) {
+        return user == null || user.administrator() || user.identity() == null || user.identity().isRoot()
+                ? null
+                : user.identity();
+    }
+
+    /** Makes calls with the identity of the user, if he has one, whichever the caller has named. */
+    <T> T asUser(Supplier<T> calls) {
+        Identity who = identity();
+        return who == null ? calls.get() : CallContext.of(who).call(calls);
+    }
+
+    /** UNSUPPORTED for a user with an identity: {@code what} does not look at the permissions below its directory. */
+    void requireWholeTrees(String what) {
+        if (identity() != null) {
+            throw new NamespaceException(Reason.UNSUPPORTED, what + " is not for user " + name
+                    + ", who has a uid: permissions below the directory are not looked at");
+        }
+    }
+
+    /** Null, unless modes hide parts of the mount from the user. */
+    private static Set<Long> whole(User user, String mount, Privilege privilege) {
+        if (identity(user) == null) {
+            return null;
+        }
+        Set<Long> directories = new TreeSet<>(user.directories(mount, privilege));
+        directories.add(Namespace.ROOT_INODE);
+        return directories;
+    }
+
     /** Whether the mount is there for the user. */
     boolean sees(String mount) {
         User user = user();
@@ -48,7 +88,7 @@ final class Rights {
     Set<Long> requireRead(String mount) {
         User user = user();
         if (user == null || user.privilege(mount) != null) {
-            return null;
+            return whole(user, mount, Privilege.READ);
         }
         if (!user.sees(mount)) {
             throw new NamespaceException(Reason.MOUNT_NOT_FOUND, "there is no mount " + mount);
@@ -64,7 +104,7 @@ final class Rights {
     Set<Long> changeable(String mount) {
         User user = user();
         if (user == null || user.privilege(mount) == Privilege.WRITE) {
-            return null;
+            return whole(user, mount, Privilege.WRITE);
         }
         requireRead(mount);
         return user.directories(mount, Privilege.WRITE);

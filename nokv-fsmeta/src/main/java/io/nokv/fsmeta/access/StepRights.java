@@ -148,8 +148,8 @@ final class StepRights implements AutoCloseable {
 
     private SubtreeView part(Map<String, SubtreeView> parts, String mount, Set<Long> directories) {
         SubtreeView part = parts.get(mount);
-        if (part == null || !part.isOf(directories)) {
-            part = new SubtreeView(view(), mount, directories);
+        if (part == null || !part.isOf(directories, rights.identity())) {
+            part = new SubtreeView(view(), mount, directories, rights.identity());
             parts.put(mount, part);
         }
         return part;

@@ -29,18 +29,21 @@ final class SubtreeScans {
     private final long[] directories;
     private final long[] inodes;
 
-    SubtreeScans(NamespaceView all, String mount, Collection<Long> granted) {
+    SubtreeScans(SubtreeView part, NamespaceView all, String mount, Collection<Long> granted) {
         this.all = all;
         this.mount = mount;
         LongStream.Builder seen = LongStream.builder();
         LongStream.Builder parents = LongStream.builder();
         for (long directory : granted) {
-            try (Rows<TreeEntry> below = all.walk(mount, directory, 0)) {
-                seen.add(directory);
+            seen.add(directory);
+            if (!part.lists(directory)) {
+                continue;
+            }
+            try (Rows<TreeEntry> below = part.walk(directory, 0)) {
                 parents.add(directory);
                 for (TreeEntry entry = below.next(); entry != null; entry = below.next()) {
                     seen.add(entry.entry().inode());
-                    if (entry.entry().attributes().isDirectory()) {
+                    if (entry.entry().attributes().isDirectory() && part.lists(entry.entry().inode())) {
                         parents.add(entry.entry().inode());
                     }
                 }

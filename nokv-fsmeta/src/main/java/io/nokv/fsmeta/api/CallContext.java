@@ -12,12 +12,13 @@ import java.util.function.Supplier;
  * @param identity whom the call is made for; null: permissions of inodes do not count
  * @param maxStalenessMillis a read of the latest version may miss what was acknowledged within so long before it, and a replica need not ask
  *     the leader then; 0: it misses nothing
+ * @param era of the {@link SubtreeAuthority} under which changes are made; 0: none
  */
-public record CallContext(long asyncLeader, Identity identity, long maxStalenessMillis) {
+public record CallContext(long asyncLeader, Identity identity, long maxStalenessMillis, long era) {
     /** Ten minutes: well within the time for which versions are kept. */
     public static final long MOST_STALENESS_MILLIS = 600_000;
     /** Of a call without more. */
-    public static final CallContext PLAIN = new CallContext(0, null, 0);
+    public static final CallContext PLAIN = new CallContext(0, null, 0, 0);
 
     private static final ScopedValue<CallContext> CURRENT = ScopedValue.newInstance();
 
@@ -35,15 +36,19 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
 
     /** For {@code who}, and otherwise that of the flow that asks. */
     public static CallContext of(Identity who) {
-        return new CallContext(current().asyncLeader, who, current().maxStalenessMillis);
+        return new CallContext(current().asyncLeader, who, current().maxStalenessMillis, current().era);
     }
 
     public CallContext withAsyncLeader(long leader) {
-        return leader == asyncLeader ? this : new CallContext(leader, identity, maxStalenessMillis);
+        return leader == asyncLeader ? this : new CallContext(leader, identity, maxStalenessMillis, era);
     }
 
     public CallContext withMaxStalenessMillis(long millis) {
-        return millis == maxStalenessMillis ? this : new CallContext(asyncLeader, identity, millis);
+        return millis == maxStalenessMillis ? this : new CallContext(asyncLeader, identity, millis, era);
+    }
+
+    public CallContext withEra(long other) {
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, other);
     }
 
     /** Makes calls with this. */

@@ -41,6 +41,9 @@ public interface Namespace extends AutoCloseable {
     /** Final; idempotent. Reads go on, changes are refused. */
     Mount retireMount(String name);
 
+    /** Has all entries of a retired mount removed in the background; idempotent. INVALID_ARGUMENT for a mount that is not retired. */
+    Mount purgeMount(String name);
+
     /** MOUNT_NOT_FOUND. */
     Mount mount(String name);
 
@@ -190,6 +193,21 @@ public interface Namespace extends AutoCloseable {
      * @param after {@link XattrPage#next} of the page before; null for the first
      */
     XattrPage findByXattr(String mount, XattrName attribute, XattrValues values, byte[] after, int limit, long version);
+
+    // ---- subtree authorities ----------------------------------------------------------------------------------
+
+    /**
+     * Answers with the authority as it is now, or as it was when it is released. FENCED, NOT_FOUND, NOT_A_DIRECTORY, MOUNT_RETIRED; TOO_LARGE above
+     * {@link SubtreeAuthority#MAX_AUTHORITIES}.
+     *
+     * @param owner as {@code action} says; else empty
+     * @param era as {@code action} says; else 0
+     */
+    SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
+            long era);
+
+    /** By directory. */
+    List<SubtreeAuthority> authorities(String mount);
 
     // ---- snapshots --------------------------------------------------------------------------------------------
 

@@ -106,6 +106,9 @@ public interface NamespaceView extends AutoCloseable {
     /** In the order in which they were made. */
     List<XattrIndex> indexes(String mount);
 
+    /** By directory. */
+    List<SubtreeAuthority> authorities(String mount);
+
     List<Quota> quotas(String mount);
 
     List<SnapshotInfo> snapshots(String mount);

@@ -17,9 +17,10 @@ import java.util.stream.Collectors;
  * @param grants his own, by the mounts' names and the numbers of the directories
  * @param memberOf the roles that were granted to him, in name order
  * @param inherited what he has through roles, those of roles among them: their own grants by their names
+ * @param identity whose modes and ACLs count for him beside his grants; null: none do. Members do not inherit it
  */
 public record User(String name, boolean login, boolean administrator, ScramVerifier verifier, long createdAtMillis,
-        List<Grant> grants, List<String> memberOf, Map<String, List<Grant>> inherited) {
+        List<Grant> grants, List<String> memberOf, Map<String, List<Grant>> inherited, Identity identity) {
     public User {
         grants = List.copyOf(grants);
         memberOf = List.copyOf(memberOf);

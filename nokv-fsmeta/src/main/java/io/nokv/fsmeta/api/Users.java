@@ -68,4 +68,7 @@ public interface Users {
      * Makes the user a member of the role, or no more. NOT_FOUND for either; INTO_ITSELF when the role is a member of the user, or the same.
      */
     User setMember(String name, String role, boolean member);
+
+    /** From now on modes and ACLs count for the user as for {@code identity}, unless he is an administrator; null ends that. NOT_FOUND. */
+    User setIdentity(String name, Identity identity);
 }

@@ -31,6 +31,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.UsageReport;
@@ -40,9 +41,10 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrPage;
 import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireAuthorities;
 import io.nokv.fsmeta.grpc.wire.WireDifferences;
-import io.nokv.fsmeta.grpc.wire.WireLocks;
 import io.nokv.fsmeta.grpc.wire.WireIndexes;
+import io.nokv.fsmeta.grpc.wire.WireLocks;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireTrees;
 import io.nokv.fsmeta.grpc.wire.WireUsage;
@@ -52,25 +54,28 @@ import io.nokv.proto.fsmeta.v1.BatchGetAttrResponse;
 import io.nokv.proto.fsmeta.v1.BatchLookupRequest;
 import io.nokv.proto.fsmeta.v1.BatchLookupResponse;
 import io.nokv.proto.fsmeta.v1.BatchReadDirRequest;
+import io.nokv.proto.fsmeta.v1.ChangeAuthorityRequest;
+import io.nokv.proto.fsmeta.v1.CheckUsageRequest;
 import io.nokv.proto.fsmeta.v1.CloneSubtreeRequest;
+import io.nokv.proto.fsmeta.v1.CreateIndexRequest;
 import io.nokv.proto.fsmeta.v1.CreateSessionRequest;
 import io.nokv.proto.fsmeta.v1.DestroySessionRequest;
+import io.nokv.proto.fsmeta.v1.DropIndexRequest;
 import io.nokv.proto.fsmeta.v1.DuRequest;
 import io.nokv.proto.fsmeta.v1.GetLockRequest;
 import io.nokv.proto.fsmeta.v1.GetLockResponse;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
-import io.nokv.proto.fsmeta.v1.CheckUsageRequest;
-import io.nokv.proto.fsmeta.v1.CreateIndexRequest;
-import io.nokv.proto.fsmeta.v1.DropIndexRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
 import io.nokv.proto.fsmeta.v1.GetReadVersionRequest;
 import io.nokv.proto.fsmeta.v1.GetXattrRequest;
-import io.nokv.proto.fsmeta.v1.ListMountsRequest;
+import io.nokv.proto.fsmeta.v1.ListAuthoritiesRequest;
 import io.nokv.proto.fsmeta.v1.ListIndexesRequest;
+import io.nokv.proto.fsmeta.v1.ListMountsRequest;
 import io.nokv.proto.fsmeta.v1.ListQuotasRequest;
 import io.nokv.proto.fsmeta.v1.ListSessionsRequest;
 import io.nokv.proto.fsmeta.v1.ListSnapshotsRequest;
 import io.nokv.proto.fsmeta.v1.ListXattrsRequest;
+import io.nokv.proto.fsmeta.v1.PurgeMountRequest;
 import io.nokv.proto.fsmeta.v1.RegisterMountRequest;
 import io.nokv.proto.fsmeta.v1.RenewSessionRequest;
 import io.nokv.proto.fsmeta.v1.RestoreSubtreeRequest;
@@ -203,6 +208,11 @@ public final class NamespaceClient implements Namespace {
     @Override
     public Mount retireMount(String name) {
         return WireValues.mount(call(Rpc.RETIRE_MOUNT, RetireMountRequest.newBuilder().setName(name).build()));
+    }
+
+    @Override
+    public Mount purgeMount(String name) {
+        return WireValues.mount(call(Rpc.PURGE_MOUNT, PurgeMountRequest.newBuilder().setName(name).build()));
     }
 
     @Override
@@ -472,6 +482,22 @@ public final class NamespaceClient implements Namespace {
             long version) {
         return WireIndexes.page(attribute,
                 call(Rpc.FIND_BY_XATTR, WireIndexes.find(mount, attribute, values, after, limit, version)));
+    }
+
+    // ---- subtree authorities ----------------------------------------------------------------------------------
+
+    @Override
+    public SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
+            long era) {
+        return WireAuthorities.authority(
+                call(Rpc.CHANGE_AUTHORITY, ChangeAuthorityRequest.newBuilder().setMount(mount).setDirectory(directory)
+                        .setAction(WireAuthorities.action(action)).setOwner(owner).setEra(era).build()));
+    }
+
+    @Override
+    public List<SubtreeAuthority> authorities(String mount) {
+        return call(Rpc.LIST_AUTHORITIES, ListAuthoritiesRequest.newBuilder().setMount(mount).build())
+                .getAuthoritiesList().stream().map(WireAuthorities::authority).toList();
     }
 
     // ---- snapshots --------------------------------------------------------------------------------------------

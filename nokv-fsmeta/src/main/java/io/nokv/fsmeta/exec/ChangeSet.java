@@ -37,7 +37,7 @@ final class ChangeSet {
     private final Map<String, MountChanges> mounts = new LinkedHashMap<>();
     private final List<FeedEvent> events = new ArrayList<>();
     private final List<Numbered> numbered = new ArrayList<>();
-    private boolean tellsOfRemovals = true;
+    private boolean reclaiming;
     private boolean removesSubtree;
     private boolean mayBeToldEarly;
     private boolean committed;
@@ -62,6 +62,7 @@ final class ChangeSet {
         Mark before = mark();
         try {
             MountChanges m = on(mutation.mount());
+            new AuthorityFence(m, CallContext.current().era()).admit(mutation);
             MutationResult result = switch (mutation) {
                 case Mutation.Create create -> CreatePrimitive.apply(m, create);
                 case Mutation.SetAttr setAttr -> SetAttrPrimitive.apply(m, setAttr);
@@ -132,14 +133,18 @@ final class ChangeSet {
         mounts.values().forEach(MountChanges::rolledBack);
     }
 
-    /** Watchers do not hear that entries go: they heard it when the tree above was removed. */
-    ChangeSet withoutRemovals() {
-        tellsOfRemovals = false;
+    /** Watchers do not hear that entries go: they heard it when the tree above was removed. A purged mount takes these changes. */
+    ChangeSet reclaiming() {
+        reclaiming = true;
         return this;
     }
 
+    boolean isReclaiming() {
+        return reclaiming;
+    }
+
     void event(FeedEvent event) {
-        if (tellsOfRemovals || event.kind() != WatchEvent.Kind.REMOVED) {
+        if (!reclaiming || event.kind() != WatchEvent.Kind.REMOVED) {
             events.add(event);
         }
     }

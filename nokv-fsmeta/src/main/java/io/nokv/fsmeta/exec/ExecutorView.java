@@ -17,6 +17,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrPage;
@@ -192,6 +193,11 @@ class ExecutorView implements NamespaceView {
     @Override
     public final List<XattrIndex> indexes(String mount) {
         return call(() -> XattrIndexes.list(reads(mount)));
+    }
+
+    @Override
+    public List<SubtreeAuthority> authorities(String mount) {
+        return call(() -> Authorities.list(reads(mount)));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.NamespaceReads.FoundDirectory;
 import io.nokv.fsmeta.record.DirectoryState;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** What the primitives need to change one mount in one transaction. Belongs to its {@link ChangeSet}. */
 final class MountChanges {
@@ -45,7 +47,7 @@ final class MountChanges {
     /** Checks that the mount takes changes, at the start of each one. */
     void admit() {
         if (state == null) {
-            state = changes.core.mounts.settings(txn, mount, reads.mountName);
+            state = changes.core.mounts.settings(txn, mount, reads.mountName, changes.isReclaiming());
             settingsVersion = settingsVersion == 0 ? state.version() : settingsVersion;
         }
     }
@@ -173,8 +175,9 @@ final class MountChanges {
         }
     }
 
-    /** Removes the quota of a directory that goes; the commit sees to what is kept of its usage. */
+    /** Removes the quota and the authority of a directory that goes; the commit sees to what is kept of its usage. */
     void directoryRemoved(long directory) {
+        dropAuthorities(authority -> authority.directory() == directory);
         if (quotas().quotas.containsKey(directory)) {
             txn.delete(Keys.quota(mount, directory));
             putMountRow(state.record().withScopes(state.record().scopes() - 1));
@@ -201,6 +204,21 @@ final class MountChanges {
 
     void putIndexes(List<MountRecord.Index> indexes) {
         putMountRow(state.record().withIndexes(indexes));
+    }
+
+    List<SubtreeAuthority> authorities() {
+        admit();
+        return state.record().authorities();
+    }
+
+    void putAuthorities(List<SubtreeAuthority> all) {
+        putMountRow(state.record().withAuthorities(all));
+    }
+
+    void dropAuthorities(Predicate<SubtreeAuthority> ended) {
+        if (authorities().stream().anyMatch(ended)) {
+            putAuthorities(authorities().stream().filter(ended.negate()).toList());
+        }
     }
 
     private void putMountRow(MountRecord record) {

@@ -145,8 +145,9 @@ final class Mounts {
     }
 
     /** The settings with which a transaction changes the namespace; they go to {@link MountSettings#commit} with it. */
-    State settings(Txn txn, long mount, String name) {
-        return active(core.settings.state(txn, mount, name), name);
+    State settings(Txn txn, long mount, String name, boolean reclaiming) {
+        State state = core.settings.state(txn, mount, name);
+        return reclaiming && state.record.purged() ? state : active(state, name);
     }
 
     private State active(State state, String name) {
@@ -294,5 +295,20 @@ final class Mounts {
             txn.put(Keys.mount(number), after.encode());
             return describe(name, after);
         }).value();
+    }
+
+    Mount purge(String name) {
+        Mount purged = change(name, txn -> {
+            long number = number(txn, name);
+            MountRecord before = state(txn, number, name).record;
+            if (before.state() != Mount.State.RETIRED) {
+                throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                        "mount " + name + " is active; retire it before it is purged");
+            }
+            txn.put(Keys.mount(number), before.asPurged().encode());
+            return describe(name, before);
+        }).value();
+        core.reclaimer.wake();
+        return purged;
     }
 }

@@ -32,6 +32,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.UsageReport;
@@ -206,6 +207,11 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public Mount retireMount(String name) {
         return change(() -> core.mounts.retire(name));
+    }
+
+    @Override
+    public Mount purgeMount(String name) {
+        return change(() -> core.mounts.purge(name));
     }
 
     @Override
@@ -511,6 +517,19 @@ public final class NamespaceExecutor implements LocalNamespace {
     /** Waits until all indexes are built, and those that were dropped are gone. */
     public void awaitIndexes() {
         indexes.await();
+    }
+
+    // ---- subtree authorities ----------------------------------------------------------------------------------
+
+    @Override
+    public SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
+            long era) {
+        return change(() -> new Authorities(transactions, mount, directory).change(action, owner, era));
+    }
+
+    @Override
+    public List<SubtreeAuthority> authorities(String mount) {
+        return read(mount, 0, Authorities::list);
     }
 
     // ---- snapshots --------------------------------------------------------------------------------------------

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.XattrRecord;
+import java.util.function.LongFunction;
 
 /** What an {@link Identity} may do with inodes as {@code reads} shows them: the rules of Linux for mode bits and access control lists. */
 final class Permissions {
@@ -65,14 +66,15 @@ final class Permissions {
 
     /** PERMISSION_DENIED. */
     void require(Attributes of, int wanted) {
-        if (!permits(of, wanted)) {
+        if (!permits(who, of, wanted, this::xattr)) {
             throw new NamespaceException(Reason.PERMISSION_DENIED, "user " + who.uid() + " may not "
                     + ((wanted & WRITE) != 0 ? "write to" : (wanted & READ) != 0 ? "read" : "search") + " inode "
                     + of.inode() + " of mount " + reads.mountName);
         }
     }
 
-    private boolean permits(Attributes of, int wanted) {
+    /** @param acls the access ACL of an inode, or null */
+    static boolean permits(Identity who, Attributes of, int wanted, LongFunction<byte[]> acls) {
         if (who.isRoot()) {
             return true;
         }
@@ -80,7 +82,7 @@ final class Permissions {
             return (of.mode() >> 6 & wanted) == wanted;
         }
         if ((of.mode() & GROUP_CLASS) != 0) {
-            byte[] acl = xattr(of.inode());
+            byte[] acl = acls.apply(of.inode());
             if (acl != null) {
                 return PosixAcl.decode(acl).permits(who, of, wanted);
             }

@@ -4,10 +4,12 @@ import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.NamespaceReads.Found;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -16,7 +18,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Gives back the space of removed trees in the background. What was long enough in the trash leaves it whole, in one step; then its entries
+ * Gives back the space of removed trees and purged mounts in the background. What was long enough in the trash leaves it whole, in one step; then its entries
  * go, those below a directory before it, in small transactions with pauses between them. Where it is stands in the rows alone: whoever opens
  * the namespace next goes on. Thread-safe.
  */
@@ -89,9 +91,12 @@ final class Reclaimer {
             for (Mounts.Registered mount : core.mounts.own(view)) {
                 NamespaceReads reads = new NamespaceReads(view, mount.mount(), mount.name());
                 boolean used = reads.directory(Inodes.TRASH) != null || reads.directory(Inodes.RECLAIMED) != null;
-                if (used && Mounts.state(view, mount.mount(), mount.name()).record().state() == Mount.State.ACTIVE) {
+                MountRecord settings = Mounts.state(view, mount.mount(), mount.name()).record();
+                if (settings.purged()) {
+                    List.of(Namespace.ROOT_INODE, Inodes.TRASH, Inodes.RECLAIMED).forEach(root -> reclaim(mount, root));
+                } else if (used && settings.state() == Mount.State.ACTIVE) {
                     due = Math.min(due, expire(mount));
-                    reclaim(mount);
+                    reclaim(mount, Inodes.RECLAIMED);
                 }
             }
             return due == NEVER ? BackgroundRounds.NEVER : Math.min(due, MOST_MILLIS) * NANOS_PER_MILLI;
@@ -130,13 +135,13 @@ final class Reclaimer {
         return due;
     }
 
-    private void reclaim(Mounts.Registered mount) {
-        if (latest(mount).directory(Inodes.RECLAIMED) == null) {
+    private void reclaim(Mounts.Registered mount, long root) {
+        if (latest(mount).directory(root) == null) {
             return;
         }
         List<Mutation> steps = new ArrayList<>();
         Deque<Level> levels = new ArrayDeque<>();
-        levels.push(new Level(null, Inodes.RECLAIMED));
+        levels.push(new Level(null, root));
         while (!levels.isEmpty() && !rounds.isClosed()) {
             Found next = levels.peek().next(() -> latest(mount));
             if (next != null && next.isDirectory()) {
@@ -163,7 +168,7 @@ final class Reclaimer {
         long began = core.ports.clock().monotonicNanos();
         ChangeSet[] changes = new ChangeSet[1];
         core.attempts.run(txn -> {
-            changes[0] = new ChangeSet(core, txn).withoutRemovals();
+            changes[0] = new ChangeSet(core, txn).reclaiming();
             for (Mutation step : steps) {
                 changes[0].apply(step);
                 core.ports.scheduler().makeWay();

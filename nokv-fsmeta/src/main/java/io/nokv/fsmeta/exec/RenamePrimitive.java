@@ -175,7 +175,7 @@ final class RenamePrimitive {
             if (crosses) {
                 effects.moveUsage(SubtreeUsage.checked(m, moved.inode()), moved.parent(), toParent);
             }
-            m.directoryMoved(crosses);
+            m.directoryMoved(crosses || AuthorityFence.isCrossed(m, moved.inode(), moved.parent(), toParent));
         }
     }
 

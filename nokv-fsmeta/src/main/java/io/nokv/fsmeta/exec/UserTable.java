@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Grant;
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Privilege;
@@ -164,7 +165,7 @@ final class UserTable implements Users {
                                 + ", or nobody could make others");
             }
             txn.insert(Keys.user(name), new UserRecord(login, administrator, encoded(verifier),
-                    core.ports.clock().wallMillis(), List.of(), List.of()).encode());
+                    core.ports.clock().wallMillis(), List.of(), List.of(), null).encode());
         });
         return users().get(name);
     }
@@ -179,8 +180,14 @@ final class UserTable implements Users {
             return new UserRecord(login == null ? record.login() : login,
                     administrator == null ? record.administrator() : administrator,
                     verifier == null ? record.verifier() : encoded(verifier), record.createdAtMillis(),
-                    record.grants(), record.memberOf());
+                    record.grants(), record.memberOf(), record.identity());
         });
+    }
+
+    @Override
+    public User setIdentity(String name, Identity identity) {
+        return update(name, record -> new UserRecord(record.login(), record.administrator(), record.verifier(),
+                record.createdAtMillis(), record.grants(), record.memberOf(), identity));
     }
 
     @Override
@@ -225,7 +232,7 @@ final class UserTable implements Users {
             roles.remove(role);
         }
         return new UserRecord(record.login(), record.administrator(), record.verifier(), record.createdAtMillis(),
-                record.grants(), List.copyOf(roles));
+                record.grants(), List.copyOf(roles), record.identity());
     }
 
     @Override
@@ -245,7 +252,7 @@ final class UserTable implements Users {
                 grants.add(new Granted(number, directory, privilege));
             }
             return new UserRecord(record.login(), record.administrator(), record.verifier(), record.createdAtMillis(),
-                    grants, record.memberOf());
+                    grants, record.memberOf(), record.identity());
         });
     }
 
@@ -324,7 +331,7 @@ final class UserTable implements Users {
             inherit(record, records, grants, inherited);
             all.put(name, new User(name, record.login(), record.administrator(),
                     ScramVerifier.parse(record.verifier()), record.createdAtMillis(), grants.get(name),
-                    record.memberOf(), inherited));
+                    record.memberOf(), inherited, record.identity()));
         });
         return all;
     }

@@ -4,10 +4,15 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.grpc.wire.WireAuthorities;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
+import io.nokv.proto.fsmeta.v1.AuthorityInfo;
+import io.nokv.proto.fsmeta.v1.ChangeAuthorityRequest;
 import io.nokv.proto.fsmeta.v1.GetMountRequest;
 import io.nokv.proto.fsmeta.v1.GetQuotaUsageRequest;
+import io.nokv.proto.fsmeta.v1.ListAuthoritiesRequest;
+import io.nokv.proto.fsmeta.v1.ListAuthoritiesResponse;
 import io.nokv.proto.fsmeta.v1.ListMountsRequest;
 import io.nokv.proto.fsmeta.v1.ListMountsResponse;
 import io.nokv.proto.fsmeta.v1.ListQuotasRequest;
@@ -15,6 +20,7 @@ import io.nokv.proto.fsmeta.v1.ListQuotasResponse;
 import io.nokv.proto.fsmeta.v1.ListSnapshotsRequest;
 import io.nokv.proto.fsmeta.v1.ListSnapshotsResponse;
 import io.nokv.proto.fsmeta.v1.MountInfo;
+import io.nokv.proto.fsmeta.v1.PurgeMountRequest;
 import io.nokv.proto.fsmeta.v1.QuotaInfo;
 import io.nokv.proto.fsmeta.v1.RegisterMountRequest;
 import io.nokv.proto.fsmeta.v1.RetireMountRequest;
@@ -37,6 +43,10 @@ final class AdminCalls {
 
     MountInfo retireMount(RetireMountRequest q) {
         return WireValues.mount(namespace.retireMount(WireRequests.mount(q.getName())));
+    }
+
+    MountInfo purgeMount(PurgeMountRequest q) {
+        return WireValues.mount(namespace.purgeMount(WireRequests.mount(q.getName())));
     }
 
     MountInfo mount(GetMountRequest q) {
@@ -89,5 +99,16 @@ final class AdminCalls {
     /** 0 stands for the root. */
     private static long scope(long scope) {
         return scope == 0 ? Namespace.ROOT_INODE : scope;
+    }
+
+    AuthorityInfo changeAuthority(ChangeAuthorityRequest q) {
+        return WireAuthorities.authority(namespace.changeAuthority(WireRequests.mount(q.getMount()), q.getDirectory(),
+                WireAuthorities.action(q.getAction()), q.getOwner(), q.getEra()));
+    }
+
+    ListAuthoritiesResponse authorities(ListAuthoritiesRequest q) {
+        return ListAuthoritiesResponse.newBuilder().addAllAuthorities(namespace
+                .authorities(WireRequests.mount(q.getMount())).stream().map(WireAuthorities::authority).toList())
+                .build();
     }
 }

@@ -180,6 +180,9 @@ final class Calls {
         AdminCalls admin = new AdminCalls(namespace);
         bind(Rpc.REGISTER_MOUNT, admin::registerMount);
         bind(Rpc.RETIRE_MOUNT, admin::retireMount);
+        bind(Rpc.PURGE_MOUNT, admin::purgeMount);
+        bind(Rpc.CHANGE_AUTHORITY, admin::changeAuthority);
+        bind(Rpc.LIST_AUTHORITIES, admin::authorities);
         bind(Rpc.GET_MOUNT, admin::mount);
         bind(Rpc.LIST_MOUNTS, admin::mounts);
         bind(Rpc.GET_QUOTA_USAGE, admin::quota);

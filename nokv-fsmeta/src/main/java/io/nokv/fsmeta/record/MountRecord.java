@@ -6,6 +6,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.XattrName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -13,15 +14,18 @@ import java.util.List;
 
 /**
  * The state of a mount. Whoever puts this row makes all changes of the namespace under way run again and see it:
- * retirement, quota changes, moves of directories from one set of quota scopes to another, the first session, and indexes.
+ * retirement, quota changes, moves of directories from one set of quota scopes to another, the first session, indexes, and subtree authorities.
  *
  * @param scopes how many quotas are set on directories other than the root
  * @param sessions whether there ever was a session, so that a file may be open when its last name goes
  * @param owners whether there may be quotas of owners, whose usage every change counts; programs that do not know them refuse the mount
  * @param indexes which every change of an attribute keeps in step; programs that do not know them refuse the mount
+ * @param authorities by directory, which every change is checked against; programs that do not know them refuse the mount
+ * @param purged whether the entries of this retired mount are to go
  */
 public record MountRecord(Mount.State state, int schemaVersion, long registeredAtMillis, long retiredAtMillis,
-        int scopes, boolean sessions, boolean owners, List<Index> indexes) {
+        int scopes, boolean sessions, boolean owners, List<Index> indexes, List<SubtreeAuthority> authorities,
+        boolean purged) {
     public static final int SCHEMA_VERSION = 1;
 
     /** The version of the value that also has {@code sessions}. */
@@ -30,6 +34,8 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
     private static final int WITH_INDEXES = ValueHeader.FIRST_INCOMPATIBLE;
     /** The version that also has {@code owners}. */
     private static final int WITH_OWNERS = WITH_INDEXES + 1;
+    /** The version that also has {@code authorities} and {@code purged}. */
+    private static final int WITH_AUTHORITIES = WITH_OWNERS + 1;
 
     /** What becomes of an index; the order is that of the stored numbers. */
     public enum IndexState {
@@ -53,43 +59,64 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
 
     public MountRecord {
         indexes = List.copyOf(indexes);
+        authorities = List.copyOf(authorities);
     }
 
     /** Without quotas of owners and indexes. */
     public MountRecord(Mount.State state, int schemaVersion, long registeredAtMillis, long retiredAtMillis, int scopes,
             boolean sessions) {
-        this(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, false, List.of());
+        this(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, false, List.of(), List.of(),
+                false);
     }
 
     public MountRecord withScopes(int newScopes) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, newScopes, sessions, owners,
-                indexes);
+                indexes, authorities, purged);
     }
 
     public MountRecord withSessions() {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, true, owners,
-                indexes);
+                indexes, authorities, purged);
     }
 
     public MountRecord withOwners(boolean has) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, has,
-                indexes);
+                indexes, authorities, purged);
     }
 
     public MountRecord withIndexes(List<Index> newIndexes) {
         return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
-                newIndexes);
+                newIndexes, authorities, purged);
     }
 
     public MountRecord retired(long atMillis) {
         return new MountRecord(Mount.State.RETIRED, schemaVersion, registeredAtMillis, atMillis, scopes, sessions,
-                owners, indexes);
+                owners, indexes, authorities, purged);
+    }
+
+    public MountRecord withAuthorities(List<SubtreeAuthority> all) {
+        return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
+                indexes, all, purged);
+    }
+
+    /** Nobody has an authority in it any more. */
+    public MountRecord asPurged() {
+        return new MountRecord(state, schemaVersion, registeredAtMillis, retiredAtMillis, scopes, sessions, owners,
+                indexes, List.of(), true);
+    }
+
+    /** The oldest one that can say all of this. */
+    private int version() {
+        if (purged || !authorities.isEmpty()) {
+            return WITH_AUTHORITIES;
+        }
+        return owners
+                ? WITH_OWNERS
+                : !indexes.isEmpty() ? WITH_INDEXES : sessions ? WITH_SESSIONS : ValueHeader.VERSION;
     }
 
     public byte[] encode() {
-        int version = owners
-                ? WITH_OWNERS
-                : !indexes.isEmpty() ? WITH_INDEXES : sessions ? WITH_SESSIONS : ValueHeader.VERSION;
+        int version = version();
         ByteWriter out = ValueHeader.write(RowKind.MOUNT, version).u8(state == Mount.State.ACTIVE ? 0 : 1)
                 .varint(schemaVersion).varint(registeredAtMillis).varint(retiredAtMillis).varint(scopes);
         if (version >= WITH_SESSIONS) {
@@ -103,20 +130,40 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
             }
         }
         if (version >= WITH_OWNERS) {
-            out.u8(1);
+            out.u8(owners ? 1 : 0);
+        }
+        if (version >= WITH_AUTHORITIES) {
+            out.varint(authorities.size());
+            authorities.forEach(one -> out.varint(one.directory()).bytes(one.owner().getBytes(StandardCharsets.UTF_8))
+                    .varint(one.era()).bytes(one.successor().getBytes(StandardCharsets.UTF_8)));
+            out.u8(purged ? 1 : 0);
         }
         return out.toBytes();
     }
 
     public static MountRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
-        int version = ValueHeader.read(in, RowKind.MOUNT, WITH_OWNERS);
+        int version = ValueHeader.read(in, RowKind.MOUNT, WITH_AUTHORITIES);
         Mount.State state = in.u8() == 0 ? Mount.State.ACTIVE : Mount.State.RETIRED;
         MountRecord record = new MountRecord(state, in.varint(Integer.MAX_VALUE), in.varint(), in.varint(),
-                in.varint(Integer.MAX_VALUE), version >= WITH_SESSIONS && in.u8() == 1, false,
-                version >= WITH_INDEXES ? indexes(in) : List.of()).withOwners(version >= WITH_OWNERS && in.u8() == 1);
-        ValueHeader.end(in, version, version < ValueHeader.FIRST_INCOMPATIBLE ? WITH_SESSIONS : WITH_OWNERS);
+                in.varint(Integer.MAX_VALUE), version >= WITH_SESSIONS && in.u8() == 1)
+                .withIndexes(version >= WITH_INDEXES ? indexes(in) : List.of())
+                .withOwners(version >= WITH_OWNERS && in.u8() == 1);
+        if (version >= WITH_AUTHORITIES) {
+            record = record.withAuthorities(authorities(in));
+            record = in.u8() == 1 ? record.asPurged() : record;
+        }
+        ValueHeader.end(in, version, version < ValueHeader.FIRST_INCOMPATIBLE ? WITH_SESSIONS : WITH_AUTHORITIES);
         return record;
+    }
+
+    private static List<SubtreeAuthority> authorities(ByteReader in) {
+        List<SubtreeAuthority> all = new ArrayList<>();
+        for (int left = in.varint(in.remaining()); left > 0; left--) {
+            all.add(new SubtreeAuthority(in.varint(), new String(in.bytes(), StandardCharsets.UTF_8), in.varint(),
+                    new String(in.bytes(), StandardCharsets.UTF_8)));
+        }
+        return all;
     }
 
     private static List<Index> indexes(ByteReader in) {

@@ -2,10 +2,13 @@ package io.nokv.fsmeta.record;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Privilege;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * What is kept under the name of a user or role. The first version knows users who may log in and are members of nothing, and is written for
@@ -13,18 +16,21 @@ import java.util.List;
  *
  * @param verifier of the password, as text; empty for none
  * @param memberOf names of roles, in order
+ * @param identity null for none; programs that do not know it refuse the row, for they would show the user too much
  */
 public record UserRecord(boolean login, boolean administrator, String verifier, long createdAtMillis,
-        List<Granted> grants, List<String> memberOf) {
+        List<Granted> grants, List<String> memberOf, Identity identity) {
     private static final int OF_ROLES = 2;
+    private static final int WITH_IDENTITY = ValueHeader.FIRST_INCOMPATIBLE;
     private static final int MAX_GRANTS = 1 << 20;
 
     /** @param directory whose subtree is meant; the root for the whole mount */
     public record Granted(long mount, long directory, Privilege privilege) {}
 
     public byte[] encode() {
-        boolean ofRoles = !login || !memberOf.isEmpty();
-        ByteWriter out = ValueHeader.write(RowKind.USER, ofRoles ? OF_ROLES : ValueHeader.VERSION)
+        boolean ofRoles = !login || !memberOf.isEmpty() || identity != null;
+        ByteWriter out = ValueHeader
+                .write(RowKind.USER, identity != null ? WITH_IDENTITY : ofRoles ? OF_ROLES : ValueHeader.VERSION)
                 .u8(administrator ? 1 : 0).varint(createdAtMillis)
                 .bytes(verifier.getBytes(StandardCharsets.UTF_8)).varint(grants.size());
         for (Granted grant : grants) {
@@ -34,12 +40,17 @@ public record UserRecord(boolean login, boolean administrator, String verifier, 
             out.u8(login ? 1 : 0).varint(memberOf.size());
             memberOf.forEach(role -> out.bytes(role.getBytes(StandardCharsets.UTF_8)));
         }
+        if (identity != null) {
+            out.varint(Integer.toUnsignedLong(identity.uid())).varint(Integer.toUnsignedLong(identity.gid()))
+                    .varint(identity.groups().size());
+            identity.groups().stream().sorted().forEach(group -> out.varint(Integer.toUnsignedLong(group)));
+        }
         return out.toBytes();
     }
 
     public static UserRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
-        int version = ValueHeader.read(in, RowKind.USER);
+        int version = ValueHeader.read(in, RowKind.USER, WITH_IDENTITY);
         boolean administrator = in.u8() == 1;
         long created = in.varint();
         String verifier = new String(in.bytes(), StandardCharsets.UTF_8);
@@ -56,7 +67,19 @@ public record UserRecord(boolean login, boolean administrator, String verifier, 
                 memberOf.add(new String(in.bytes(), StandardCharsets.UTF_8));
             }
         }
-        ValueHeader.end(in, version, OF_ROLES);
-        return new UserRecord(login, administrator, verifier, created, List.copyOf(grants), List.copyOf(memberOf));
+        Identity identity = version >= WITH_IDENTITY ? identity(in) : null;
+        ValueHeader.end(in, version, identity == null ? OF_ROLES : WITH_IDENTITY);
+        return new UserRecord(login, administrator, verifier, created, List.copyOf(grants), List.copyOf(memberOf),
+                identity);
+    }
+
+    private static Identity identity(ByteReader in) {
+        int uid = (int) in.varint();
+        int gid = (int) in.varint();
+        Set<Integer> groups = new TreeSet<>();
+        for (int left = in.varint(Identity.MAX_GROUPS); left > 0; left--) {
+            groups.add((int) in.varint());
+        }
+        return new Identity(uid, gid, groups, 0);
     }
 }

@@ -28,6 +28,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.UsageReport;
@@ -103,6 +104,12 @@ public final class RoutedNamespace implements LocalNamespace {
     @Override
     public Mount retireMount(String name) {
         return routes.changes(name).retireMount(name);
+    }
+
+    @Override
+    public Mount purgeMount(String name) {
+        routes.requireNewFormats();
+        return routes.changes(name).purgeMount(name);
     }
 
     @Override
@@ -257,7 +264,7 @@ public final class RoutedNamespace implements LocalNamespace {
     @Override
     public Quota setQuota(String mount, long scope, long limitBytes, long limitInodes) {
         if (QuotaScope.isOwner(scope) && (limitBytes != 0 || limitInodes != 0)) {
-            routes.requireIndexes();
+            routes.requireNewFormats();
         }
         return routes.changes(mount).setQuota(mount, scope, limitBytes, limitInodes);
     }
@@ -282,7 +289,7 @@ public final class RoutedNamespace implements LocalNamespace {
 
     @Override
     public XattrIndex createIndex(String mount, String name, XattrName attribute) {
-        routes.requireIndexes();
+        routes.requireNewFormats();
         return routes.changes(mount).createIndex(mount, name, attribute);
     }
 
@@ -300,6 +307,23 @@ public final class RoutedNamespace implements LocalNamespace {
     public XattrPage findByXattr(String mount, XattrName attribute, XattrValues values, byte[] after, int limit,
             long version) {
         return read(mount, of -> of.findByXattr(mount, attribute, values, after, limit, version));
+    }
+
+    // ---- subtree authorities ----------------------------------------------------------------------------------
+
+    @Override
+    public SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
+            long era) {
+        // Not for each hand-over: that must be possible while a node is down.
+        if (authorities(mount).isEmpty()) {
+            routes.requireNewFormats();
+        }
+        return routes.changes(mount).changeAuthority(mount, directory, action, owner, era);
+    }
+
+    @Override
+    public List<SubtreeAuthority> authorities(String mount) {
+        return read(mount, of -> of.authorities(mount));
     }
 
     // ---- snapshots --------------------------------------------------------------------------------------------

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.route;
 
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
@@ -67,5 +68,13 @@ record RoutedUsers(Routes routes) implements Users {
     @Override
     public User setMember(String name, String role, boolean member) {
         return users().setMember(name, role, member);
+    }
+
+    @Override
+    public User setIdentity(String name, Identity identity) {
+        if (identity != null && all().stream().allMatch(user -> user.identity() == null)) {
+            routes.requireNewFormats();
+        }
+        return users().setIdentity(name, identity);
     }
 }

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrValues;
@@ -242,6 +243,11 @@ class RoutedView<V extends NamespaceView> implements NamespaceView {
     @Override
     public final List<XattrIndex> indexes(String mount) {
         return of(mount).indexes(mount);
+    }
+
+    @Override
+    public final List<SubtreeAuthority> authorities(String mount) {
+        return of(mount).authorities(mount);
     }
 
     @Override

@@ -54,7 +54,7 @@ public interface Routes {
     Namespace changes(String mount);
 
     /** Refuses with UNSUPPORTED while somebody is an older version's, which does not read mounts with indexes or with quotas of owners. */
-    void requireIndexes();
+    void requireNewFormats();
 
     /** All of them, to be read; {@link #home} is the first. */
     List<LocalNamespace> all();

@@ -131,7 +131,8 @@ class AccessControlTest {
         assertEquals(
                 Set.of("apply", "copyDatabase", "renameSubtree", "restoreSubtree", "cloneSubtree", "transact",
                         "registerMount",
-                        "retireMount", "setQuota", "checkUsage", "createIndex", "dropIndex",
+                        "retireMount", "setQuota", "checkUsage", "purgeMount", "changeAuthority", "createIndex",
+                        "dropIndex",
                         "snapshotSubtree", "retireSnapshot", "createSession", "setLock", "renewSession",
                         "destroySession",
                         "txn.apply", "txn.applyAll", "txn.earlierAnswer", "txn.leaveAnswer"),

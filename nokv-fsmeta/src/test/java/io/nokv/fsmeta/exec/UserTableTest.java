@@ -152,7 +152,7 @@ class UserTableTest {
         try (Txn txn = t.runner.begin()) {
             txn.insert(Keys.user("bad"), new byte[]{1, 2, 3});
             txn.insert(Keys.user("stray"), new UserRecord(true, false, "no verifier", 0,
-                    List.of(new UserRecord.Granted(77, 1L << 24, Privilege.READ)), List.of("gone")).encode());
+                    List.of(new UserRecord.Granted(77, 1L << 24, Privilege.READ)), List.of("gone"), null).encode());
             txn.commit();
         }
         assertEquals(4, Fsck.findings(t.runner.latest(), 10).size());

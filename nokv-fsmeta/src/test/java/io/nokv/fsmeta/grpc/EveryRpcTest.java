@@ -21,8 +21,8 @@ import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileType;
-import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.LockResult;
+import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
@@ -40,10 +40,11 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
-import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.UsageReport;
+import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
@@ -218,6 +219,13 @@ class EveryRpcTest {
         Mount retired = new Mount(MOUNT, ROOT, 1, Mount.State.RETIRED, 1234, 5678);
         all.add(scenario(Rpc.REGISTER_MOUNT, call("registerMount", MOUNT), mount, c -> c.registerMount(MOUNT)));
         all.add(scenario(Rpc.RETIRE_MOUNT, call("retireMount", MOUNT), retired, c -> c.retireMount(MOUNT)));
+        all.add(scenario(Rpc.PURGE_MOUNT, call("purgeMount", MOUNT), retired, c -> c.purgeMount(MOUNT)));
+        SubtreeAuthority authority = new SubtreeAuthority(ROOT, "a", 7, "b");
+        all.add(scenario(Rpc.CHANGE_AUTHORITY,
+                call("changeAuthority", MOUNT, ROOT, SubtreeAuthority.Action.HAND_OVER, "b", 7L), authority,
+                c -> c.changeAuthority(MOUNT, ROOT, SubtreeAuthority.Action.HAND_OVER, "b", 7)));
+        all.add(scenario(Rpc.LIST_AUTHORITIES, call("authorities", MOUNT), List.of(authority),
+                c -> c.authorities(MOUNT)));
         all.add(scenario(Rpc.GET_MOUNT, call("mount", MOUNT), mount, c -> c.mount(MOUNT)));
         all.add(scenario(Rpc.LIST_MOUNTS, call("mounts"), List.of(mount, retired), NamespaceClient::mounts));
         Quota quota = new Quota(MOUNT, ROOT, 1, 2, 3, 4);

@@ -22,6 +22,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.UsageReport;
@@ -83,6 +84,11 @@ public final class RecordingNamespace implements Namespace {
     @Override
     public Mount retireMount(String name) {
         return call("retireMount", name);
+    }
+
+    @Override
+    public Mount purgeMount(String name) {
+        return call("purgeMount", name);
     }
 
     @Override
@@ -232,6 +238,17 @@ public final class RecordingNamespace implements Namespace {
             long version) {
         return call("findByXattr", mount, attribute, text(values.from()) + " to " + text(values.to()), text(after),
                 limit, version);
+    }
+
+    @Override
+    public SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
+            long era) {
+        return call("changeAuthority", mount, directory, action, owner, era);
+    }
+
+    @Override
+    public List<SubtreeAuthority> authorities(String mount) {
+        return call("authorities", mount);
     }
 
     @Override

@@ -11,11 +11,13 @@ import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
-import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.Replay;
 import io.nokv.fsmeta.txn.SeededEntropy;
@@ -122,12 +124,12 @@ class RecordsTest {
         UserRecord user = new UserRecord(true, true, "SCRAM", 5,
                 List.of(new UserRecord.Granted(3, 1L << 24, Privilege.READ),
                         new UserRecord.Granted(4, 9L << 24, Privilege.WRITE)),
-                List.of());
+                List.of(), null);
         assertEquals(user, UserRecord.decode(user.encode()));
-        UserRecord bare = new UserRecord(true, false, "", 0, List.of(), List.of());
+        UserRecord bare = new UserRecord(true, false, "", 0, List.of(), List.of(), null);
         assertEquals(bare, UserRecord.decode(bare.encode()));
         assertEquals(1, bare.encode()[2], "an older program reads it");
-        UserRecord role = new UserRecord(false, false, "", 0, List.of(), List.of("a", "b"));
+        UserRecord role = new UserRecord(false, false, "", 0, List.of(), List.of("a", "b"), null);
         assertEquals(role, UserRecord.decode(role.encode()));
     }
 
@@ -237,7 +239,9 @@ class RecordsTest {
         out.add(new Sample(new RegistryRecord(5).encode(), RegistryRecord::decode));
         out.add(new Sample(new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, false).encode(), MountRecord::decode));
         out.add(new Sample(new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, true).encode(), MountRecord::decode));
-        out.add(new Sample(new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, true, true, INDEXES).encode(),
+        out.add(new Sample(
+                new MountRecord(Mount.State.ACTIVE, 1, 2, 3, 4, true, true, INDEXES,
+                        List.of(new SubtreeAuthority(Namespace.ROOT_INODE, "a", 5, "b")), false).encode(),
                 MountRecord::decode));
         out.add(new Sample(new IndexRecord(5).encode(), IndexRecord::decode));
         out.add(new Sample(new SessionRecord("gateway", 5, 7).encode(), SessionRecord::decode));

@@ -13,10 +13,11 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code nokv mount}: the life of namespace trees. */
-@Command(name = "mount", description = "Registers, retires and lists mounts: the namespace trees of a database.", footer = {
+@Command(name = "mount", description = "Registers, retires, purges and lists mounts: the namespace trees of a database.", footer = {
         "",
         "Example: nokv mount register datasets"}, subcommands = {
-                MountCommand.Register.class, MountCommand.Retire.class, MountCommand.ListMounts.class})
+                MountCommand.Register.class, MountCommand.Retire.class, MountCommand.Purge.class,
+                MountCommand.ListMounts.class})
 final class MountCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -26,7 +27,7 @@ final class MountCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what about mounts: register, retire or list?");
+        throw new ParameterException(spec.commandLine(), "what about mounts: register, retire, purge or list?");
     }
 
     private static Table table(List<Mount> mounts) {
@@ -83,6 +84,32 @@ final class MountCommand implements Runnable {
                 throw new CommandFailure(ExitCode.FAILED, "mount " + name + " stays as it is");
             }
             return table(List.of(namespace.retireMount(name)));
+        }
+    }
+
+    @Command(name = "purge", description = "Has the server remove all entries of a retired mount, in the background and for good; snapshots keep theirs. Asks first when the input is a terminal.", footer = {
+            "", "Example: nokv mount purge datasets"})
+    static final class Purge extends NamespaceCommand {
+        @Parameters(paramLabel = "MOUNT", description = "Its name.")
+        private String name;
+
+        @Option(names = "--yes", description = "Does not ask.")
+        private boolean yes;
+
+        private final Terminal terminal;
+
+        Purge(Terminal terminal) {
+            super(terminal);
+            this.terminal = terminal;
+        }
+
+        @Override
+        Table ask(Namespace namespace) {
+            if (!yes && terminal.interactiveInput()
+                    && !terminal.confirms("Remove all entries of mount " + name + " for good?")) {
+                throw new CommandFailure(ExitCode.FAILED, "mount " + name + " stays as it is");
+            }
+            return table(List.of(namespace.purgeMount(name)));
         }
     }
 

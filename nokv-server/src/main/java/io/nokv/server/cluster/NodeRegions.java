@@ -583,8 +583,8 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
         }
 
         @Override
-        public void requireIndexes() {
-            OlderNodes.requireIndexes(nodes, MemberList.read(engine), addressOf);
+        public void requireNewFormats() {
+            OlderNodes.requireNewFormats(nodes, MemberList.read(engine), addressOf);
         }
 
         @Override

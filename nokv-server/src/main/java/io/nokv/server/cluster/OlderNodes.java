@@ -31,11 +31,12 @@ final class OlderNodes {
         return null;
     }
 
-    /** Refuses with UNSUPPORTED while a member could not read a mount that has an index or a quota of an owner. */
-    static void requireIndexes(Nodes nodes, MemberList members, LongFunction<String> addressOf) {
+    /** Refuses with UNSUPPORTED while a member could not read the newer rows of mounts and users. */
+    static void requireNewFormats(Nodes nodes, MemberList members, LongFunction<String> addressOf) {
         Map<Long, String> addresses = new TreeMap<>();
         members.present().forEach(member -> addresses.put(member.id(), addressOf.apply(member.id())));
-        String problem = problem(nodes, addresses, Node::getKnowsIndexes, "knows neither indexes nor quotas of owners");
+        String problem = problem(nodes, addresses, Node::getKnowsIndexes,
+                "cannot read indexes, quotas of owners, subtree authorities, purged mounts or users with a uid");
         if (problem != null) {
             throw new NamespaceException(Reason.UNSUPPORTED, problem);
         }

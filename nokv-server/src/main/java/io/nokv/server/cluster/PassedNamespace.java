@@ -32,7 +32,7 @@ final class PassedNamespace implements InvocationHandler {
 
     /** What has no request id, and does something else when it is asked again. */
     private static final Set<String> NOT_TWICE = Set.of("snapshotSubtree", "retireSnapshot", "destroySession",
-            "createIndex", "dropIndex");
+            "createIndex", "dropIndex", "changeAuthority");
 
     private final Supplier<String> leaderAddress;
     private final Supplier<Namespace> here;

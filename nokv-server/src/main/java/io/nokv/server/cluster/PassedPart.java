@@ -7,12 +7,14 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Horizon;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.exec.OpenPart;
+import io.nokv.fsmeta.grpc.wire.WireContext;
 import io.nokv.fsmeta.grpc.wire.WireErrors;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
@@ -27,6 +29,7 @@ import io.nokv.proto.cluster.v1.SharedTxn;
 import io.nokv.proto.cluster.v1.TxnOutcome;
 import io.nokv.proto.cluster.v1.TxnRequest;
 import io.nokv.proto.cluster.v1.TxnResponse;
+import io.nokv.proto.fsmeta.v1.PipelineCall;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -125,7 +128,8 @@ final class PassedPart implements OpenPart {
     }
 
     private static TxnRequest.Builder request(Mutation mutation) {
-        return TxnRequest.newBuilder().setApply(WireRequests.step(mutation));
+        return TxnRequest.newBuilder().setApply(WireRequests.step(mutation)).setContext(
+                WireContext.put(CallContext.current().withAsyncLeader(0), PipelineCall.getDefaultInstance()));
     }
 
     /** Sends them one behind the other, and does not wait for each answer. */

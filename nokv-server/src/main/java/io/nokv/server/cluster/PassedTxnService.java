@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.exec.OpenPart;
+import io.nokv.fsmeta.grpc.wire.WireContext;
 import io.nokv.fsmeta.grpc.wire.WireErrors;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
@@ -147,7 +148,8 @@ final class PassedTxnService extends PassedTxnImplBase {
             switch (request.getRequestCase()) {
                 case BEGIN -> part = regions.beginPart(request.getBegin().getMount(), request.getBegin().getVersion());
                 case APPLY -> {
-                    OpenPart.Applied applied = part.apply((Mutation) WireRequests.operation(request.getApply(), 0));
+                    OpenPart.Applied applied = WireContext.of(request.getContext())
+                            .call(() -> part.apply((Mutation) WireRequests.operation(request.getApply(), 0)));
                     response.setResult(WireValues.result(applied.result())).setMoves(applied.moves());
                     for (OpenPart.Row row : applied.rows()) {
                         WrittenRow.Builder written = response.addRowsBuilder().setKey(ByteString.copyFrom(row.key()));

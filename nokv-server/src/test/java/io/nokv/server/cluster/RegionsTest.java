@@ -6,16 +6,28 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.Query;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.kv.gc.SafePoints;
+import io.nokv.kv.layout.FenceKey;
+import io.nokv.lsm.Durability;
+import io.nokv.lsm.Family;
+import io.nokv.lsm.WriteBatch;
 import io.nokv.proto.cluster.v1.ListOperatorsRequest;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.MemberRole;
@@ -36,6 +48,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -161,7 +174,21 @@ class RegionsTest {
         assertEquals(List.of("new"), names("d"));
         assertEquals(2, client.quota("b", Namespace.ROOT_INODE).usedInodes());
         sqlReachesThem();
+        anIdentityCountsInEveryRegion();
         versionsFollowAcknowledgements();
+    }
+
+    private void anIdentityCountsInEveryRegion() {
+        List<Operation> steps = List.of(new Query.GetAttr("a", Namespace.ROOT_INODE),
+                new Mutation.Unlink("b", Namespace.ROOT_INODE, FileName.of("before")));
+        assertEquals(Reason.PERMISSION_DENIED, assertThrows(NamespaceException.class,
+                () -> CallContext.of(new Identity(5, 5, Set.of(), 0)).call(() -> client.transact(steps, null)))
+                .reason());
+        long era = client.changeAuthority("b", Namespace.ROOT_INODE, SubtreeAuthority.Action.ACQUIRE, "job", 0).era();
+        assertEquals(Reason.FENCED,
+                assertThrows(NamespaceException.class, () -> client.transact(steps, null)).reason());
+        CallContext.PLAIN.withEra(era).call(() -> unlink(client, "b", "two"));
+        client.changeAuthority("b", Namespace.ROOT_INODE, SubtreeAuthority.Action.RELEASE, "", era);
     }
 
     /** Through one node, whatever the clocks say. It has asked both leaders before: else they would hear of versions by the way. */
@@ -316,10 +343,16 @@ class RegionsTest {
     @Test
     void watchesAndReadersGoOnThroughASplitAndMerges() throws SQLException {
         long cursor = client.readVersion();
+        long snapshot;
         try (Namespace.Watch live = client.watchSubtree("b", Namespace.ROOT_INODE, cursor)) {
             create("b", "one");
             whileItChanges("b", () -> split("b"));
+            snapshot = client.snapshotSubtree("b", Namespace.ROOT_INODE, "").readVersion();
             create("b", "two");
+            // As if the first region had collected past the snapshot, which does not hold it back.
+            cluster.node(cluster.leader()).regions().ledStore(NodeRegions.FIRST).written()
+                    .write(new WriteBatch().put(Family.LOCAL, FenceKey.SAFE_POINT.key(),
+                            SafePoints.NONE.advancedTo(new Timestamp(snapshot + 1)).encode()), Durability.FSYNC);
             try (NamespaceView before = cluster.follower().regions().clients().view(0)) {
                 assertNotNull(before.lookup("b", Namespace.ROOT_INODE, FileName.of("one")));
                 for (String mount : List.of("c", "b")) {
@@ -338,6 +371,7 @@ class RegionsTest {
             }
         }
         try (Connection b = connect("b")) {
+            assertEquals("2", query(b, "SELECT count(*) FROM TABLE(SUBTREE('/', 9, " + snapshot + "))"));
             assertEquals("5", query(b, "SELECT count(*) FROM entries"));
             assertEquals("1", query(b, "SELECT count(DISTINCT region) FROM regions"));
         }

@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
@@ -42,7 +43,8 @@ import org.junit.jupiter.api.Test;
  */
 class ReasonsTest {
     /** What takes more entries than a test can make; their own tests lower the bound or count to it. */
-    private static final Map<String, Set<Reason>> BEYOND_A_TEST = Map.of("SetLock", Set.of(Reason.TOO_LARGE), "Create",
+    private static final Map<String, Set<Reason>> BEYOND_A_TEST = Map.of("SetLock", Set.of(Reason.TOO_LARGE),
+            "ChangeAuthority", Set.of(Reason.TOO_LARGE), "Create",
             Set.of(Reason.TOO_MANY_LINKS),
             "Rename", Set.of(Reason.TOO_MANY_LINKS), "RenameSubtree", Set.of(Reason.TOO_MANY_LINKS), "Link",
             Set.of(Reason.TOO_MANY_LINKS));
@@ -218,6 +220,14 @@ class ReasonsTest {
             }
             note("CreateIndex", () -> namespace.createIndex(mount, "i0", XATTRS.getFirst()));
             note("CreateIndex", () -> namespace.createIndex(mount, "", XATTRS.getFirst()));
+            note("PurgeMount", () -> namespace.purgeMount(mount));
+            note("ListAuthorities", () -> namespace.authorities(mount));
+            for (long inode : inodes) {
+                for (String owner : List.of("", "other")) {
+                    note("ChangeAuthority",
+                            () -> namespace.changeAuthority(mount, inode, SubtreeAuthority.Action.HAND_OVER, owner, 1));
+                }
+            }
             note("DropIndex", () -> namespace.dropIndex(mount, "none"));
             for (long number : new long[]{-1, 0, 1_000}) {
                 note("CreateSession", () -> namespace.createSession(mount, "", number));
@@ -256,7 +266,7 @@ class ReasonsTest {
         Map<String, Set<Reason>> anyCall = new TreeMap<>();
         for (Map.Entry<String, String> section : Map.of("Changes", "Besides the reasons below each can be refused with",
                 "Reads", "Besides the reasons above each can be refused with", "Mounts, quotas, snapshots",
-                "Besides the reasons above each can be refused with", "Sessions and open files",
+                "Besides the reasons above each can be refused with", "Subtree authority", "Sessions and open files",
                 "Besides the reasons above each can be refused with").entrySet()) {
             Page part = page.section(section.getKey());
             Set<Reason> general = reasons(Page.code(part.line(section.getValue())));
@@ -328,7 +338,7 @@ class ReasonsTest {
     private static Map<String, Set<Reason>> listed(Page page) {
         Map<String, Set<Reason>> listed = new TreeMap<>();
         for (String section : List.of("Changes", "Reads", "Mounts, quotas, snapshots",
-                "Sessions and open files", "Streams")) {
+                "Subtree authority", "Sessions and open files", "Streams")) {
             for (List<String> row : page.section(section).table("RPC", "request", "response", "reasons")) {
                 listed.put(Page.plain(row.get(0)), reasons(Page.code(row.get(3))));
             }

@@ -46,7 +46,7 @@ final class NodeRoutes implements Routes {
     }
 
     @Override
-    public void requireIndexes() {}
+    public void requireNewFormats() {}
 
     @Override
     public boolean hasUsers() {

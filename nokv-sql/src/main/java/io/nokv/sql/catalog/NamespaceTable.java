@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.XattrIndex;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,6 +89,14 @@ public enum NamespaceTable {
             text("label", 1024, "what its publisher called it", (_, s) -> ((SnapshotInfo) s).label()),
             timestamp("created_at", "when it was published", (_, s) -> ((SnapshotInfo) s).createdAtMillis()))),
     /** Source rows: {@link Session}. */
+    SUBTREES(2, 10, "directories that only the owner of their authority may change", List.of(EntryColumns.mount(),
+            bigint("directory", "with everything below", (_, s) -> ((SubtreeAuthority) s).directory()),
+            text("owner", 255, "as the client has named itself", (_, s) -> ((SubtreeAuthority) s).owner()),
+            bigint("era", "the owner's fencing token; as a version it has all changes of earlier owners",
+                    (_, s) -> ((SubtreeAuthority) s).era()),
+            text("successor", 255, "to whom it is being handed over; else empty",
+                    (_, s) -> ((SubtreeAuthority) s).successor()))),
+
     SESSIONS(2, 16, "clients that have files open or hold locks", List.of(EntryColumns.mount(),
             bigint("session", "its number", (_, s) -> ((Session) s).id()),
             text("client", Session.MAX_CLIENT_BYTES, "what the client calls itself", (_, s) -> ((Session) s).client()),

@@ -83,7 +83,7 @@ public final class RoleViews {
             return users;
         }
         List<User> all = new ArrayList<>(users);
-        all.add(new User(OWNER, false, true, null, 0, List.of(), List.of(), Map.of()));
+        all.add(new User(OWNER, false, true, null, 0, List.of(), List.of(), Map.of(), null));
         return all;
     }
 

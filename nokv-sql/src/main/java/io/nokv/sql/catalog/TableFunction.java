@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Grant;
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.SnapshotInfo;
@@ -156,7 +157,16 @@ public enum TableFunction {
                     text("login", 3, "YES when the user may log in; NO for a role that is there for its members",
                             (_, s) -> ((UserRow) s).user().login() ? "YES" : "NO"),
                     text("role", 63, "the role through which the user has it; NULL when it was granted to him",
-                            (_, s) -> ((UserRow) s).role()).asNullable())),
+                            (_, s) -> ((UserRow) s).role()).asNullable(),
+                    bigint("uid", "as whom modes and ACLs count for the user; NULL when they do not",
+                            (_, s) -> ofIdentity(s, who -> Integer.toUnsignedLong(who.uid()))).asNullable(),
+                    bigint("gid", "his group", (_, s) -> ofIdentity(s, who -> Integer.toUnsignedLong(who.gid())))
+                            .asNullable(),
+                    text("gids", 11 * Identity.MAX_GROUPS, "his further groups, with commas between",
+                            (_, s) -> ofIdentity(s,
+                                    who -> who.groups().stream().sorted().map(Integer::toUnsignedString)
+                                            .collect(Collectors.joining(","))))
+                            .asNullable())),
     /** Source rows: {@link Topology.Node}. */
     NODES("NODES()", "the nodes that hold the database, for administrators; a server that works alone is one", false,
             List.of(), List.of(List.of()), List.of(),
@@ -309,4 +319,9 @@ public enum TableFunction {
 
     /** A row of DU. */
     public record DuRow(String path, int depth, long inode, long files, long directories, long bytes) {}
+
+    private static Object ofIdentity(Object userRow, Function<Identity, Object> part) {
+        Identity who = ((UserRow) userRow).user().identity();
+        return who == null ? null : part.apply(who);
+    }
 }

@@ -34,7 +34,7 @@ final class RegistryChanges {
                 case QUOTAS, OWNER_QUOTAS -> quota(row);
                 case SESSIONS ->
                     namespace.destroySession((String) rows.known(row, "mount"), rows.knownLong(row, "session"));
-                case DENTRIES, INODES, ENTRIES, XATTRS, INDEXES, SNAPSHOTS, OPEN_FILES, LOCKS ->
+                case DENTRIES, INODES, ENTRIES, XATTRS, INDEXES, SNAPSHOTS, OPEN_FILES, LOCKS, SUBTREES ->
                     throw new AssertionError(change.table());
             }
         }

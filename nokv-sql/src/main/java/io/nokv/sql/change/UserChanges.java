@@ -1,6 +1,7 @@
 package io.nokv.sql.change;
 
 import io.nokv.fsmeta.api.Grant;
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -27,6 +28,15 @@ public final class UserChanges {
         switch (statement) {
             case UserStatement.Create s -> users.create(s.user(), verifier(s.password()), s.superuser(), s.login());
             case UserStatement.Alter s -> users.alter(s.user(), verifier(s.password()), s.superuser(), s.login());
+            case UserStatement.WithIdentity(UserStatement.Alter rest, String user, Identity identity) -> {
+                // First what a user may not do to himself, so that a refusal changes nothing.
+                users.setIdentity(user, identity);
+                apply(rest, namespace, mount);
+            }
+            case UserStatement.WithIdentity s -> {
+                apply(s.rest(), namespace, mount);
+                users.setIdentity(s.user(), s.identity());
+            }
             case UserStatement.Drop s -> s.users().stream().filter(name -> !s.ifExists() || users.find(name) != null)
                     .toList().forEach(name -> ofRoles(() -> users.drop(name)));
             case UserStatement.Grant s -> grant(users, places(s.places(), namespace, mount), s);

@@ -50,7 +50,8 @@ public final class LookupJoin implements Operator {
     public static boolean supports(NamespaceTable table) {
         return switch (table) {
             case ENTRIES, DENTRIES, INODES -> true;
-            case MOUNTS, XATTRS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS -> false;
+            case MOUNTS, XATTRS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES ->
+                false;
         };
     }
 

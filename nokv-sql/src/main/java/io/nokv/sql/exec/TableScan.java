@@ -142,6 +142,7 @@ public final class TableScan implements Operator {
             case OWNER_QUOTAS -> SmallTables.quotas(view, mount, true);
             case SNAPSHOTS -> SmallTables.snapshots(view, mount);
             case SESSIONS -> Source.of(view.sessions(mount));
+            case SUBTREES -> Source.of(view.authorities(mount));
             case OPEN_FILES -> Source.of(view.openFiles(mount));
             case LOCKS -> SmallTables.locks(view, mount);
         };

@@ -160,6 +160,8 @@ public final class ChangeRewriter {
             case SNAPSHOTS -> throw SqlState.NOT_PERMITTED
                     .failure("snapshots are retired with the function RETIRE_SNAPSHOT");
             case INDEXES -> throw SqlState.NOT_PERMITTED.failure("indexes go with DROP INDEX");
+            case SUBTREES -> throw SqlState.NOT_PERMITTED
+                    .failure("subtrees are changed with ChangeAuthority over gRPC, or with nokv authority");
             case OPEN_FILES, LOCKS -> throw SqlState.NOT_PERMITTED
                     .failure(table.tableName() + " go with their session: DELETE FROM sessions");
             default -> {
@@ -196,6 +198,7 @@ public final class ChangeRewriter {
             case OWNER_QUOTAS -> List.of("mount", "owner", "id", "limit_bytes", "limit_inodes");
             case SNAPSHOTS -> List.of("mount", "root_inode", "read_version");
             case SESSIONS, OPEN_FILES, LOCKS -> List.of("mount", "session");
+            case SUBTREES -> List.of("mount", "directory");
         };
     }
 
@@ -278,7 +281,7 @@ public final class ChangeRewriter {
             case SNAPSHOTS -> throw SqlState.NOT_PERMITTED
                     .failure("snapshots are published with the function SNAPSHOT_SUBTREE" + at(target));
             case INDEXES -> throw SqlState.NOT_PERMITTED.failure("indexes are made with CREATE INDEX" + at(target));
-            case SESSIONS, OPEN_FILES, LOCKS -> throw SqlState.NOT_PERMITTED
+            case SESSIONS, OPEN_FILES, LOCKS, SUBTREES -> throw SqlState.NOT_PERMITTED
                     .failure(table.tableName() + " are made by clients over gRPC" + at(target));
         };
         if (!allowed) {
@@ -295,7 +298,7 @@ public final class ChangeRewriter {
             case INODES -> ATTRIBUTES.contains(column.name());
             case QUOTAS, OWNER_QUOTAS -> Set.of("limit_bytes", "limit_inodes").contains(column.name());
             case XATTRS -> Set.of("value", "text").contains(column.name());
-            case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS -> false;
+            case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES -> false;
         };
         if (!allowed) {
             throw SqlState.NOT_PERMITTED.failure("column " + column.name() + " of " + table.tableName()

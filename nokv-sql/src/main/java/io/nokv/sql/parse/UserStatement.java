@@ -1,5 +1,6 @@
 package io.nokv.sql.parse;
 
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.sql.error.SqlState;
 import java.util.List;
@@ -13,6 +14,9 @@ public sealed interface UserStatement {
 
     /** What is null stays. */
     record Alter(String user, String password, Boolean superuser, Boolean login) implements UserStatement {}
+
+    /** A statement with UID or NOUID. @param identity null for NOUID */
+    record WithIdentity(UserStatement rest, String user, Identity identity) implements UserStatement {}
 
     record Drop(List<String> users, boolean ifExists) implements UserStatement {}
 
@@ -86,6 +90,8 @@ public sealed interface UserStatement {
             String password = null;
             Boolean superuser = null;
             Boolean login = null;
+            boolean namesIdentity = false;
+            Identity identity = null;
             while (!isEnd()) {
                 String option = word();
                 switch (option) {
@@ -96,15 +102,44 @@ public sealed interface UserStatement {
                     case "ENCRYPTED", "INHERIT", "NOCREATEDB", "NOCREATEROLE", "NOREPLICATION", "NOBYPASSRLS" -> {
                         // As it is anyway.
                     }
+                    case "UID", "NOUID" -> {
+                        namesIdentity = true;
+                        identity = option.equals("UID") ? identity() : null;
+                    }
                     case "PASSWORD" -> password = text();
                     case "" -> throw syntax("an option");
                     default -> throw SqlState.NOT_SUPPORTED.failure("users have no option " + option
-                            + "; there are PASSWORD, SUPERUSER, NOSUPERUSER, LOGIN and NOLOGIN");
+                            + "; there are PASSWORD, SUPERUSER, NOSUPERUSER, LOGIN, NOLOGIN, UID n GID n [GROUPS (n, ...)] and NOUID");
                 }
             }
-            return verb.equals("CREATE")
+            UserStatement rest = verb.equals("CREATE")
                     ? new Create(name, password, Boolean.TRUE.equals(superuser), login == null ? !role : login)
                     : new Alter(name, password, superuser, login);
+            return namesIdentity ? new WithIdentity(rest, name, identity) : rest;
+        }
+
+        private Identity identity() {
+            int uid = id();
+            expect("GID");
+            int gid = id();
+            Set<Integer> groups = new TreeSet<>();
+            if (accept("GROUPS")) {
+                expect('(');
+                groups.addAll(list(this::id));
+                expect(')');
+            }
+            if (groups.size() > Identity.MAX_GROUPS) {
+                throw SqlState.INVALID_PARAMETER.failure("a user has at most " + Identity.MAX_GROUPS + " groups");
+            }
+            return new Identity(uid, gid, groups, 0);
+        }
+
+        private int id() {
+            Long number = number();
+            if (number == null || number >>> Integer.SIZE != 0) {
+                throw syntax("a number up to 4294967295");
+            }
+            return number.intValue();
         }
 
         private UserStatement owned() {

@@ -191,7 +191,7 @@ final class KeyAccessFinder {
     /** Small tables are read per mount; the rest of their key is a condition like any other. */
     private int boundColumns() {
         return switch (table) {
-            case MOUNTS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS -> 1;
+            case MOUNTS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES -> 1;
             case INODES, XATTRS -> 2;
             case DENTRIES, ENTRIES -> 3;
         };

@@ -5,13 +5,8 @@ import io.grpc.MethodDescriptor;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.proto.fsmeta.v1.*;
-import io.nokv.proto.fsmeta.v1.DuRequest;
-import io.nokv.proto.fsmeta.v1.DuResponse;
 import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
 import io.nokv.proto.fsmeta.v1.PipelineReply.ReplyCase;
-import io.nokv.proto.fsmeta.v1.RemoveSubtreeRequest;
-import io.nokv.proto.fsmeta.v1.SyncRequest;
-import io.nokv.proto.fsmeta.v1.SyncResponse;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -194,6 +189,20 @@ public final class Rpc<Q, R> {
             PipelineCall.Builder::setListQuotas, PipelineCall::getListQuotas, ReplyCase.QUOTAS,
             PipelineReply.Builder::setQuotas, PipelineReply::getQuotas);
 
+    public static final Rpc<PurgeMountRequest, MountInfo> PURGE_MOUNT = new Rpc<>(FSMetadataGrpc.getPurgeMountMethod(),
+            Kind.IDEMPOTENT, 1, CallCase.PURGE_MOUNT, PipelineCall.Builder::setPurgeMount, PipelineCall::getPurgeMount,
+            ReplyCase.MOUNT, PipelineReply.Builder::setMount, PipelineReply::getMount);
+
+    public static final Rpc<ChangeAuthorityRequest, AuthorityInfo> CHANGE_AUTHORITY = new Rpc<>(
+            FSMetadataGrpc.getChangeAuthorityMethod(), Kind.ADMIN, 1, CallCase.CHANGE_AUTHORITY,
+            PipelineCall.Builder::setChangeAuthority, PipelineCall::getChangeAuthority, ReplyCase.AUTHORITY,
+            PipelineReply.Builder::setAuthority, PipelineReply::getAuthority);
+
+    public static final Rpc<ListAuthoritiesRequest, ListAuthoritiesResponse> LIST_AUTHORITIES = new Rpc<>(
+            FSMetadataGrpc.getListAuthoritiesMethod(), Kind.READ, 1, CallCase.LIST_AUTHORITIES,
+            PipelineCall.Builder::setListAuthorities, PipelineCall::getListAuthorities, ReplyCase.AUTHORITIES,
+            PipelineReply.Builder::setAuthorities, PipelineReply::getAuthorities);
+
     public static final Rpc<CreateIndexRequest, IndexInfo> CREATE_INDEX = new Rpc<>(
             FSMetadataGrpc.getCreateIndexMethod(), Kind.ADMIN, 1, CallCase.CREATE_INDEX,
             PipelineCall.Builder::setCreateIndex, PipelineCall::getCreateIndex, ReplyCase.INDEX,
@@ -292,7 +301,8 @@ public final class Rpc<Q, R> {
             BATCH_LOOKUP,
             BATCH_GET_ATTR, BATCH_READ_DIR, LIST_SUBTREE, DU, GET_READ_VERSION, REGISTER_MOUNT, RETIRE_MOUNT, GET_MOUNT,
             LIST_MOUNTS,
-            GET_QUOTA_USAGE, SET_QUOTA, LIST_QUOTAS, CREATE_INDEX, DROP_INDEX, LIST_INDEXES, FIND_BY_XATTR,
+            GET_QUOTA_USAGE, SET_QUOTA, LIST_QUOTAS, CREATE_INDEX, DROP_INDEX, LIST_INDEXES, FIND_BY_XATTR, PURGE_MOUNT,
+            CHANGE_AUTHORITY, LIST_AUTHORITIES,
             SNAPSHOT_SUBTREE, RETIRE_SNAPSHOT_SUBTREE, LIST_SNAPSHOTS, OPEN,
             CLOSE, CREATE_SESSION, RENEW_SESSION, DESTROY_SESSION, LIST_SESSIONS, SET_LOCK, GET_LOCK, SNAPSHOT_DIFF,
             RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, PIPELINE);

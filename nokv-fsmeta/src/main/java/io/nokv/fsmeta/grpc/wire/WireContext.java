@@ -25,23 +25,25 @@ public final class WireContext {
     private static final Metadata.Key<String> MAX_STALENESS = Metadata.Key.of("nokv-max-staleness-ms",
             Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> ERA = Metadata.Key.of("nokv-era", Metadata.ASCII_STRING_MARSHALLER);
+
     private WireContext() {}
 
     public static CallContext of(PipelineCall call) {
-        if (call.getAsyncLeader() == 0 && !call.hasIdentity() && call.getMaxStalenessMs() == 0) {
+        if (call.getAsyncLeader() == 0 && !call.hasIdentity() && call.getMaxStalenessMs() == 0 && call.getEra() == 0) {
             return CallContext.PLAIN;
         }
         CallerIdentity who = call.getIdentity();
         return new CallContext(call.getAsyncLeader(), call.hasIdentity()
                 ? new Identity(who.getUid(), who.getGid(), new HashSet<>(who.getGroupsList()), who.getUmask())
-                : null, call.getMaxStalenessMs());
+                : null, call.getMaxStalenessMs(), call.getEra());
     }
 
     public static PipelineCall put(CallContext context, PipelineCall call) {
         if (context.equals(CallContext.PLAIN)) {
             return call;
         }
-        PipelineCall.Builder out = call.toBuilder().setAsyncLeader(context.asyncLeader())
+        PipelineCall.Builder out = call.toBuilder().setAsyncLeader(context.asyncLeader()).setEra(context.era())
                 .setMaxStalenessMs(context.maxStalenessMillis());
         Identity who = context.identity();
         if (who != null) {
@@ -56,9 +58,7 @@ public final class WireContext {
         long leader = read(headers, ASYNC_LEADER, Long::valueOf, 0L, "a number");
         Identity who = read(headers, IDENTITY, WireContext::identity, null, "at least three numbers");
         long staleness = read(headers, MAX_STALENESS, Long::valueOf, 0L, "a number");
-        return leader == 0 && who == null && staleness == 0
-                ? CallContext.PLAIN
-                : new CallContext(leader, who, staleness);
+        return new CallContext(leader, who, staleness, read(headers, ERA, Long::valueOf, 0L, "a number"));
     }
 
     private static <T> T read(Metadata headers, Metadata.Key<String> key, Function<String, T> parser, T absent,
@@ -80,6 +80,9 @@ public final class WireContext {
     public static void put(CallContext context, Metadata headers) {
         if (context.maxStalenessMillis() != 0) {
             headers.put(MAX_STALENESS, Long.toString(context.maxStalenessMillis()));
+        }
+        if (context.era() != 0) {
+            headers.put(ERA, Long.toString(context.era()));
         }
         if (context.asyncLeader() != 0) {
             headers.put(ASYNC_LEADER, Long.toString(context.asyncLeader()));
