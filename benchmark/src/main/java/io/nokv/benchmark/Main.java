@@ -5,6 +5,7 @@ import io.nokv.benchmark.engine.EngineBenchmark;
 import io.nokv.benchmark.fetch.BulkFetch;
 import io.nokv.benchmark.jmh.JmhBenchmark;
 import io.nokv.benchmark.namespace.Beside;
+import io.nokv.benchmark.namespace.Features;
 import io.nokv.benchmark.namespace.NamespaceBenchmark;
 import io.nokv.benchmark.raft.RaftBenchmark;
 import io.nokv.benchmark.sql.SqlBenchmark;
@@ -13,7 +14,7 @@ import picocli.CommandLine.Command;
 
 /** What {@code ./nokv benchmark} runs: one subcommand per benchmark. */
 @Command(name = "benchmark", mixinStandardHelpOptions = true, subcommands = {NamespaceBenchmark.class,
-        Beside.class,
+        Beside.class, Features.class,
         BulkFetch.class, ClusterBenchmark.class,
         EngineBenchmark.class, JmhBenchmark.class,
         RaftBenchmark.class,

@@ -139,7 +139,8 @@ final class Systems implements AutoCloseable {
         throw new IOException("no node leads: " + up.heard());
     }
 
-    private Namespace client(Path directory, boolean pipelined) {
+    /** Of the server, which is started for the first one. */
+    Namespace client(Path directory, boolean pipelined) {
         return connect(server(directory).get("grpc"), pipelined);
     }
 

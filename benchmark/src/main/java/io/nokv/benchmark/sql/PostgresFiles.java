@@ -8,6 +8,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
+import java.util.StringJoiner;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyIn;
 
@@ -16,6 +17,9 @@ import org.postgresql.copy.CopyIn;
  * by directory, number or path, and none for a single question.
  */
 record PostgresFiles(PostgresServer server, Connection connection) implements AutoCloseable {
+    /** Ours, as the peers get them. */
+    static final String ROWS = "SELECT inode, parent, size, uid, gid, mtime::varchar, mode, type, name, path FROM TABLE(SUBTREE('/'))";
+    static final int COLUMNS = 10;
     private static final Map<String, String> SETTINGS = Map.of("shared_buffers", "2GB", "work_mem", "256MB",
             "effective_cache_size", "8GB", "random_page_cost", "1.1", "max_parallel_workers_per_gather", "2",
             "max_wal_size", "4GB", "jit", "off", "timezone", "UTC");
@@ -53,15 +57,9 @@ record PostgresFiles(PostgresServer server, Connection connection) implements Au
         CopyIn copy = to.getCopyAPI().copyIn("COPY entries FROM STDIN");
         try (Statement statement = from.createStatement()) {
             statement.setFetchSize(5_000);
-            try (ResultSet row = statement
-                    .executeQuery("SELECT inode, parent, size, uid, gid, mtime::varchar, mode, type, name, path"
-                            + " FROM TABLE(SUBTREE('/'))")) {
+            try (ResultSet row = statement.executeQuery(ROWS)) {
                 while (row.next()) {
-                    StringBuilder line = new StringBuilder();
-                    for (int i = 1; i <= 10; i++) {
-                        line.append(row.getString(i)).append(i == 10 ? '\n' : '\t');
-                    }
-                    byte[] bytes = line.toString().getBytes(StandardCharsets.UTF_8);
+                    byte[] bytes = line(row).getBytes(StandardCharsets.UTF_8);
                     copy.writeToCopy(bytes, 0, bytes.length);
                 }
             }
@@ -71,6 +69,14 @@ record PostgresFiles(PostgresServer server, Connection connection) implements Au
                 copy.cancelCopy();
             }
         }
+    }
+
+    static String line(ResultSet row) throws SQLException {
+        StringJoiner line = new StringJoiner("\t", "", "\n");
+        for (int i = 1; i <= COLUMNS; i++) {
+            line.add(row.getString(i));
+        }
+        return line.toString();
     }
 
     @Override

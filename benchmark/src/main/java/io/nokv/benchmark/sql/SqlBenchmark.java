@@ -1,8 +1,11 @@
 package io.nokv.benchmark.sql;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.nokv.server.config.NokvConfig;
+import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
+import io.nokv.server.standalone.ClientServers;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -15,16 +18,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Asks the embedded database and PostgreSQL the same questions over the same files, in turns. */
-@Command(name = "sql", mixinStandardHelpOptions = true, sortOptions = false, description = "Questions over a million files: ours embedded beside PostgreSQL; median ms and mean processor time.")
+/** Asks the database, PostgreSQL, SQLite and DuckDB the same questions over the same files, in turns. */
+@Command(name = "sql", mixinStandardHelpOptions = true, sortOptions = false, description = "Questions over a million files: ours embedded and over JDBC beside PostgreSQL, SQLite and DuckDB; median ms and mean processor time.")
 public final class SqlBenchmark implements Callable<Integer> {
     private static final int FETCH_SIZE = 5_000;
 
-    @Option(names = "--targets", split = ",", defaultValue = "nokv,postgresql", description = "Which systems (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--targets", split = ",", defaultValue = "nokv,jdbc,postgresql,sqlite,duckdb", description = "Which systems (default: ${DEFAULT-VALUE}).")
     private List<String> targets;
 
     @Option(names = "--questions", split = ",", description = "Only these, by constant name, e.g. COUNT,TYPES.")
@@ -43,7 +47,7 @@ public final class SqlBenchmark implements Callable<Integer> {
     private Path directory;
 
     /** A system that is asked. */
-    private record Target(Connection connection, boolean ours, LongSupplier cpuNanos) {}
+    private record Target(Connection connection, Function<Question, String> sql, LongSupplier cpuNanos) {}
 
     /** What one question took of one system. */
     private static final class Taken {
@@ -66,20 +70,41 @@ public final class SqlBenchmark implements Callable<Integer> {
                 Map<String, Target> systems = new LinkedHashMap<>();
                 for (String target : targets) {
                     systems.put(target, switch (target) {
-                        case "nokv" -> new Target(nokv, true, SqlBenchmark::cpuNanos);
+                        case "nokv" -> new Target(nokv, question -> question.ours, SqlBenchmark::cpuNanos);
+                        case "jdbc" ->
+                            new Target(served(lease.database()), question -> question.ours, SqlBenchmark::cpuNanos);
+                        case "sqlite" -> new Target(EmbeddedPeers.sqlite(nokv, directory.resolve("entries.sqlite")),
+                                question -> EmbeddedPeers.inSqlite(question.postgres), SqlBenchmark::cpuNanos);
+                        case "duckdb" -> new Target(EmbeddedPeers.duckdb(nokv, directory.resolve("files.duckdb")),
+                                question -> question.postgres, SqlBenchmark::cpuNanos);
                         case "postgresql" ->
-                            new Target(postgres.connection(), false, new PostgresTimes(postgres.connection())::nanos);
+                            new Target(postgres.connection(), question -> question.postgres,
+                                    new PostgresTimes(postgres.connection())::nanos);
                         default -> throw new IllegalArgumentException("no target named " + target);
                     });
                 }
                 System.out.println("| question | " + String.join(" | ", targets) + " |");
                 System.out.println("|---|" + "---|".repeat(targets.size()));
                 for (Question question : questions) {
-                    print(question, measure(question, systems));
+                    try {
+                        print(question, measure(question, systems));
+                    } catch (SQLException e) {
+                        System.out.println("| " + question.title + " | refused: " + e.getMessage() + " |");
+                    }
+                }
+                for (Target system : systems.values()) {
+                    system.connection.close();
                 }
             }
         }
         return 0;
+    }
+
+    /** Over loopback, to a server in this process, which ends with it. */
+    private static Connection served(Database database) throws SQLException {
+        ClientServers servers = ClientServers.start(database,
+                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0), null);
+        return DriverManager.getConnection("jdbc:nokv://" + servers.jdbcAddress() + "/default");
     }
 
     private static long first(Connection connection, String sql) throws SQLException {
@@ -98,7 +123,7 @@ public final class SqlBenchmark implements Callable<Integer> {
                 Taken into = taken.get(system.getKey());
                 long cpu = target.cpuNanos.getAsLong();
                 long start = System.nanoTime();
-                into.answer = ask(target.connection, target.ours ? question.ours : question.postgres);
+                into.answer = ask(target.connection, target.sql.apply(question));
                 if (round >= 0) {
                     into.millis.add((System.nanoTime() - start) / 1e6);
                     into.cpuNanos += target.cpuNanos.getAsLong() - cpu;
