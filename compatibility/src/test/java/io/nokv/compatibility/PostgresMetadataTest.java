@@ -1,6 +1,7 @@
 package io.nokv.compatibility;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.sql.Connection;
@@ -87,5 +88,32 @@ class PostgresMetadataTest {
         try (Connection c = DriverManager.getConnection(SERVER.postgresUrl())) {
             assertEquals("limit,mount", c.getMetaData().getSQLKeywords());
         }
+    }
+
+    private static List<String> values(String query) throws SQLException {
+        return answer(m -> m.getConnection().createStatement().executeQuery(query), "v");
+    }
+
+    /** The means by which Grafana finds tables and their columns. */
+    @Test
+    void theSearchPathAndQualifiedNamesAreTakenApart() throws SQLException {
+        String path = "string_to_array(current_setting('search_path'), ',')";
+        assertEquals(List.of("nokv"), values(
+                "SELECT table_schema AS v FROM information_schema.tables WHERE table_name = (parse_ident('x.Entries'))[2]"
+                        + " AND table_schema IN (SELECT trim(p[n]) FROM " + path + " p, generate_series(array_lower("
+                        + path + ", 1), 9) AS n)"));
+        assertEquals(List.of("{a,\"\",NULL} {} {a,b} {\"A. b\",c}"),
+                values("SELECT string_to_array('a..x', '.', 'x') || ' ' || string_to_array('', '.')"
+                        + " || ' ' || string_to_array('ab', NULL) || ' ' || parse_ident('\"A. b\" . C') AS v"));
+        assertEquals("22023",
+                assertThrows(SQLException.class, () -> values("SELECT parse_ident('a.') AS v")).getSQLState());
+    }
+
+    /** The means by which Metabase finds the comments of columns. */
+    @Test
+    void aComputedNameBecomesTheNumberOfItsTable() throws SQLException {
+        assertEquals(List.of("the mount"),
+                values("SELECT col_description(format('%I.%I', table_schema, table_name)::regclass::oid, 1) AS v"
+                        + " FROM information_schema.tables WHERE table_schema = 'nokv' AND table_name = 'dentries'"));
     }
 }

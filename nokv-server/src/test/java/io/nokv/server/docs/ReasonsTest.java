@@ -266,7 +266,8 @@ class ReasonsTest {
         Map<String, Set<Reason>> anyCall = new TreeMap<>();
         for (Map.Entry<String, String> section : Map.of("Changes", "Besides the reasons below each can be refused with",
                 "Reads", "Besides the reasons above each can be refused with", "Mounts, quotas, snapshots",
-                "Besides the reasons above each can be refused with", "Subtree authority", "Sessions and open files",
+                "Besides the reasons above each can be refused with", "Subtree authority",
+                "Besides the reasons above each can be refused with", "Sessions and open files",
                 "Besides the reasons above each can be refused with").entrySet()) {
             Page part = page.section(section.getKey());
             Set<Reason> general = reasons(Page.code(part.line(section.getValue())));

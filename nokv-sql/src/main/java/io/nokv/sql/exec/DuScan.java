@@ -1,11 +1,14 @@
 package io.nokv.sql.exec;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.TableFunction.DuRow;
 import io.nokv.sql.error.SqlState;
@@ -18,7 +21,8 @@ import java.util.Set;
 
 /**
  * DU: the directory alone is one sum of counters; with directories below it is one walk, directories after what is in them,
- * as du(1) lists them. Memory grows with the depth and with the number of hard-linked inodes, which are charged to the budget.
+ * as du(1) lists them. Below the depth that is asked for it reads counters, unless an inode has two names in the tree.
+ * Memory grows with the depth and with the number of hard-linked inodes, which are charged to the budget.
  */
 final class DuScan implements Source {
     private static final long BYTES_PER_SEEN_INODE = 56;
@@ -41,6 +45,9 @@ final class DuScan implements Source {
 
     private final Execution x;
     private final Rows<TreeEntry> walk;
+    private final NamespaceView view;
+    private final String mount;
+    private final boolean byCounters;
     private final String base;
     private final long maxDepth;
     private final Deque<Directory> open = new ArrayDeque<>();
@@ -50,10 +57,28 @@ final class DuScan implements Source {
 
     private DuScan(Execution x, NamespaceView view, NamespacePath path, Entry root, long maxDepth) {
         this.x = x;
-        this.walk = view.walk(path.mount(), root.inode(), 0);
+        this.view = view;
+        this.mount = path.mount();
+        this.byCounters = maxDepth <= Integer.MAX_VALUE && hasEachInodeOnce(root.inode());
+        this.walk = view.walk(mount, root.inode(), byCounters ? (int) maxDepth : 0);
         this.base = path.base();
         this.maxDepth = maxDepth;
         open.push(new Directory(base.isEmpty() ? "/" : base, 0, root.attributes()));
+    }
+
+    private boolean hasEachInodeOnce(long root) {
+        long names = 1;
+        try (Rows<DirectoryCount> counts = view.countBelow(mount, root, 0)) {
+            for (DirectoryCount count = counts.next(); count != null; count = counts.next()) {
+                x.tick();
+                if (count.bytes() == DirectoryCount.UNKNOWN) {
+                    return false;
+                }
+                names += count.entries();
+            }
+        }
+        DiskUsage inodes = view.du(mount, root, x::tick);
+        return names == inodes.files() + inodes.directories();
     }
 
     /** @param a path, depth, snapshot */
@@ -104,11 +129,28 @@ final class DuScan implements Source {
         return done;
     }
 
+    private void sum(Directory directory) {
+        try {
+            DiskUsage usage = view.du(mount, directory.inode, x::tick);
+            directory.files = usage.files();
+            directory.directories = usage.directories();
+            directory.bytes = usage.bytes();
+        } catch (NamespaceException e) {
+            // A walk finds nothing in a directory that the user may not list.
+            if (e.reason() != Reason.PERMISSION_DENIED) {
+                throw e;
+            }
+        }
+    }
+
     private void add(TreeEntry entry) {
         Attributes attributes = entry.entry().attributes();
         if (attributes.isDirectory()) {
             String path = entry.depth() <= maxDepth ? base + "/" + NameEscapes.escape(entry.path()) : null;
             open.push(new Directory(path, entry.depth(), attributes));
+            if (byCounters && entry.depth() == maxDepth) {
+                sum(open.peek());
+            }
             return;
         }
         if (attributes.linkCount() > 1) {

@@ -62,7 +62,7 @@ public final class Execution implements Frame, AutoCloseable {
     /** What the tables last asked for show; null before. */
     private NamespaceView tables;
     private NamespaceView tablesOf;
-    private final Map<Operator, Object> effects = new java.util.IdentityHashMap<>();
+    private final Map<Operator, Object> states = new java.util.IdentityHashMap<>();
     private int ticks;
     private volatile boolean cancelled;
     private volatile boolean partsCancelled;
@@ -268,12 +268,21 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** Runs a function with an effect, once per execution and operator however often the operator is opened. */
-    @SuppressWarnings("unchecked")
     <T> T once(Operator function, boolean constant, Supplier<T> effect) {
         if (terms.effectsRefused() != null) {
             throw terms.effectsRefused();
         }
-        return constant ? (T) effects.computeIfAbsent(function, _ -> effect.get()) : effect.get();
+        return constant ? stateOf(function, effect) : effect.get();
+    }
+
+    /** What an operator keeps over all its openings. */
+    @SuppressWarnings("unchecked")
+    <T> T stateOf(Operator operator, Supplier<T> first) {
+        return (T) states.computeIfAbsent(operator, _ -> first.get());
+    }
+
+    long monotonicNanos() {
+        return clock.monotonicNanos();
     }
 
     LocalNamespace namespace() {

@@ -3,9 +3,18 @@ package io.nokv.sql.expr;
 import io.nokv.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Arrays as PostgreSQL writes them: {@code {1,NULL,"a b"}}. There is no type for them; a parameter is such a text. */
 public final class ArrayText {
+    private static final Pattern IDENTIFIER = Pattern
+            .compile("\\G\\s*(?:\"((?:[^\"]++|\"\")++)\"|([\\p{L}_][\\p{L}\\d_$]*+))\\s*(\\.|\\z)");
+
     private final String text;
     private int at;
 
@@ -38,6 +47,38 @@ public final class ArrayText {
             }
         }
         return out.append('}').toString();
+    }
+
+    /** string_to_array(text, delimiter [, what stands for NULL]); a NULL delimiter stands between all characters. */
+    static String split(Object[] arguments) {
+        if (arguments.length < 2 || arguments.length > 3) {
+            throw SqlState.INVALID_PARAMETER
+                    .failure("string_to_array takes a text, a delimiter, and what stands for NULL");
+        }
+        String whole = arguments[0].toString();
+        Stream<String> parts;
+        if (arguments[1] == null || whole.isEmpty()) {
+            parts = whole.codePoints().mapToObj(Character::toString);
+        } else {
+            String delimiter = arguments[1].toString();
+            parts = delimiter.isEmpty() ? Stream.of(whole) : Stream.of(whole.split(Pattern.quote(delimiter), -1));
+        }
+        return parts.map(part -> arguments.length == 3 && part.equals(arguments[2]) ? "NULL" : element(part))
+                .collect(Collectors.joining(",", "{", "}"));
+    }
+
+    /** parse_ident(name): the parts of a qualified name. */
+    static String identifiers(String name) {
+        StringJoiner parts = new StringJoiner(",", "{", "}");
+        for (Matcher next = IDENTIFIER.matcher(name); next.find();) {
+            parts.add(element(next.group(1) == null
+                    ? next.group(2).toLowerCase(Locale.ROOT)
+                    : next.group(1).replace("\"\"", "\"")));
+            if (next.group(3).isEmpty()) {
+                return parts.toString();
+            }
+        }
+        throw SqlState.INVALID_PARAMETER.failure("string is not a valid identifier: \"" + Casts.shorten(name) + "\"");
     }
 
     /** In quotes where it needs them. */

@@ -40,17 +40,17 @@ final class CatalogScalars {
         ofOid(into, "PG_ENCODING_TO_CHAR", _ -> "UTF8");
         ofOid(into, "PG_GET_CONSTRAINTDEF", PostgresCatalog::definition);
         ofOid(into, "OBJ_DESCRIPTION", oid -> PostgresCatalog.remarks(oid, 0));
-        ofOid(into, "NOKV_CLASS_NAME", PostgresCatalog::relationName);
+        of(into, "NOKV_CLASS_NAME", v -> PostgresCatalog.relationName(relation(v[0])));
         ofOid(into, "NOKV_TYPE_NAME", oid -> PostgresCatalog.typeName(oid, -1));
         ofOid(into, "NOKV_SCHEMA_NAME", PostgresCatalog::schemaOf);
         of(into, "PG_GET_INDEXDEF", v -> v.length > 1 && oid(v[1]) > 0
                 ? PostgresCatalog.columnName(oid(v[0]), oid(v[1]))
                 : PostgresCatalog.definition(oid(v[0])));
-        of(into, "COL_DESCRIPTION", v -> PostgresCatalog.remarks(oid(v[0]), oid(v[1])));
+        of(into, "COL_DESCRIPTION", v -> PostgresCatalog.remarks(relation(v[0]), oid(v[1])));
         of(into, "FORMAT_TYPE",
                 v -> PostgresCatalog.typeName(oid(v[0]), v.length < 2 || v[1] == null ? -1 : oid(v[1])));
         of(into, "PG_GET_EXPR", v -> v[0]);
-        of(into, "TO_REGCLASS", v -> existing(PostgresCatalog.relationOid(v[0].toString()), "relation", v[0]));
+        of(into, "TO_REGCLASS", v -> relation(v[0]));
         of(into, "TO_REGTYPE", v -> existing(PostgresCatalog.typeOid(v[0].toString()), "type", v[0]));
         of(into, "NOKV_PROCEDURE_NAME", v -> v[0].toString().replaceFirst("^pg_catalog\\.", ""));
         of(into, "NOKV_ELEMENT", v -> ArrayText.element(v[0].toString()));
@@ -59,6 +59,8 @@ final class CatalogScalars {
         for (String name : List.of("ARRAY_LENGTH", "ARRAY_LOWER", "ARRAY_UPPER")) {
             of(into, name, v -> bound(name, v));
         }
+        of(into, "STRING_TO_ARRAY", ArrayText::split);
+        of(into, "PARSE_IDENT", v -> ArrayText.identifiers(v[0].toString()));
         of(into, "QUOTE_IDENT", v -> quoted(v[0].toString()));
         of(into, "FORMAT", CatalogScalars::formatted);
         of(into, "PG_SIZE_PRETTY", v -> size(Values.whole(v[0])));
@@ -164,6 +166,13 @@ final class CatalogScalars {
         return value instanceof Number number
                 ? number.intValue()
                 : (int) Casts.parseWhole(value == null ? "0" : value.toString(), "oid");
+    }
+
+    /** The OID of a table, which is given by that or by its name. */
+    private static int relation(Object value) {
+        return value instanceof String name && !name.matches("\\d+")
+                ? existing(PostgresCatalog.relationOid(name), "relation", name)
+                : oid(value);
     }
 
     private static Integer existing(Integer oid, String what, Object name) {

@@ -2,6 +2,7 @@ package io.nokv.sql.parse;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.apache.calcite.rel.type.RelDataType;
@@ -26,7 +27,8 @@ final class CatalogFunctions {
                     "SHOBJ_DESCRIPTION", "COL_DESCRIPTION", "PG_GET_INDEXDEF", "PG_GET_CONSTRAINTDEF",
                     "PG_GET_VIEWDEF", "PG_GET_TRIGGERDEF", "PG_GET_FUNCTION_RESULT", "PG_GET_FUNCTION_ARGUMENTS",
                     "PG_GET_FUNCTION_IDENTITY_ARGUMENTS", "PG_GET_STATISTICSOBJDEF_COLUMNS", "PG_GET_PARTKEYDEF",
-                    "CURRENT_SCHEMA", "CURRENT_SETTING", "ARRAY_TO_STRING", "QUOTE_IDENT", "FORMAT", "PG_SIZE_PRETTY",
+                    "CURRENT_SCHEMA", "CURRENT_SETTING", "ARRAY_TO_STRING", "STRING_TO_ARRAY", "PARSE_IDENT",
+                    "QUOTE_IDENT", "FORMAT", "PG_SIZE_PRETTY",
                     "PG_VERSION", "CURRENT_DATABASE", "CURRENT_SCHEMAS", ArrayQuery.ITEM, ArrayQuery.ELEMENT,
                     ExpandedArray.MEMBER,
                     CatalogNames.CLASS_NAME, CatalogNames.TYPE_NAME,
@@ -40,6 +42,10 @@ final class CatalogFunctions {
     private static final Set<String> OF_SESSION = Set.of("CURRENT_DATABASE", "CURRENT_SETTING");
 
     private CatalogFunctions() {}
+
+    static boolean has(String name) {
+        return BY_RESULT.values().stream().anyMatch(names -> names.contains(name.toUpperCase(Locale.ROOT)));
+    }
 
     static List<SqlOperator> all() {
         List<SqlOperator> all = new ArrayList<>();

@@ -12,8 +12,11 @@ import java.util.Set;
 final class PostgresClauses {
     /** Where in a query a token stands. */
     private enum Place {
-        NO_QUERY, BEHIND_SELECT, BEHIND_FROM
+        NO_QUERY, BEHIND_SELECT, IN_FROM, BEHIND_FROM
     }
+
+    private static final Set<String> ENDS_OF_FROM = Set.of("WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT",
+            "UNION", "INTERSECT", "EXCEPT");
 
     private final String sql;
     private final Tokens tokens;
@@ -44,16 +47,24 @@ final class PostgresClauses {
             } else if (tokens.is(i, ')') && places.size() > 1) {
                 places.pop();
             }
+            if (places.peek() == Place.IN_FROM && ENDS_OF_FROM.contains(tokens.word(i))) {
+                enter(places, Place.BEHIND_FROM);
+            } else if (places.peek() == Place.IN_FROM) {
+                functionAsTable(i);
+            }
             switch (tokens.word(i)) {
                 case "SELECT" -> enter(places, Place.BEHIND_SELECT);
-                case "FROM" -> enter(places, tokens.word(i - 1).equals("DISTINCT") ? places.peek() : Place.BEHIND_FROM);
+                case "FROM" -> enter(places,
+                        tokens.word(i - 1).equals("DISTINCT")
+                                ? places.peek()
+                                : places.peek() == Place.BEHIND_SELECT ? Place.IN_FROM : Place.BEHIND_FROM);
                 case "WHERE", "GROUP", "HAVING" -> oneRow(places, i);
                 case "DISTINCT" -> distinctOn(i);
                 case "FETCH" -> fetch(i);
                 case "LIKE", "ILIKE" -> likeAny(i);
                 case "UNNEST" -> {
                     boolean inFrom = Set.of("FROM", "JOIN", "LATERAL").contains(tokens.word(i - 1))
-                            || tokens.is(i - 1, ',') && places.peek() == Place.BEHIND_FROM;
+                            || tokens.is(i - 1, ',') && places.peek().compareTo(Place.IN_FROM) >= 0;
                     if (!inFrom && tokens.is(i + 1, '(')) {
                         edits.instead(i, ListedRows.UNNEST);
                         changed = true;
@@ -74,6 +85,18 @@ final class PostgresClauses {
     private static void enter(Deque<Place> places, Place place) {
         places.pop();
         places.push(place);
+    }
+
+    /** Without TABLE(...) the parser takes an argument that begins with a name for the definition of a column. */
+    private void functionAsTable(int name) {
+        boolean isTable = tokens.is(name - 1, ',') || Set.of("FROM", "JOIN", "LATERAL").contains(tokens.word(name - 1))
+                && !tokens.word(name - 2).equals("DISTINCT");
+        if (isTable && tokens.is(name + 1, '(')
+                && (FunctionOperator.find(tokens.word(name)) != null || CatalogFunctions.has(tokens.word(name)))) {
+            edits.before(name, "TABLE(");
+            edits.behind(Operands.end(tokens, name + 1), ")");
+            changed = true;
+        }
     }
 
     /** SELECT without FROM is over one row. */

@@ -54,7 +54,7 @@ final class PostgresTypes {
                 castEnd += array(castEnd) ? 2 : 0;
                 boolean ofText = operandStart == i - 1
                         && (tokens.isKind(i - 1, Tokens.Kind.TEXT) || tokens.is(i - 1, '?'));
-                String named = CatalogNames.cast(tokens.word(i + 2), ofText);
+                String named = CatalogNames.cast(tokens.word(i + 2), ofText || isCastToOid(i + 2, castEnd));
                 edits.around(operandStart, named == null ? "CAST(" : named + "(");
                 edits.instead(i, named == null ? " AS " : "");
                 edits.instead(i + 1, "");
@@ -73,7 +73,7 @@ final class PostgresTypes {
     /** Whether CAST(x AS type) is a name for x: then a function stands for it. */
     private boolean named(int open, int as) {
         boolean ofText = open == as - 2 && (tokens.isKind(as - 1, Tokens.Kind.TEXT) || tokens.is(as - 1, '?'));
-        String function = CatalogNames.cast(tokens.word(as + 1), ofText);
+        String function = CatalogNames.cast(tokens.word(as + 1), ofText || isCastToOid(as + 1, as + 2));
         if (function == null) {
             return false;
         }
@@ -81,6 +81,13 @@ final class PostgresTypes {
         edits.instead(as, "");
         edits.instead(as + 1, "");
         return true;
+    }
+
+    /** Whether a regclass, whose cast ends at {@code end}, is wanted as a number and not as a name. */
+    private boolean isCastToOid(int type, int end) {
+        return tokens.word(type).equals("REGCLASS")
+                && (tokens.word(end + 1).equals("AS") && tokens.word(end + 2).equals("OID") && tokens.is(end + 3, ')')
+                        || tokens.is(end + 1, ':') && tokens.word(end + 3).equals("OID"));
     }
 
     /** Whether [] stands behind the type that ends there: an array of it. */

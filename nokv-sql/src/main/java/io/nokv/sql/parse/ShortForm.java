@@ -9,9 +9,9 @@ import java.util.Set;
  * Statements that ask about tables and plans in few words, told by their first one, in words of the parser.
  *
  * @param body what is explained keeps its place in the text
- * @param explained whether the plan of the body is asked for
+ * @param explained null unless the plan of the body is asked for
  */
-record ShortForm(String body, boolean explained) {
+record ShortForm(String body, ExplainOptions explained) {
     private static final Set<String> FIRST_WORDS = Set.of("EXPLAIN", "SHOW", "DESCRIBE", "DESC");
     private static final Set<String> EXPLAINED = Set.of("SELECT", "WITH", "VALUES", "TABLE", "INSERT", "UPDATE",
             "DELETE", "");
@@ -28,21 +28,25 @@ record ShortForm(String body, boolean explained) {
             case "SHOW" -> new ShortForm(tokens.size() == 2 && tokens.word(1).equals("TABLES")
                     ? "SELECT table_name FROM information_schema.tables WHERE table_schema = CURRENT_SCHEMA"
                             + " ORDER BY table_name"
-                    : text, false);
-            default -> new ShortForm(described(text, tokens), false);
+                    : text, null);
+            default -> new ShortForm(described(text, tokens), null);
         };
     }
 
     private static ShortForm explained(String text, Tokens tokens) {
-        int first = tokens.word(1).equals("VERBOSE") ? 2 : 1;
-        if (tokens.word(1).startsWith("ANALY") || tokens.is(1, '(') && !EXPLAINED.contains(tokens.word(2))) {
-            throw SqlState.NOT_SUPPORTED.failure("EXPLAIN has no options and does not run the statement");
+        int first = 1;
+        if (tokens.is(1, '(') && !EXPLAINED.contains(tokens.word(2))) {
+            first = Math.min(tokens.size(), Operands.end(tokens, 1) + 1);
+        }
+        while (Set.of("ANALYZE", "ANALYSE", "VERBOSE").contains(tokens.word(first))) {
+            first++;
         }
         if (first == tokens.size() || !EXPLAINED.contains(tokens.word(first))) {
-            return new ShortForm(text, false);
+            return new ShortForm(text, null);
         }
         int start = tokens.get(first).start();
-        return new ShortForm(StatementText.blank(text.substring(0, start)) + text.substring(start), true);
+        return new ShortForm(StatementText.blank(text.substring(0, start)) + text.substring(start),
+                ExplainOptions.of(text.substring(0, start)));
     }
 
     private static String described(String text, Tokens tokens) {

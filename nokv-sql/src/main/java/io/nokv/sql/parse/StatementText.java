@@ -13,10 +13,10 @@ import java.util.Set;
  *
  * @param body the statement without the ';'
  * @param words the first words in upper case, at most 8, when the statement begins with words only; else empty
- * @param explained whether it is EXPLAIN of the body
+ * @param explained null unless it is EXPLAIN of the body
  * @param returning what stands behind the RETURNING of a change, as a SELECT in the same place of the text; else null
  */
-public record StatementText(String body, List<String> words, boolean explained, String returning) {
+public record StatementText(String body, List<String> words, ExplainOptions explained, String returning) {
     public static final int MAX_BYTES = 1 << 20;
     public static final int MAX_DEPTH = 200;
     private static final int MAX_WORDS = 8;
@@ -43,7 +43,7 @@ public record StatementText(String body, List<String> words, boolean explained, 
                     + text.substring(scanner.returning + "RETURNING".length());
             text = text.substring(0, scanner.returning);
         }
-        boolean explained = false;
+        ExplainOptions explained = null;
         if (!scanner.words.isEmpty() && ShortForm.isOne(scanner.words.getFirst())) {
             ShortForm form = ShortForm.of(text);
             text = form.body();

@@ -16,6 +16,7 @@ import org.apache.calcite.sql.SqlCharStringLiteral;
 import org.apache.calcite.sql.SqlDataTypeSpec;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlFunction;
+import org.apache.calcite.sql.SqlFunctionCategory;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlIntervalQualifier;
 import org.apache.calcite.sql.SqlKind;
@@ -26,6 +27,7 @@ import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlSnapshot;
 import org.apache.calcite.sql.SqlUnknownLiteral;
+import org.apache.calcite.sql.SqlUnresolvedFunction;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
@@ -113,6 +115,12 @@ final class TreeRewriter extends SqlShuttle {
             SqlNode name = ((SqlCall) copy).operand(1);
             return SqlStdOperatorTable.AS.createCall(copy.getParserPosition(), table, name, name);
         }
+        if (copy.getKind() == SqlKind.AS && ((SqlCall) copy).operand(0) instanceof SqlCall table
+                && table.getKind() == SqlKind.COLLECTION_TABLE
+                && table.operand(0) instanceof SqlCall function
+                && CatalogFunctions.has(function.getOperator().getName())) {
+            return oneRow((SqlCall) copy, function);
+        }
         if (copy instanceof SqlSelect select) {
             OuterColumns.hide(select);
             DerivedColumns.name(select);
@@ -129,6 +137,17 @@ final class TreeRewriter extends SqlShuttle {
             return new SqlSnapshot(pos, snapshot.getTableRef(), cast(parameter, SqlTypeName.TIMESTAMP, 3));
         }
         return copy;
+    }
+
+    /** As in PostgreSQL, a scalar function in FROM is one row, whose column has the name of the table unless it is given one. */
+    private static SqlNode oneRow(SqlCall as, SqlCall function) {
+        SqlParserPos pos = as.getParserPosition();
+        SqlNode value = new SqlUnresolvedFunction(new SqlIdentifier(function.getOperator().getName(), pos), null, null,
+                null, null,
+                SqlFunctionCategory.USER_DEFINED_FUNCTION).createCall(pos, function.getOperandList());
+        return SqlStdOperatorTable.AS.createCall(pos,
+                SqlStdOperatorTable.VALUES.createCall(pos, SqlStdOperatorTable.ROW.createCall(pos, value)),
+                as.operand(1), as.getOperandList().getLast());
     }
 
     /** Below a CAST to a longer text Calcite's simplification takes a shorter one away, though it cuts texts off. */

@@ -1,8 +1,8 @@
 package io.nokv.sql.plan;
 
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.ChosenRows;
+import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.JoinKind;
 import io.nokv.sql.exec.NestedJoin;
 import io.nokv.sql.exec.Operator;
@@ -113,15 +113,16 @@ final class Lowering {
     }
 
     /** The plans of the subqueries that stayed ones, behind the statement's own. */
-    void explainSubPlans(Execution execution, List<String> lines) {
+    List<ShownPlan> explainSubPlans(Execution execution) {
+        List<ShownPlan> all = new ArrayList<>();
         subPlans.forEach((number, plans) -> {
-            lines.add("SubPlan " + number);
-            plans.single.explain("  ", execution, lines);
+            all.add(ShownPlan.heading("SubPlan " + number, plans.single.explain(execution)));
             if (plans.groups != null) {
-                lines.add("SubPlan " + number + " for all rows");
-                plans.groups.plan().explain("  ", execution, lines);
+                all.add(ShownPlan.heading("SubPlan " + number + " for all rows",
+                        plans.groups.plan().explain(execution)));
             }
         });
+        return all;
     }
 
     PlanNode lower(RelNode rel) {

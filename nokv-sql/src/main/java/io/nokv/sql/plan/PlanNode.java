@@ -2,8 +2,10 @@ package io.nokv.sql.plan;
 
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.IndexChoice;
+import io.nokv.sql.exec.MeasuredOperator;
 import io.nokv.sql.exec.Operator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.calcite.rel.type.RelDataType;
 
 /**
@@ -19,6 +21,19 @@ record PlanNode(String name, String detail, List<PlanNode> inputs, RelDataType t
     /** Of a node that is the first of its inputs if there is an index when it runs, else the second one. */
     private static final String CHOICE = "IndexChoice";
 
+    private static final ScopedValue<Boolean> MEASURED = ScopedValue.newInstance();
+
+    PlanNode {
+        if (MEASURED.isBound() && operator != null && !name.equals(CHOICE) && !(operator instanceof MeasuredOperator)) {
+            operator = new MeasuredOperator(operator);
+        }
+    }
+
+    /** All nodes that {@code planning} makes count what they do. */
+    static <T> T measured(Supplier<T> planning) {
+        return ScopedValue.where(MEASURED, true).call(planning::get);
+    }
+
     static PlanNode choice(PlanNode byIndex, PlanNode otherwise, IndexChoice operator) {
         return new PlanNode(CHOICE, "", List.of(byIndex, otherwise), byIndex.type, byIndex.rows, RowOrdering.NONE,
                 operator);
@@ -28,15 +43,13 @@ record PlanNode(String name, String detail, List<PlanNode> inputs, RelDataType t
         return type.getFieldCount();
     }
 
-    /** One line per operator, inputs indented below, as {@code execution} would run them. */
-    void explain(String indent, Execution execution, List<String> lines) {
+    /** As {@code execution} would run it, or has. */
+    ShownPlan explain(Execution execution) {
         if (name.equals(CHOICE)) {
-            inputs.get(((IndexChoice) operator).isByValue(execution) ? 0 : 1).explain(indent, execution, lines);
-            return;
+            return inputs.get(((IndexChoice) operator).isByValue(execution) ? 0 : 1).explain(execution);
         }
-        lines.add(indent + name + (detail.isEmpty() ? "" : " " + detail));
-        for (PlanNode input : inputs) {
-            input.explain(indent + "  ", execution, lines);
-        }
+        return new ShownPlan(name, detail,
+                operator instanceof MeasuredOperator measured ? measured.counts(execution) : null,
+                inputs.stream().map(input -> input.explain(execution)).toList());
     }
 }

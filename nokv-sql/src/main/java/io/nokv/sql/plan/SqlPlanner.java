@@ -11,6 +11,7 @@ import io.nokv.sql.mount.MountScope;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ChangeRewriter;
 import io.nokv.sql.parse.ControlStatement;
+import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.GivenRows;
 import io.nokv.sql.parse.ReturningClause;
 import io.nokv.sql.parse.SqlGrammar;
@@ -23,17 +24,9 @@ import org.apache.calcite.plan.ConventionTraitDef;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.hep.HepPlanner;
 import org.apache.calcite.plan.hep.HepProgram;
-import org.apache.calcite.rel.RelHomogeneousShuttle;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelRoot;
-import org.apache.calcite.rel.core.TableScan;
-import org.apache.calcite.rel.logical.LogicalAggregate;
-import org.apache.calcite.rel.logical.LogicalFilter;
-import org.apache.calcite.rel.logical.LogicalProject;
-import org.apache.calcite.rel.logical.LogicalSort;
 import org.apache.calcite.rel.type.RelDataType;
-import org.apache.calcite.rex.RexOver;
-import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlExplain;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
@@ -41,7 +34,6 @@ import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.SqlWithItem;
 import org.apache.calcite.sql.parser.SqlParseException;
 import org.apache.calcite.sql.validate.SqlValidator;
-import org.apache.calcite.sql2rel.RelDecorrelator;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.apache.calcite.util.CancelFlag;
 
@@ -100,7 +92,7 @@ public final class SqlPlanner {
         SqlNode returning = text.returning() == null
                 ? null
                 : grammar.parse(text.returning(), statement.deadline::check);
-        return text.explained() ? statement.explain(tree) : statement.plan(tree, returning);
+        return text.explained() != null ? statement.explain(tree, text.explained()) : statement.plan(tree, returning);
     }
 
     private final class Deadline extends CancelFlag {
@@ -145,7 +137,7 @@ public final class SqlPlanner {
         /** @param returning what stands behind the RETURNING of a change, or null */
         PlannedStatement plan(SqlNode tree, SqlNode returning) {
             if (tree instanceof SqlExplain explain) {
-                return explain(explain.getExplicandum());
+                return explain(explain.getExplicandum(), ExplainOptions.PLAIN);
             }
             ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(tree);
             Converted converted = planned(rewritten);
@@ -174,26 +166,35 @@ public final class SqlPlanner {
             return ColumnLabels.readable(ResultColumns.of(converted.type, converted.origins), tree);
         }
 
-        private PlannedStatement explain(SqlNode explained) {
+        private PlannedStatement explain(SqlNode explained, ExplainOptions options) {
             ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(explained);
-            Converted converted = planned(rewritten);
             Change change = rewritten.change();
+            if (options.analyze() && change != null) {
+                throw SqlState.NOT_SUPPORTED.failure(
+                        "EXPLAIN ANALYZE runs queries, and no changes; explain the SELECT that finds the rows");
+            }
+            Converted converted = options.analyze() ? PlanNode.measured(() -> planned(rewritten)) : planned(rewritten);
             String first = change == null
                     ? null
                     : "Change " + change.verb().name().toLowerCase(java.util.Locale.ROOT) + " "
                             + change.table().tableName()
                             + (change.given().isEmpty() ? "" : " (" + String.join(", ", change.given()) + ")");
             Operator lines = execution -> {
-                List<String> text = new ArrayList<>();
-                if (first != null) {
-                    text.add(first);
+                if (options.analyze()) {
+                    try (Cursor rows = converted.plan.operator().open(execution)) {
+                        while (rows.next() != null) {
+                            execution.tick();
+                        }
+                    }
                 }
-                converted.plan.explain(first == null ? "" : "  ", execution, text);
-                converted.lowering.explainSubPlans(execution, text);
+                ShownPlan plan = converted.plan.explain(execution);
+                List<String> text = (first == null ? plan : ShownPlan.heading(first, plan))
+                        .rows(converted.lowering.explainSubPlans(execution), options);
                 return Cursor.of(text.stream().map(line -> new Object[]{line}).toList());
             };
             Column column = new Column("plan", "", Column.Type.VARCHAR, 0, 0, false, "");
-            return new PlannedStatement(sql, List.of(column), converted.parameters, lines, 0, null, null, null, null,
+            return new PlannedStatement(sql, List.of(column), converted.parameters, lines, converted.lowering.slots(),
+                    null, null, null, null,
                     false);
         }
 
