@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /** The changes of one transaction: applies mutations one after the other, each seeing those before. Not thread-safe. */
 final class ChangeSet {
@@ -41,6 +42,8 @@ final class ChangeSet {
     private boolean removesSubtree;
     private boolean mayBeToldEarly;
     private boolean committed;
+    /** Null for nobody. */
+    private LongConsumer whenCommitted;
     /** Null unless other stores are needed. */
     private NamespaceTxn elsewhere;
     private final List<LockWaits.File> unlocked = new ArrayList<>(0);
@@ -59,6 +62,7 @@ final class ChangeSet {
     /** @param subtree of a rename, whether only a directory may move */
     MutationResult apply(Mutation mutation, boolean subtree) {
         MutationChecks.check(mutation);
+        whenCommitted = null;
         Mark before = mark();
         try {
             MountChanges m = on(mutation.mount());
@@ -127,6 +131,7 @@ final class ChangeSet {
     }
 
     void rollbackTo(Mark mark) {
+        whenCommitted = null;
         txn.rollbackTo(mark.txnMark);
         events.subList(mark.events, events.size()).clear();
         usage.rollbackTo(mark.usage);
@@ -180,6 +185,11 @@ final class ChangeSet {
             core.numbers.made(mount, directory);
         }
         return directory;
+    }
+
+    /** {@code told} gets the version of the commit, unless a further change or a rollback comes before it. */
+    void whenCommittedAsItIs(LongConsumer told) {
+        whenCommitted = told;
     }
 
     /** There will be something to reclaim. */
@@ -254,8 +264,11 @@ final class ChangeSet {
         if (removesSubtree && outcome instanceof CommitOutcome.Committed) {
             core.reclaimer.wake();
         }
-        if (outcome instanceof CommitOutcome.Committed) {
+        if (outcome instanceof CommitOutcome.Committed(long version)) {
             committed = true;
+            if (whenCommitted != null) {
+                whenCommitted.accept(version);
+            }
             unlocked.forEach(core.lockWaits::changed);
         }
         return outcome;

@@ -15,6 +15,7 @@ final class Core {
     /** The namespace was as others left it up to this version; from here on all changes come through here. */
     final long openedAt;
     final ExecutorCounters counters = new ExecutorCounters();
+    final FirstNames firstNames = new FirstNames();
     final Attempts attempts;
     final MountSettings settings;
     final Mounts mounts;

@@ -15,6 +15,7 @@ import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.LinkNameRecord;
+import io.nokv.fsmeta.record.RowKey;
 
 /**
  * Link. Inode missing or parent missing: NOT_FOUND; a directory: IS_A_DIRECTORY; parent of another type: NOT_A_DIRECTORY;
@@ -52,7 +53,8 @@ final class LinkPrimitive {
         m.txn.insert(Keys.linkName(m.mount, l.inode(), l.parent(), l.name()), LinkNameRecord.encode());
         new Effects(m).entries(l.parent(), 1, false).write();
         m.event(WatchEvent.Kind.LINKED, l.parent(), l.name(), l.inode());
-        Removal.changedAtOtherNames(m, l.inode(), l.parent(), l.name());
+        Removal.changedAt(m, m.changes.core.firstNames.with(m, found.version(),
+                new RowKey.LinkName(m.mount, l.inode(), l.parent(), l.name())), l.parent(), l.name());
         return new MutationResult(0, new Entry(l.parent(), l.name(),
                 NamespaceReads.fileAttributes(l.inode(), body, after.links(), 0)), null, false);
     }

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.View;
+import java.util.List;
 
 /** What goes with a name: used by unlink, rmdir and a rename that replaces. The dentry itself is the caller's. */
 final class Removal {
@@ -76,9 +77,14 @@ final class Removal {
      * so that changes of an inode with very many stay cheap.
      */
     static void changedAtOtherNames(MountChanges m, long inode, long parent, FileName name) {
-        for (RowKey.LinkName other : m.reads.linkNames(inode, Limits.MAX_NAMES_TOLD)) {
+        changedAt(m, m.reads.linkNames(inode, Limits.MAX_NAMES_TOLD), parent, name);
+    }
+
+    /** The same, of first names that are known. */
+    static void changedAt(MountChanges m, List<RowKey.LinkName> names, long parent, FileName name) {
+        for (RowKey.LinkName other : names) {
             if (other.parent() != parent || !other.name().equals(name)) {
-                m.event(WatchEvent.Kind.CHANGED, other.parent(), other.name(), inode);
+                m.event(WatchEvent.Kind.CHANGED, other.parent(), other.name(), other.inode());
             }
         }
     }

@@ -34,6 +34,8 @@ final class WatchDelivery implements StreamRegistry.Stream {
 
     private static final int DEFAULT_WINDOW = 4_096;
     private static final int EVENTS_PER_MESSAGE = 256;
+    /** After a message, so that the commits of a busy mount share the next one and its wake-ups. */
+    private static final long LINGER_MILLIS = 3;
 
     /** How long a quiet watch waits at a time. Whatever ends it closes the subscription, which ends the wait. */
     private static final long WAIT_MILLIS = 10_000;
@@ -126,7 +128,7 @@ final class WatchDelivery implements StreamRegistry.Stream {
                     return SHUTTING_DOWN;
                 }
                 if (outlet.isReady()) {
-                    deliverSome(watch);
+                    deliverSome(watch, request.getRecursive() || window >= DEFAULT_WINDOW);
                 } else if (changed.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
                     changed.drainPermits();
                 }
@@ -152,7 +154,8 @@ final class WatchDelivery implements StreamRegistry.Stream {
         }
     }
 
-    private void deliverSome(Watch watch) {
+    /** @param roomy whether a pause is far from overflowing its window */
+    private void deliverSome(Watch watch, boolean roomy) throws InterruptedException {
         WatchEvent event = watch.next(toldCursor < 0 ? 0 : WAIT_MILLIS);
         if (event == null) {
             progress(watch.cursor());
@@ -172,6 +175,9 @@ final class WatchDelivery implements StreamRegistry.Stream {
         outlet.send(message.build());
         if (end != null) {
             throw end;
+        }
+        if (message.getEventsCount() < EVENTS_PER_MESSAGE && roomy) {
+            TimeUnit.MILLISECONDS.sleep(LINGER_MILLIS);
         }
     }
 }

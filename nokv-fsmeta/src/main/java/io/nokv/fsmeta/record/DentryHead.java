@@ -140,6 +140,16 @@ public final class DentryHead {
     }
 
     private long varint() {
+        // Times take eight or nine bytes.
+        if (at + VarintWord.BYTES < bytes.length) {
+            long word = VarintWord.at(bytes, at);
+            int length = VarintWord.length(word);
+            long ninth = length > VarintWord.BYTES ? bytes[at + VarintWord.BYTES] : 0;
+            if (ninth >= 0 && at + length <= end) {
+                at += length;
+                return VarintWord.value(word, Math.min(length, VarintWord.BYTES)) | ninth << 7 * VarintWord.BYTES;
+            }
+        }
         long value = 0;
         for (int shift = 0; shift < 63 && at < end; shift += 7) {
             int b = bytes[at++];
