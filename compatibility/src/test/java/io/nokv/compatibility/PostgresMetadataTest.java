@@ -116,4 +116,11 @@ class PostgresMetadataTest {
                 values("SELECT col_description(format('%I.%I', table_schema, table_name)::regclass::oid, 1) AS v"
                         + " FROM information_schema.tables WHERE table_schema = 'nokv' AND table_name = 'dentries'"));
     }
+
+    @Test
+    void anIntervalMayHaveItsUnitInTheText() throws SQLException {
+        assertEquals(List.of("2025-01-26 02:00:30"),
+                values("SELECT to_char(timestamp '2026-01-31 00:00:00' + interval '1 month' + INTERVAL '-412 day'"
+                        + " + interval '2 Weeks' + interval '2 hours' + interval '30 seconds', 'YYYY-MM-DD HH24:MI:SS') AS v"));
+    }
 }

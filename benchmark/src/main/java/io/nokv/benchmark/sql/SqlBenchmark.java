@@ -123,7 +123,7 @@ public final class SqlBenchmark implements Callable<Integer> {
                 Taken into = taken.get(system.getKey());
                 long cpu = target.cpuNanos.getAsLong();
                 long start = System.nanoTime();
-                into.answer = ask(target.connection, target.sql.apply(question));
+                into.answer = ask(target.connection, target.sql.apply(question), question == Question.PATHS);
                 if (round >= 0) {
                     into.millis.add((System.nanoTime() - start) / 1e6);
                     into.cpuNanos += target.cpuNanos.getAsLong() - cpu;
@@ -141,9 +141,10 @@ public final class SqlBenchmark implements Callable<Integer> {
     }
 
     /** Reads every value; the sum over the rows is the same in whatever order they come. */
-    private static long ask(Connection connection, String sql) throws SQLException {
+    private static long ask(Connection connection, String sql, boolean isLong) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            statement.setFetchSize(FETCH_SIZE);
+            // PostgreSQL takes no second core for a result that is fetched in parts.
+            statement.setFetchSize(isLong ? FETCH_SIZE : 0);
             long sum = 0;
             try (ResultSet result = statement.executeQuery(sql)) {
                 int columns = result.getMetaData().getColumnCount();

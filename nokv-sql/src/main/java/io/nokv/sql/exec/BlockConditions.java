@@ -105,4 +105,14 @@ public final class BlockConditions {
             return ends != negated;
         };
     }
+
+    /** Whether a name begins, or with {@code negated} does not begin, with a text of plain characters: no escape begins with one. */
+    public static Condition startsWith(String prefix, boolean negated) {
+        byte[] bytes = prefix.getBytes(StandardCharsets.UTF_8);
+        return (block, i) -> {
+            int from = block.nameFrom(i);
+            return Arrays.equals(block.names(), from, Math.min(from + bytes.length, block.nameTo(i)), bytes, 0,
+                    bytes.length) != negated;
+        };
+    }
 }

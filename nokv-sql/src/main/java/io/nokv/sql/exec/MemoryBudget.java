@@ -39,6 +39,14 @@ public final class MemoryBudget implements AutoCloseable {
         require();
     }
 
+    /** As {@link #charge}; false, with nothing charged, when it is used up. */
+    boolean tryCharge(long bytes) {
+        usedBytes += bytes;
+        boolean fits = usedBytes + rememberedBytes <= takenBytes || take();
+        usedBytes -= fits ? 0 : bytes;
+        return fits;
+    }
+
     public void release(long bytes) {
         usedBytes -= bytes;
     }

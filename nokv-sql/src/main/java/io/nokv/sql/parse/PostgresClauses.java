@@ -3,7 +3,10 @@ package io.nokv.sql.parse;
 import io.nokv.sql.error.SqlState;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Clauses of PostgreSQL that Calcite's grammar does not have, as calls that {@link RowChoice} and {@link ZonedTimes} know.
@@ -15,6 +18,8 @@ final class PostgresClauses {
         NO_QUERY, BEHIND_SELECT, IN_FROM, BEHIND_FROM
     }
 
+    private static final Pattern AMOUNT = Pattern
+            .compile("'\\s*([+-]?\\d{1,8})\\s*(SECOND|MINUTE|HOUR|DAY|WEEK|MONTH|YEAR)S?\\s*'");
     private static final Set<String> ENDS_OF_FROM = Set.of("WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT",
             "UNION", "INTERSECT", "EXCEPT");
 
@@ -61,6 +66,7 @@ final class PostgresClauses {
                 case "WHERE", "GROUP", "HAVING" -> oneRow(places, i);
                 case "DISTINCT" -> distinctOn(i);
                 case "FETCH" -> fetch(i);
+                case "INTERVAL" -> interval(i + 1);
                 case "LIKE", "ILIKE" -> likeAny(i);
                 case "UNNEST" -> {
                     boolean inFrom = Set.of("FROM", "JOIN", "LATERAL").contains(tokens.word(i - 1))
@@ -95,6 +101,18 @@ final class PostgresClauses {
                 && (FunctionOperator.find(tokens.word(name)) != null || CatalogFunctions.has(tokens.word(name)))) {
             edits.before(name, "TABLE(");
             edits.behind(Operands.end(tokens, name + 1), ")");
+            changed = true;
+        }
+    }
+
+    /** INTERVAL '30 days' is INTERVAL '30' DAY. */
+    private void interval(int text) {
+        Matcher amount = AMOUNT
+                .matcher(tokens.isKind(text, Tokens.Kind.TEXT) ? tokens.text(text).toUpperCase(Locale.ROOT) : "");
+        if (amount.matches()) {
+            boolean isWeeks = amount.group(2).equals("WEEK");
+            edits.instead(text, "'" + Long.parseLong(amount.group(1)) * (isWeeks ? 7 : 1) + "' "
+                    + (isWeeks ? "DAY" : amount.group(2)) + "(9)");
             changed = true;
         }
     }

@@ -55,11 +55,18 @@ final class BlockConditionFinder {
                 || o.size() == 3 && !(o.get(2) instanceof RexLiteral escape && !escape.isNull())) {
             return null;
         }
-        String suffix = Like.of((String) ExprCompiler.value((RexLiteral) o.get(1)),
-                o.size() == 2 ? null : (String) ExprCompiler.value((RexLiteral) o.get(2)), false).suffix();
-        boolean plain = suffix != null
-                && suffix.chars().allMatch(c -> c <= Byte.MAX_VALUE && NameEscapes.isPlain((byte) c));
-        return plain ? BlockConditions.endsWith(suffix, operator.isNegated()) : null;
+        Like like = Like.of((String) ExprCompiler.value((RexLiteral) o.get(1)),
+                o.size() == 2 ? null : (String) ExprCompiler.value((RexLiteral) o.get(2)), false);
+        if (like.isPrefixOnly() && isPlain(like.prefix())) {
+            return BlockConditions.startsWith(like.prefix(), operator.isNegated());
+        }
+        return like.suffix() != null && isPlain(like.suffix())
+                ? BlockConditions.endsWith(like.suffix(), operator.isNegated())
+                : null;
+    }
+
+    private static boolean isPlain(String text) {
+        return text.chars().allMatch(c -> c <= Byte.MAX_VALUE && NameEscapes.isPlain((byte) c));
     }
 
     /** There are so few types that each is tried. */

@@ -38,12 +38,16 @@ final class JoinLowering {
     private static final double PREFIX_COST = 20;
 
     private final Lowering lowering;
+    /** The fields of the join that it, or anybody above, looks at; null: all. */
+    private ImmutableBitSet read;
 
     JoinLowering(Lowering lowering) {
         this.lowering = lowering;
     }
 
-    PlanNode lower(LogicalJoin join) {
+    /** @param needed the fields that anybody looks at; null: all */
+    PlanNode lower(LogicalJoin join, ImmutableBitSet needed) {
+        read = needed == null ? null : needed.union(RelOptUtil.InputFinder.bits(join.getCondition()));
         return switch (join.getJoinType()) {
             case INNER -> lowering.isPlain() ? outer(join, JoinKind.INNER) : inner(join);
             case LEFT -> outer(join, JoinKind.LEFT);
@@ -56,9 +60,15 @@ final class JoinLowering {
         };
     }
 
+    /** @param offset of its fields in the join */
+    private PlanNode input(RelNode rel, int offset) {
+        return lowering.lower(rel,
+                read == null ? null : read.get(offset, offset + rel.getRowType().getFieldCount()).shift(-offset));
+    }
+
     private PlanNode outer(LogicalJoin join, JoinKind kind) {
-        PlanNode left = lowering.lower(join.getLeft());
-        PlanNode right = lowering.lower(join.getRight());
+        PlanNode left = input(join.getLeft(), 0);
+        PlanNode right = input(join.getRight(), left.fields());
         List<RexNode> conditions = RelOptUtil.conjunctions(join.getCondition());
         Choice straight = choose(left, join.getRight(), right, kind, conditions);
         Choice turned = kind == JoinKind.SEMI && !lowering.isPlain() ? turned(join.getLeft(), right, conditions) : null;
@@ -116,8 +126,8 @@ final class JoinLowering {
         for (RexNode condition : RelOptUtil.conjunctions(join.getCondition())) {
             conditions.add(shift(condition, i -> i < leftFields ? i + rightFields : i - leftFields));
         }
-        PlanNode left = lowering.lower(join.getRight());
-        PlanNode node = choose(left, join.getLeft(), null, JoinKind.LEFT, conditions).node;
+        PlanNode left = input(join.getRight(), leftFields);
+        PlanNode node = choose(left, join.getLeft(), input(join.getLeft(), 0), JoinKind.LEFT, conditions).node;
         int[] source = IntStream.range(0, leftFields + rightFields)
                 .map(i -> i < leftFields ? i + rightFields : i - leftFields).toArray();
         return fields(node, source, join.getRowType());
@@ -135,9 +145,10 @@ final class JoinLowering {
         List<Input> inputs = new ArrayList<>();
         List<RexNode> conditions = new ArrayList<>();
         flatten(join, 0, inputs, conditions);
+        read = read == null ? null : read.union(RelOptUtil.InputFinder.bits(conditions, null));
         List<PlanNode> alone = new ArrayList<>();
         for (Input input : inputs) {
-            alone.add(lowering.lower(input.rel));
+            alone.add(input(input.rel, input.offset));
         }
         List<Integer> open = new ArrayList<>(IntStream.range(0, inputs.size()).boxed().toList());
         int first = open.stream().min((a, b) -> Double.compare(alone.get(a).rows(), alone.get(b).rows()))
@@ -210,9 +221,8 @@ final class JoinLowering {
 
     private record Choice(PlanNode node, double cost) {}
 
-    private Choice choose(PlanNode left, RelNode right, PlanNode rightAlone, JoinKind kind,
+    private Choice choose(PlanNode left, RelNode right, PlanNode alone, JoinKind kind,
             List<RexNode> conditions) {
-        PlanNode alone = rightAlone == null ? lowering.lower(right) : rightAlone;
         Choice hash = hash(left, alone, kind, conditions);
         LeafQuery query = kind == JoinKind.FULL || lowering.isPlain() ? null : LeafQuery.of(right);
         if (query == null || !(query.leaf() instanceof LeafQuery.TableLeaf leaf)) {
@@ -364,30 +374,14 @@ final class JoinLowering {
     }
 
     private Choice hash(PlanNode left, PlanNode right, JoinKind kind, List<RexNode> conditions) {
-        int width = left.fields();
-        List<Integer> leftKeys = new ArrayList<>();
-        List<Integer> rightKeys = new ArrayList<>();
-        List<RexNode> rest = new ArrayList<>();
-        for (RexNode condition : conditions) {
-            if (lowering.isPlain() || !addKey(condition, width, leftKeys, rightKeys)) {
-                rest.add(condition);
-            }
-        }
-        ExprCompiler compiler = ExprCompiler.plain();
+        HashKeys keys = HashKeys.of(conditions, left.fields(), lowering.isPlain());
         List<String> names = new ArrayList<>(left.type().getFieldNames());
         names.addAll(right.type().getFieldNames());
-        ExprText text = ExprText.of(names);
-        Expr residual = rest.isEmpty() ? null : LeafLowering.conjunction(rest, compiler);
-        HashJoin join = new HashJoin(left.operator(), right.operator(), ints(leftKeys), ints(rightKeys), width,
-                right.fields(), kind, residual);
-        List<String> keys = new ArrayList<>();
-        for (int i = 0; i < leftKeys.size(); i++) {
-            keys.add(names.get(leftKeys.get(i)) + " = " + names.get(width + rightKeys.get(i)));
-        }
-        String detail = kind.name().toLowerCase(java.util.Locale.ROOT)
-                + (keys.isEmpty() ? "" : " on(" + String.join(" and ", keys) + ")")
-                + (rest.isEmpty() ? "" : " filter(" + text.all(rest, " and ") + ")");
-        boolean equal = !leftKeys.isEmpty();
+        HashJoin join = new HashJoin(left.operator(), right.operator(), keys.compiled(), left.fields(), right.fields(),
+                kind,
+                keys.checked().isEmpty() ? null : LeafLowering.conjunction(keys.checked(), ExprCompiler.plain()));
+        String detail = kind.name().toLowerCase(java.util.Locale.ROOT) + keys.shown(ExprText.of(names));
+        boolean equal = !keys.isEmpty();
         double rows = !kind.showsRight()
                 ? left.rows()
                 : equal ? Math.max(left.rows(), right.rows()) : left.rows() * right.rows();

@@ -130,17 +130,17 @@ final class Lowering {
     }
 
     /** @param needed the fields that anybody looks at; null: all */
-    private PlanNode lower(RelNode rel, ImmutableBitSet needed) {
+    PlanNode lower(RelNode rel, ImmutableBitSet needed) {
         LeafQuery leaf = LeafQuery.of(rel);
         if (leaf != null) {
             return leaves.lower(needed == null ? leaf : leaf.needing(needed));
         }
         return switch (rel) {
             case LogicalProject project -> project(project);
-            case LogicalFilter filter -> filter(filter);
+            case LogicalFilter filter -> filter(filter, plain ? null : needed);
             case LogicalSort sort -> sort(sort);
             case LogicalAggregate aggregate -> aggregate(aggregate);
-            case LogicalJoin join -> new JoinLowering(this).lower(join);
+            case LogicalJoin join -> new JoinLowering(this).lower(join, plain ? null : needed);
             case Lateral lateral -> lateral(lateral, needed);
             case LogicalUnion union -> union(union);
             case LogicalIntersect intersect -> setOperation(intersect, "Intersect");
@@ -190,8 +190,9 @@ final class Lowering {
                 project.getRowType(), input.rows(), input.ordering().project(source), operator);
     }
 
-    private PlanNode filter(LogicalFilter filter) {
-        PlanNode input = lower(filter.getInput());
+    private PlanNode filter(LogicalFilter filter, ImmutableBitSet needed) {
+        PlanNode input = lower(filter.getInput(),
+                needed == null ? null : needed.union(RelOptUtil.InputFinder.bits(filter.getCondition())));
         return new PlanNode("Filter", ExprText.of(input.type().getFieldNames()).of(filter.getCondition()),
                 List.of(input), input.type(), Math.max(1, input.rows() / 4), input.ordering(),
                 RowOperators.filter(input.operator(), compiler().compile(filter.getCondition())));

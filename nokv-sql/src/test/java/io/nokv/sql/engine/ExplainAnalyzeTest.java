@@ -63,4 +63,31 @@ class ExplainAnalyzeTest {
         assertEquals("0A000", sql.state("EXPLAIN ANALYZE DELETE FROM entries"));
         assertEquals(10L, sql.value("SELECT count(*) FROM entries"));
     }
+
+    @Test
+    void aJoinKeepsOfALongSideOnlyWhatMatches() throws IOException {
+        String join = " FROM entries e LEFT JOIN generate_series(1, 1000000) n ON n = e.size * 100000";
+        assertEquals("10 4500000", sql.value("SELECT count(*) || ' ' || sum(n)" + join));
+        assertTrue(plan("SELECT n" + join).get("Peak Memory Bytes").asLong() < 4 << 20);
+        assertEquals(30_000L, sql.value(
+                "SELECT count(b) FROM generate_series(1, 300000) a LEFT JOIN generate_series(1, 30000) b ON a = b"));
+    }
+
+    @Test
+    void subtreesAreJoinedByAHashOfExpressionsOverTheColumnsThatAreNeeded() throws IOException {
+        JsonNode join = plan(
+                "SELECT a.size FROM subtree('/') a FULL JOIN subtree('/') b ON substr(a.path, 2) = lower(b.name) WHERE a.uid IS DISTINCT FROM b.gid")
+                .at("/Plans/0/Plans/0");
+        assertEquals("HashJoin 10", join.get("Node Type").asText() + " " + join.get("Actual Rows").asInt());
+        assertTrue(join.at("/Plans/0/Detail").asText().endsWith("columns(path, size, uid)"), join::toString);
+        assertTrue(join.at("/Plans/1/Detail").asText().endsWith("columns(name, gid)"), join::toString);
+    }
+
+    @Test
+    void aKeyMayFailForARowThatAnotherConditionLeavesOut() {
+        String join = "SELECT count(a.size + b.size) FROM entries a FULL JOIN entries b ON ";
+        assertEquals(9L, sql.value(join + "b.size > 0 AND a.size = 9 / b.size"));
+        assertEquals(9L, sql.value(join + "a.size > 0 AND b.size = 9 / a.size"));
+        assertEquals("22012", sql.state(join + "a.size = 9 / b.size"));
+    }
 }
