@@ -20,7 +20,7 @@ public final class CommandLineRun {
 
     /** Returns the exit code; prints to {@code terminal} only. */
     public static int run(Terminal terminal, String... arguments) {
-        CommandLine line = new CommandLine(new NokvCommand(), new TerminalFactory(terminal));
+        CommandLine line = NokvCommand.parser(terminal, arguments);
         line.setOut(new PrintWriter(terminal.out(), true, StandardCharsets.UTF_8));
         line.setErr(new PrintWriter(terminal.err(), true, StandardCharsets.UTF_8));
         line.setUsageHelpWidth(110);

@@ -1,5 +1,7 @@
 package io.nokv.server.cli;
 
+import java.util.List;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Mixin;
@@ -12,24 +14,31 @@ import picocli.CommandLine.Spec;
         + "file trees.", footerHeading = "%nExit codes: 0 done; 1 refused or failed; 2 wrong usage or configuration; 3 the database is "
                 + "locked by another process or cannot be reached.%n%n", footer = {"Start here:",
                         "  nokv quickstart            imports /usr/share and opens the SQL shell",
-                        "  nokv COMMAND --help        explains a command, with an example"}, subcommands = {
-                                QuickstartCommand.class, SqlCommand.class, ServerCommand.class, ClusterCommand.class,
-                                MigrateCommand.class,
-                                ImportCommand.class,
-                                MountCommand.class, QuotaCommand.class, UserCommand.class, SnapshotCommand.class,
-                                RemoveCommand.class, AttributeCommands.Chown.class, AttributeCommands.Chmod.class,
-                                AuthorityCommand.class, TrashCommand.class,
-                                BackupCommand.class, RestoreCommand.class, ExportCommand.class, LoadCommand.class,
-                                StatsCommand.class, ExecutionCommand.class, ConfigCommand.class, DoctorCommand.class,
-                                McpCommand.class,
-                                FsckCommand.class, ManifestCommand.class, VlogCommand.class, VersionCommand.class,
-                                HelpCommand.class})
+                        "  nokv COMMAND --help        explains a command, with an example"})
 final class NokvCommand implements Runnable {
+    private static final List<Class<?>> COMMANDS = List.of(QuickstartCommand.class, SqlCommand.class,
+            ServerCommand.class, ClusterCommand.class, MigrateCommand.class, ImportCommand.class, MountCommand.class,
+            QuotaCommand.class, UserCommand.class, SnapshotCommand.class, RemoveCommand.class,
+            AttributeCommands.Chown.class, AttributeCommands.Chmod.class, AuthorityCommand.class, TrashCommand.class,
+            BackupCommand.class, RestoreCommand.class, ExportCommand.class, LoadCommand.class, StatsCommand.class,
+            ExecutionCommand.class, ConfigCommand.class, DoctorCommand.class, McpCommand.class, FsckCommand.class,
+            ManifestCommand.class, VlogCommand.class, VersionCommand.class, HelpCommand.class);
+
     @Spec
     private CommandSpec spec;
 
     @Mixin
     private HelpOption help;
+
+    /** With the one command that {@code arguments} begin with, else with all: reading the options of all takes half a second. */
+    static CommandLine parser(Terminal terminal, String... arguments) {
+        List<Class<?>> named = COMMANDS.stream().filter(command -> arguments.length > 0 && command != HelpCommand.class
+                && command.getAnnotation(Command.class).name().equals(arguments[0])).limit(1).toList();
+        TerminalFactory factory = new TerminalFactory(terminal);
+        CommandLine line = new CommandLine(new NokvCommand(), factory);
+        (named.isEmpty() ? COMMANDS : named).forEach(command -> line.addSubcommand(new CommandLine(command, factory)));
+        return line;
+    }
 
     @Override
     public void run() {

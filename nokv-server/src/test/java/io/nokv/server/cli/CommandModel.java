@@ -5,7 +5,6 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** All commands by the names under which people call them, "nokv quota set" for example. */
@@ -16,7 +15,7 @@ public final class CommandModel {
         PrintStream nowhere = new PrintStream(OutputStream.nullOutputStream());
         Terminal terminal = new Terminal(new ByteArrayInputStream(new byte[0]), nowhere, nowhere, false, false);
         Map<String, CommandSpec> commands = new LinkedHashMap<>();
-        collect(new CommandLine(new NokvCommand(), new TerminalFactory(terminal)).getCommandSpec(), commands);
+        collect(NokvCommand.parser(terminal).getCommandSpec(), commands);
         return commands;
     }
 

@@ -29,7 +29,7 @@ class UsageTest {
     @Test
     void everyCommandExplainsItself() {
         List<List<String>> commands = new ArrayList<>();
-        collect(new CommandLine(new NokvCommand(), new TerminalFactory(Terminal.ofProcess())), List.of(), commands);
+        collect(NokvCommand.parser(Terminal.ofProcess()), List.of(), commands);
         assertTrue(commands.size() > 1, "commands found: " + commands);
         for (List<String> command : commands) {
             List<String> arguments = new ArrayList<>(command);

@@ -78,8 +78,9 @@ class ClusterStormTest {
         try (NamespaceClient client = NamespaceClient.connect("127.0.0.1", cluster.grpcPorts().getFirst())) {
             MOUNTS.stream().skip(1).forEach(client::registerMount);
         }
-        List<ReplayedTree> watched = MOUNTS.stream().map(mount -> new ReplayedTree(cluster.grpcPorts(), mount)).toList();
-for (int i = 0; i < CLIENTS; i++) {
+        List<ReplayedTree> watched = MOUNTS.stream().map(mount -> new ReplayedTree(cluster.grpcPorts(), mount))
+                .toList();
+        for (int i = 0; i < CLIENTS; i++) {
             ClusterClient client = new ClusterClient(cluster.grpcPorts(), MOUNTS.get(i % MOUNTS.size()),
                     "client-" + i, acknowledged, random.nextLong());
             clients.add(client);
@@ -107,7 +108,7 @@ for (int i = 0; i < CLIENTS; i++) {
                 silences.merge(fault, awaitService(clients, fault) / 1_000_000, Long::max);
                 ordered.expectWell();
                 moved.expectWell();
-watched.forEach(ReplayedTree::expectWell);
+                watched.forEach(ReplayedTree::expectWell);
             }
         }
         for (int node = 0; node < NODES && cluster.isMixed(); node++) {
@@ -120,7 +121,7 @@ watched.forEach(ReplayedTree::expectWell);
         clients.forEach(ClusterStormTest::expectWell);
         ordered.end();
         moved.end();
-System.out.printf("watches replayed %d events%n", watched.stream().mapToLong(ReplayedTree::end).sum());
+        System.out.printf("watches replayed %d events%n", watched.stream().mapToLong(ReplayedTree::end).sum());
         System.out.printf(
                 "seed %d: in %d s faults %s, %d changes acknowledged, %d reads of all mounts, %d transactions over two of them, longest wait of a client in ms %s%n",
                 seed, seconds, faults, acknowledged.get(), ordered.reads() + moved.reads(), moved.commits(),

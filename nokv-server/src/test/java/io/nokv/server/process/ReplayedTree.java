@@ -32,7 +32,8 @@ final class ReplayedTree {
     private long events;
 
     ReplayedTree(List<Integer> ports, String mount) {
-        this.client = NamespaceClient.connect(NamespaceClientOptions.of(ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")), 1));
+        this.client = NamespaceClient.connect(NamespaceClientOptions
+                .of(ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")), 1));
         this.mount = mount;
         this.cursor = client.readVersion();
         this.following = CompletableFuture.runAsync(this::follow, Thread::startVirtualThread);
