@@ -6,16 +6,16 @@
    statement     its version, the regions that it has yet to ask for theirs, and yet to read    RoutedView, ReplicaKv
    read          the newest version at which a region was read
    acknowledged  the newest version that any client was told of
-   heard         the same through one gateway, which passes it on with each change              HeardVersions
+   change        the versions that it has asked for, and the regions that it has yet to ask     ClusterClock
 
    Wall clocks step to anywhere between two looks. *)
 EXTENDS Naturals
 
-CONSTANTS Regions, Gateways, MaxTime,
+CONSTANTS Regions, MaxTime,
           Fault   \* "none", or what is done wrong.
 
-VARIABLES last, underWay, statement, read, acknowledged, heard
-vars == <<last, underWay, statement, read, acknowledged, heard>>
+VARIABLES last, underWay, statement, read, acknowledged, change
+vars == <<last, underWay, statement, read, acknowledged, change>>
 
 Times == 1..MaxTime
 Max(a, b) == IF a > b THEN a ELSE b
@@ -27,27 +27,41 @@ Init == /\ last = [r \in Regions |-> 0]
         /\ statement = Idle
         /\ read = [r \in Regions |-> 0]
         /\ acknowledged = 0
-        /\ heard = [g \in Gateways |-> 0]
+        /\ change = Idle
 
-Commit(r, g, now) ==
-    LET passed == IF Fault = "silent gateway" THEN last[r] ELSE Max(last[r], heard[g])
-        ts == IF Fault = "wall clock" THEN now ELSE Max(passed + 1, now)
-    IN  /\ ts \in Times
+Present(r, now) == IF underWay[r] = {} THEN Max(last[r], now) ELSE Oldest(r) - 1
+
+BeginChange(r) ==
+    /\ change = Idle
+    /\ change' = [version |-> 0, least |-> acknowledged, toRead |-> {r},
+                  toAsk |-> IF Fault = "own clock" THEN {} ELSE Regions \ {r}]
+    /\ UNCHANGED <<last, underWay, statement, read, acknowledged>>
+
+Sync(r, now) ==
+    /\ r \in change.toAsk
+    /\ change' = [change EXCEPT !.version = Max(@, Present(r, now)), !.toAsk = @ \ {r}]
+    /\ last' = [last EXCEPT ![r] = Max(@, Present(r, now))]
+    /\ UNCHANGED <<underWay, statement, read, acknowledged>>
+
+Commit(r, now) ==
+    LET ts == IF Fault = "wall clock" THEN now ELSE Max(Max(last[r], change.version) + 1, now)
+    IN  /\ change.toAsk = {} /\ r \in change.toRead
+        /\ ts \in Times
         /\ underWay' = [underWay EXCEPT ![r] = @ \union {ts}]
         /\ last' = [last EXCEPT ![r] = Max(@, ts)]
-        /\ UNCHANGED <<statement, read, acknowledged, heard>>
+        /\ change' = Idle
+        /\ UNCHANGED <<statement, read, acknowledged>>
 
-Acknowledge(r, g) ==
+Acknowledge(r) ==
     /\ underWay[r] # {}
     /\ underWay' = [underWay EXCEPT ![r] = @ \ {Oldest(r)}]
     /\ acknowledged' = Max(acknowledged, Oldest(r))
-    /\ heard' = [heard EXCEPT ![g] = Max(@, Oldest(r))]
-    /\ UNCHANGED <<last, statement, read>>
+    /\ UNCHANGED <<last, statement, read, change>>
 
 Begin == /\ statement = Idle
          /\ \E asked \in IF Fault = "one clock" THEN {{r} : r \in Regions} ELSE {Regions} :
                statement' = [version |-> 0, least |-> acknowledged, toAsk |-> asked, toRead |-> Regions]
-         /\ UNCHANGED <<last, underWay, read, acknowledged, heard>>
+         /\ UNCHANGED <<last, underWay, read, acknowledged, change>>
 
 (* The present version of a region is just below its oldest commit under way. Its leader goes on above what it is told of. *)
 Ask(r, now) ==
@@ -56,7 +70,7 @@ Ask(r, now) ==
     IN  /\ r \in statement.toAsk
         /\ statement' = [statement EXCEPT !.version = Max(@, present), !.toAsk = @ \ {r}]
         /\ last' = [last EXCEPT ![r] = Max(passed, present)]
-        /\ UNCHANGED <<underWay, read, acknowledged, heard>>
+        /\ UNCHANGED <<underWay, read, acknowledged, change>>
 
 (* Waits for commits under way at or below the version; what comes later gets a greater one. *)
 Read(r) ==
@@ -65,11 +79,11 @@ Read(r) ==
     /\ read' = [read EXCEPT ![r] = Max(@, statement.version)]
     /\ last' = IF Fault = "still clock" THEN last ELSE [last EXCEPT ![r] = Max(@, statement.version)]
     /\ statement' = IF statement.toRead = {r} THEN Idle ELSE [statement EXCEPT !.toRead = @ \ {r}]
-    /\ UNCHANGED <<underWay, acknowledged, heard>>
+    /\ UNCHANGED <<underWay, acknowledged, change>>
 
 Next == \/ Begin
-        \/ \E r \in Regions : \/ Read(r) \/ \E now \in Times : Ask(r, now)
-                              \/ \E g \in Gateways : Acknowledge(r, g) \/ \E now \in Times : Commit(r, g, now)
+        \/ \E r \in Regions : \/ Read(r) \/ BeginChange(r) \/ Acknowledge(r)
+                              \/ \E now \in Times : Ask(r, now) \/ Sync(r, now) \/ Commit(r, now)
 
 Spec == Init /\ [][Next]_vars
 
@@ -82,6 +96,6 @@ ReadsAreFinal == [][\A r \in Regions : \A t \in New(r) : t > read[r]]_vars
 (* A statement sees all that was acknowledged before it began. *)
 StatementsFollow == statement.toAsk = {} => statement.version >= statement.least
 
-(* Whoever sees a change sees those that were acknowledged before it in other regions. That is so through one gateway. *)
-ChangesFollow == [][\A r \in Regions : \A t \in New(r) : t > acknowledged]_vars
+(* A change commits above all that were acknowledged before it began, in any region. *)
+ChangesFollow == [][\A r \in Regions : \A t \in New(r) : t > change.least]_vars
 =============================================================================

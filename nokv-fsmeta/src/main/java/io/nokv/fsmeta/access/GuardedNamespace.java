@@ -20,6 +20,7 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
@@ -60,6 +61,19 @@ final class GuardedNamespace implements LocalNamespace {
         Set<Long> directories = rights.requireRead(mount);
         if (directories == null) {
             return whole.get();
+        }
+        NamespaceView ofOne = version == 0 && CallContext.current().maxStalenessMillis() == 0
+                ? all.viewOfOneRegion()
+                : null;
+        if (ofOne != null) {
+            try (ofOne) {
+                return ofPart.apply(new SubtreeView(ofOne, mount, directories, rights.identity()));
+            } catch (NamespaceException e) {
+                // CONFLICT: the mount has gone to another region or leader meanwhile.
+                if (e.reason() != Reason.CONFLICT) {
+                    throw e;
+                }
+            }
         }
         try (NamespaceView view = all.view(version)) {
             return ofPart.apply(new SubtreeView(view, mount, directories, rights.identity()));
@@ -275,6 +289,13 @@ final class GuardedNamespace implements LocalNamespace {
     public NamespaceView view(long version) {
         rights.requireUser();
         return new GuardedView<>(all.view(version), rights);
+    }
+
+    @Override
+    public NamespaceView viewOfOneRegion() {
+        rights.requireUser();
+        NamespaceView view = all.viewOfOneRegion();
+        return view == null ? null : new GuardedView<>(view, rights);
     }
 
     // ---- changes ----------------------------------------------------------------------------------------------

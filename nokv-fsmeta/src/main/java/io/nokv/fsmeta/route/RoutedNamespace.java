@@ -43,8 +43,8 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
- * A namespace whose mounts are in several stores: each call goes to the store of its mount. A transaction changes the mounts of one store, and
- * reads all of them at one version. Thread-safe. Closing it closes nothing.
+ * A namespace whose mounts are in several stores: each call goes to the store of its mount. A transaction reads all of them at one version,
+ * and changes all or none. Thread-safe. Closing it closes nothing.
  */
 public final class RoutedNamespace implements LocalNamespace {
     private static final int ATTEMPTS = 3;
@@ -66,6 +66,11 @@ public final class RoutedNamespace implements LocalNamespace {
             try {
                 return question.apply(asked);
             } catch (NamespaceException e) {
+                if (e.reason() == Reason.VERSION_IN_FUTURE && attempt == 1 && routes.only() == null) {
+                    // The leader of another region may have given that version.
+                    routes.syncClock();
+                    continue;
+                }
                 if (attempt == ATTEMPTS || e.reason() != Reason.CLOSED && e.reason() != Reason.OVERLOADED) {
                     throw e;
                 }
@@ -128,7 +133,16 @@ public final class RoutedNamespace implements LocalNamespace {
 
     @Override
     public long readVersion() {
-        return routes.home().readVersion();
+        LocalNamespace only = routes.only();
+        if (only != null) {
+            long version = only.readVersion();
+            if (routes.only() == only) {
+                return version;
+            }
+        }
+        try (NamespaceView view = view(0)) {
+            return view.version();
+        }
     }
 
     @Override
@@ -218,7 +232,16 @@ public final class RoutedNamespace implements LocalNamespace {
             // It had to catch up, and learned that some mounts are elsewhere.
             view.close();
         }
+        if (version > routes.heard()) {
+            // The leader of any region may have given it.
+            routes.syncClock();
+        }
         return new RoutedView<>(routes, version, LocalNamespace::view);
+    }
+
+    @Override
+    public NamespaceView viewOfOneRegion() {
+        return routes.only() == null ? new OneStoreView(routes) : null;
     }
 
     // ---- changes ----------------------------------------------------------------------------------------------
@@ -233,6 +256,10 @@ public final class RoutedNamespace implements LocalNamespace {
                 return txn;
             }
             txn.close();
+        }
+        if (version != 0) {
+            // Its commit follows all earlier ones, though its reads do not.
+            routes.syncClock();
         }
         return new RoutedTxn(routes, version);
     }

@@ -30,7 +30,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Reads of several stores at one version: that of the first one that is needed, unless the caller has said which. Safe for one thread at a time.
+ * Reads of several stores at one version. Unless the caller has said which, that is chosen at the first read, and has every commit that was visible in any
+ * store by then. Safe for one thread at a time.
  */
 class RoutedView<V extends NamespaceView> implements NamespaceView {
     /** Opens a store's part. */
@@ -55,7 +56,7 @@ class RoutedView<V extends NamespaceView> implements NamespaceView {
         this.opening = opening;
     }
 
-    final V of(LocalNamespace namespace) {
+    V of(LocalNamespace namespace) {
         V view = open.get(namespace);
         if (view == null) {
             view = version == 0 ? openPresent(namespace) : opening.open(namespace, version);
@@ -65,14 +66,17 @@ class RoutedView<V extends NamespaceView> implements NamespaceView {
         return view;
     }
 
-    /**
-     * The present of a store ends below its oldest commit under way. What was acknowledged in another one may be above, and whoever heard of that is
-     * to find it: waits for those commits then.
-     */
-    private V openPresent(LocalNamespace namespace) {
+    /** The first part, which chooses the version. */
+    V openPresent(LocalNamespace namespace) {
         if (context.maxStalenessMillis() != 0) {
             return context.call(() -> opening.open(namespace, 0));
         }
+        routes.syncClock();
+        return openAboveHeard(namespace);
+    }
+
+    /** The present of a store ends below its oldest commit under way, and a commit of another store may be above: waits for those commits then. */
+    final V openAboveHeard(LocalNamespace namespace) {
         long least = routes.heard();
         V view = opening.open(namespace, 0);
         if (view.version() >= least) {
@@ -100,7 +104,8 @@ class RoutedView<V extends NamespaceView> implements NamespaceView {
             return;
         }
         if (version == 0) {
-            version = Collections.max(routes.ask(all, LocalNamespace::readVersion));
+            routes.syncClock();
+            version = routes.heard();
         }
         long chosen = version;
         routes.ask(all.stream().filter(namespace -> !open.containsKey(namespace)).toList(),
@@ -120,6 +125,11 @@ class RoutedView<V extends NamespaceView> implements NamespaceView {
     public final NamespaceView withoutTrash() {
         RoutedView<V> whole = this;
         return new RoutedView<NamespaceView>(routes, 0, (namespace, _) -> whole.of(namespace).withoutTrash()) {
+            @Override
+            NamespaceView openPresent(LocalNamespace namespace) {
+                return whole.of(namespace).withoutTrash();
+            }
+
             @Override
             void coverAll() {
                 whole.coverAll();

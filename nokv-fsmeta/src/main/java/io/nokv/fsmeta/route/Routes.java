@@ -41,6 +41,12 @@ public interface Routes {
     /** The newest version that was told here, of whichever store: all that was acknowledged through this is at or below. */
     long heard();
 
+    /**
+     * Asks the leaders of all stores for their versions. Afterwards {@link #heard} is at or above every commit that was visible anywhere before the call.
+     * OVERLOADED when a store has no leader for some seconds.
+     */
+    void syncClock();
+
     /** A transaction on the store of {@code mount}, which reads at {@code version}, wherever that is changed. */
     NamespaceTxn beginElsewhere(String mount, long version);
 

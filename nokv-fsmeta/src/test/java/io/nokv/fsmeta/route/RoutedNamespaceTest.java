@@ -130,8 +130,11 @@ class RoutedNamespaceTest {
 
         @Override
         public long heard() {
-            return 0;
+            return 1;
         }
+
+        @Override
+        public void syncClock() {}
 
         @Override
         public NamespaceTxn beginElsewhere(String mount, long version) {

@@ -18,7 +18,7 @@ import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /**
@@ -76,13 +76,9 @@ public final class ReplicaKv {
     private final Ports ports;
     private final Horizon horizon;
 
-    /** Guards the fields below; nobody waits in it. */
-    private final ReentrantLock guard = new ReentrantLock();
-    /** For those that came after the last question was sent. */
-    private Promise<Timestamp> next;
-    private boolean asking;
-    /** Everything up to here is in this replica. */
-    private Timestamp newest = Timestamp.ZERO;
+    private final BatchedCall<Timestamp> readVersions;
+    /** Everything up to this version is in this replica. */
+    private final AtomicLong newest = new AtomicLong();
     /** It was not in time when somebody waited for it last. */
     private volatile boolean behind;
     /** Null until the leader has answered. */
@@ -105,6 +101,7 @@ public final class ReplicaKv {
         this.leaderRows = leaderRows;
         this.ports = ports;
         this.horizon = horizon;
+        this.readVersions = new BatchedCall<>(ports.scheduler(), "read-version", () -> ask(Timestamp.ZERO));
         look();
     }
 
@@ -115,30 +112,7 @@ public final class ReplicaKv {
 
     /** A version at which every acknowledged commit is visible. One question to the leader answers all that wait for the next one. */
     public Timestamp readVersion() {
-        WaitFree.refuse();
-        Promise<Timestamp> mine;
-        boolean first;
-        guard.lock();
-        try {
-            next = next == null ? ports.scheduler().promise() : next;
-            mine = next;
-            first = !asking;
-            asking = true;
-        } finally {
-            guard.unlock();
-        }
-        long patience = leader.patienceNanos();
-        if (patience == Long.MAX_VALUE) {
-            if (first) {
-                askUntil(mine);
-            }
-            return mine.await();
-        }
-        if (first) {
-            // Others want the answer, too, and wait for longer.
-            ports.scheduler().execute("read-version", () -> askUntil(null));
-        }
-        return awaitFor(patience, mine);
+        return readVersions.get(leader.patienceNanos());
     }
 
     /**
@@ -167,65 +141,6 @@ public final class ReplicaKv {
         } finally {
             refreshing.set(false);
         }
-    }
-
-    private Timestamp awaitFor(long nanos, Promise<Timestamp> answer) {
-        Promise<Timestamp> own = ports.scheduler().promise();
-        Scheduler.Timer limit = ports.scheduler().after(Math.max(0, nanos), "read-version-limit",
-                () -> own.fail(new NokvException(FailureCode.OVERLOADED, "the leader has not answered yet")));
-        answer.whenDone((version, failure) -> {
-            if (failure == null) {
-                own.complete(version);
-            } else {
-                own.fail(failure);
-            }
-        });
-        try {
-            return own.await();
-        } finally {
-            limit.cancel();
-        }
-    }
-
-    /** Asks for one group after the other, until {@code mine} is answered (null: until nobody waits); another flow goes on with the rest. */
-    private void askUntil(Promise<Timestamp> mine) {
-        for (Promise<Timestamp> group = take(); group != null; group = take()) {
-            try {
-                group.complete(ask(Timestamp.ZERO));
-            } catch (RuntimeException | Error e) {
-                group.fail(e);
-            }
-            if (group == mine) {
-                handOn();
-                return;
-            }
-        }
-    }
-
-    /** Those that wait, and nobody who comes from now on; null when there are none, and then the next one who comes asks. */
-    private Promise<Timestamp> take() {
-        guard.lock();
-        try {
-            Promise<Timestamp> group = next;
-            next = null;
-            asking = group != null;
-            return group;
-        } finally {
-            guard.unlock();
-        }
-    }
-
-    private void handOn() {
-        guard.lock();
-        try {
-            asking = next != null;
-            if (!asking) {
-                return;
-            }
-        } finally {
-            guard.unlock();
-        }
-        ports.scheduler().execute("read-version", () -> askUntil(null));
     }
 
     private Timestamp askFor(Timestamp wanted) {
@@ -262,12 +177,7 @@ public final class ReplicaKv {
     }
 
     private void reached(Timestamp version) {
-        guard.lock();
-        try {
-            newest = Timestamp.max(newest, version);
-        } finally {
-            guard.unlock();
-        }
+        newest.accumulateAndGet(version.value(), Math::max);
     }
 
     /** How far this replica is; 0 while it cannot be read. */
@@ -360,12 +270,7 @@ public final class ReplicaKv {
     }
 
     private Timestamp newest() {
-        guard.lock();
-        try {
-            return newest;
-        } finally {
-            guard.unlock();
-        }
+        return new Timestamp(newest.get());
     }
 
     /** Versions below this may be gone from this replica. */

@@ -16,6 +16,8 @@ import io.nokv.proto.cluster.v1.DrainMemberRequest;
 import io.nokv.proto.cluster.v1.DrainMemberResponse;
 import io.nokv.proto.cluster.v1.GetNodeRequest;
 import io.nokv.proto.cluster.v1.GetPositionRequest;
+import io.nokv.proto.cluster.v1.GetVersionsRequest;
+import io.nokv.proto.cluster.v1.GetVersionsResponse;
 import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.JoinResponse;
 import io.nokv.proto.cluster.v1.ListMembersRequest;
@@ -116,6 +118,14 @@ final class ClusterService extends ClusterNodeImplBase {
             }
             return Position.newBuilder().setVersion(position.version().value()).setAppliedIndex(position.index())
                     .build();
+        });
+    }
+
+    @Override
+    public void getVersions(GetVersionsRequest request, StreamObserver<GetVersionsResponse> out) {
+        answer(out, () -> {
+            NodeRegions regions = host.regions();
+            return regions == null ? GetVersionsResponse.getDefaultInstance() : ClockPeers.answer(regions, request);
         });
     }
 

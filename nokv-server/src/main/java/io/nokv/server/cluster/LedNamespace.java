@@ -1,5 +1,6 @@
 package io.nokv.server.cluster;
 
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceCall;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -7,9 +8,13 @@ import io.nokv.fsmeta.api.Reason;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.Set;
 
 /** What this node leads, for calls that other nodes pass on: OVERLOADED for the rest, so that they look for the leader again. Thread-safe. */
 final class LedNamespace implements InvocationHandler {
+    /** Calls whose versions need no order with those of other regions. */
+    private static final Set<String> UNORDERED = Set.of("quota", "quotas", "renewSession", "sync");
+
     private final NodeRegions regions;
 
     private LedNamespace(NodeRegions regions) {
@@ -37,7 +42,19 @@ final class LedNamespace implements InvocationHandler {
             led(NodeRegions.FIRST, mount);
             return regions.clients().registerMount(mount);
         }
-        return NamespaceCall.call(led(regions.regionOf(mount), mount), method, arguments);
+        Namespace led = led(regions.regionOf(mount), mount);
+        orderAcrossRegions(regions, method);
+        return NamespaceCall.call(led, method, arguments);
+    }
+
+    /**
+     * Before a call that this node leads: its commit gets a version above every commit that is visible in any region. The leader does that, because only
+     * the leader surely knows whether its region is the only one. A client that does not wait for durability does not wait for other regions either.
+     */
+    static void orderAcrossRegions(NodeRegions regions, Method method) {
+        if (!regions.isOne() && CallContext.current().asyncLeader() == 0 && !UNORDERED.contains(method.getName())) {
+            regions.syncClock();
+        }
     }
 
     private Namespace led(long region, String what) {

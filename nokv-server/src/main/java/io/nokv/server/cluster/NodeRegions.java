@@ -29,6 +29,7 @@ import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.layout.SharedTxn;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.members.MemberList;
+import io.nokv.kv.replica.ClusterClock;
 import io.nokv.kv.replica.Leaderships;
 import io.nokv.kv.replica.ReplicaKv;
 import io.nokv.kv.shared.Stores;
@@ -86,6 +87,7 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
     private final Map<String, Namespace> leaders = new ConcurrentHashMap<>();
     private final Namespace leaderOfFirst;
     private volatile RaftStore store;
+    private volatile ClusterClock clock;
     private volatile boolean closed;
 
     /**
@@ -109,6 +111,7 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
 
     /** Begins to work: {@code opened} is open, and has had this for its observer. */
     void start(RaftStore opened) {
+        clock = new ClusterClock(new ClockPeers(this, opened, addressOf, nodes), horizon, ports);
         store = opened;
         leaderships.start(opened);
         look();
@@ -267,6 +270,22 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
 
     Horizon horizon() {
         return horizon;
+    }
+
+    ClusterClock clock() {
+        if (clock == null) {
+            throw new NokvException(FailureCode.OVERLOADED, "this node takes no part in the cluster yet");
+        }
+        return clock;
+    }
+
+    /** See {@link ClusterClock#sync}. */
+    void syncClock() {
+        try {
+            clock().sync(Patience.leftNanos());
+        } catch (NokvException e) {
+            throw NamespaceException.of(e);
+        }
     }
 
     private AutoCloseable lead(long id, LocalKv kv) {
@@ -501,7 +520,7 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
         return PassedNamespace.of(() -> leaderAddress(id.getAsLong()), () -> {
             NodeRegion.Led led = region(id.getAsLong()).led();
             return led == null ? null : led.namespace();
-        }, nodes, ports);
+        }, method -> LedNamespace.orderAcrossRegions(this, method), nodes, ports);
     }
 
     /** Everything, for clients: changes go to whoever leads. */
@@ -623,6 +642,11 @@ final class NodeRegions implements ApplyObserver, AutoCloseable {
         @Override
         public long heard() {
             return horizon.newest().value();
+        }
+
+        @Override
+        public void syncClock() {
+            NodeRegions.this.syncClock();
         }
 
         @Override

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -36,12 +37,15 @@ final class PassedNamespace implements InvocationHandler {
 
     private final Supplier<String> leaderAddress;
     private final Supplier<Namespace> here;
+    private final Consumer<Method> beforeHere;
     private final Nodes nodes;
     private final Ports ports;
 
-    private PassedNamespace(Supplier<String> leaderAddress, Supplier<Namespace> here, Nodes nodes, Ports ports) {
+    private PassedNamespace(Supplier<String> leaderAddress, Supplier<Namespace> here, Consumer<Method> beforeHere,
+            Nodes nodes, Ports ports) {
         this.leaderAddress = leaderAddress;
         this.here = here;
+        this.beforeHere = beforeHere;
         this.nodes = nodes;
         this.ports = ports;
     }
@@ -49,10 +53,12 @@ final class PassedNamespace implements InvocationHandler {
     /**
      * @param leaderAddress where another node that leads is reached; null when there is none
      * @param here while this node leads; else null
+     * @param beforeHere runs before a call that this node answers itself
      */
-    static Namespace of(Supplier<String> leaderAddress, Supplier<Namespace> here, Nodes nodes, Ports ports) {
+    static Namespace of(Supplier<String> leaderAddress, Supplier<Namespace> here, Consumer<Method> beforeHere,
+            Nodes nodes, Ports ports) {
         return (Namespace) Proxy.newProxyInstance(Namespace.class.getClassLoader(), new Class<?>[]{Namespace.class},
-                new PassedNamespace(leaderAddress, here, nodes, ports));
+                new PassedNamespace(leaderAddress, here, beforeHere, nodes, ports));
     }
 
     @Override
@@ -80,6 +86,7 @@ final class PassedNamespace implements InvocationHandler {
             try {
                 Namespace own = here.get();
                 if (own != null) {
+                    beforeHere.accept(method);
                     return NamespaceCall.call(own, method, sent);
                 }
                 String address = leaderAddress.get();

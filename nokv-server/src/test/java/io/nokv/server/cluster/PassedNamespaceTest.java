@@ -47,7 +47,7 @@ class PassedNamespaceTest {
                 });
         try (ThreadScheduler scheduler = new ThreadScheduler(1);
                 Nodes nodes = new Nodes(InsecureChannelCredentials.create())) {
-            Namespace passed = PassedNamespace.of(() -> null, () -> leader, nodes,
+            Namespace passed = PassedNamespace.of(() -> null, () -> leader, _ -> {}, nodes,
                     new Ports(new FastClock(), new SystemEntropy(), scheduler, new MemVfs()));
             Mutation change = new Mutation.Unlink("a", Namespace.ROOT_INODE, FileName.of("x"));
             return assertThrows(NamespaceException.class, () -> passed.apply(change, new RequestId(1, 2))).reason();

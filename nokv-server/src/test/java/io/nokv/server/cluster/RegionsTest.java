@@ -191,19 +191,32 @@ class RegionsTest {
         client.changeAuthority("b", Namespace.ROOT_INODE, SubtreeAuthority.Action.RELEASE, "", era);
     }
 
-    /** Through one node, whatever the clocks say. It has asked both leaders before: else they would hear of versions by the way. */
-    private void versionsFollowAcknowledgements() {
-        long earlier = regionOf("a").getLeaderId();
-        long later = regionOf("b").getLeaderId();
-        ClusterNode beside = cluster.running().stream().filter(node -> node.id() != earlier && node.id() != later)
-                .findFirst().orElseThrow();
-        try (NamespaceClient there = NamespaceClient.connect(NamespaceClientOptions.of(beside.grpcAddress(), 1))) {
-            unlink(there, "a", "before");
-            unlink(there, "b", "before");
+    /** Through different nodes, whatever the clocks say. */
+    private void versionsFollowAcknowledgements() throws SQLException {
+        int earlier = (int) regionOf("a").getLeaderId();
+        int later = (int) regionOf("b").getLeaderId();
+        try (NamespaceClient one = NamespaceClient.connect(NamespaceClientOptions.of(cluster.node(earlier).grpcAddress(), 1));
+                NamespaceClient other = NamespaceClient.connect(NamespaceClientOptions.of(cluster.node(later).grpcAddress(), 1));
+                Connection sql = DriverManager.getConnection("jdbc:nokv://" + cluster.node(later).jdbcAddress() + "/b")) {
             cluster.clock(earlier).step(AHEAD_MILLIS);
-            long first = unlink(there, "a", "after");
-            long second = unlink(there, "b", "after");
+            long first = unlink(one, "a", "after");
+            long second = unlink(other, "b", "after");
             assertTrue(second > first, () -> second + " is not above " + first);
+
+            // A point query that turns out to read a second region.
+            cluster.clock(earlier).step(AHEAD_MILLIS);
+            long made = one.apply(new Mutation.Create("a", Namespace.ROOT_INODE, FileName.of("ahead"),
+                    NewInode.file(0644)), null).entry().inode();
+            assertEquals(Long.toString(made), query(sql, "SELECT INODE_OF('a:/ahead') FROM entries WHERE parent = "
+                    + Namespace.ROOT_INODE + " AND name = 'before'"));
+
+            // A version that one node gives can be read through another.
+            cluster.clock(earlier).step(AHEAD_MILLIS);
+            assertNotNull(other.lookup("b", Namespace.ROOT_INODE, FileName.of("before"), unlink(one, "a", "ahead")));
+
+            cluster.clock(later).step(10 * AHEAD_MILLIS);
+            long last = unlink(other, "b", "before");
+            assertTrue(one.readVersion() >= last);
         }
     }
 

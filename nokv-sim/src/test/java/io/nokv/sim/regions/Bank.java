@@ -62,11 +62,11 @@ final class Bank {
     /** One transaction under way. */
     private static final class Running {
         private final int id;
-        private String through;
+        private final String through;
         private final long invoked;
         private final Map<String, Value> reads = new LinkedHashMap<>();
         private final Map<String, Long> writes = new LinkedHashMap<>();
-        private List<String> scope = List.of();
+        private boolean latest = true;
         private long readVersion;
         private boolean committing;
         private boolean over;
@@ -164,7 +164,7 @@ final class Bank {
         txn.over = true;
         ends.merge(end, 1, Integer::sum);
         if (txn.readVersion != 0) {
-            history.add(new History.Txn(txn.id, txn.through, txn.readVersion, txn.reads, txn.writes, txn.scope, end,
+            history.add(new History.Txn(txn.id, txn.through, txn.readVersion, txn.reads, txn.writes, txn.latest, end,
                     version, txn.invoked, realTime++));
         }
     }
@@ -180,7 +180,6 @@ final class Bank {
             for (String key : chosen) {
                 read(all, txn, key);
             }
-            txn.scope = ofMount(accounts.get(chosen.getFirst()).mount);
             String coinAt = movesCoin ? findCoin(all, txn) : null;
             long left = 0;
             for (String key : chosen.subList(1, chosen.size())) {
@@ -207,10 +206,6 @@ final class Bank {
         if (!PASSING.contains(refusal.reason())) {
             throw new AssertionError("a transaction over several regions is broken: " + refusal, refusal);
         }
-    }
-
-    private List<String> ofMount(String mount) {
-        return accounts.keySet().stream().filter(key -> accounts.get(key).mount.equals(mount)).toList();
     }
 
     private void read(NamespaceView view, Running txn, String key) {
@@ -256,33 +251,26 @@ final class Bank {
         txn.writes.put(COIN, (long) story.mounts().indexOf(to));
     }
 
-    /** Reads everything at one version: the present one of a mount, or of all, or one that was read before. */
+    /** Reads everything at one version: the present one, or one that was read before. */
     private void audit(LocalNamespace namespace, Running txn, SimEntropy random) {
         long past = random.chance(0.3) ? history.anyVersion(random) : 0;
-        txn.through = past == 0 ? txn.through : "the past";
+        txn.latest = past == 0;
         try (NamespaceView view = namespace.view(past)) {
             if (past == 0 && random.chance(0.5)) {
                 view.mounts();
-                txn.scope = List.copyOf(accounts.keySet());
             }
-            readAll(view, txn, past == 0, random);
+            readAll(view, txn, random);
             audits++;
             end(txn, End.COMMITTED, 0);
         } catch (NamespaceException e) {
-            // A version that another node gave may be ahead of the clock of whoever leads now.
-            if (past == 0 || e.reason() != Reason.VERSION_IN_FUTURE) {
-                requirePassing(e);
-            }
+            requirePassing(e);
             end(txn, End.NOTHING, 0);
         }
     }
 
-    private void readAll(NamespaceView view, Running txn, boolean latest, SimEntropy random) {
+    private void readAll(NamespaceView view, Running txn, SimEntropy random) {
         List<String> keys = new ArrayList<>(accounts.keySet());
         Collections.shuffle(keys, new Random(random.nextLong()));
-        if (latest && txn.scope.isEmpty()) {
-            txn.scope = ofMount(accounts.get(keys.getFirst()).mount);
-        }
         for (String key : keys) {
             read(view, txn, key);
         }
@@ -301,7 +289,7 @@ final class Bank {
         Running last = new Running(++numbers, node.node().name(), realTime++);
         try (NamespaceView view = node.namespace().view(0)) {
             view.mounts();
-            readAll(view, last, false, world.entropy("last"));
+            readAll(view, last, world.entropy("last"));
         }
         List<String> wrong = history.violations(last.reads);
         if (!wrong.isEmpty()) {

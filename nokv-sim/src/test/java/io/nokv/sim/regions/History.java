@@ -23,11 +23,11 @@ final class History {
 
     /**
      * @param through the life of a process that it ran in
-     * @param scope the keys of which it must see everything that was acknowledged before it began, whichever process that was through
+     * @param latest false when it asked for a version of the past
      * @param version when it is {@link End#COMMITTED}
      */
     record Txn(int id, String through, long readVersion, Map<String, Value> reads, Map<String, Long> writes,
-            List<String> scope, End end, long version, long invoked, long returned) {}
+            boolean latest, End end, long version, long invoked, long returned) {}
 
     private final TreeMap<Integer, Txn> all = new TreeMap<>();
     /** By key: at which place among those that wrote it a transaction is. */
@@ -56,6 +56,7 @@ final class History {
             }
         }
         repeatable(effective);
+        effective.forEach(this::externallyConsistent);
         return wrong;
     }
 
@@ -125,11 +126,24 @@ final class History {
         if (saw != writer.version <= reader.readVersion) {
             wrong.add(reader + (saw ? " saw later " : " did not see earlier ") + writer);
         }
-        boolean before = writer.returned < reader.invoked;
-        boolean promised = writer.through.equals(reader.through)
-                || writer.writes.keySet().stream().anyMatch(reader.scope::contains);
-        if (before && promised && !saw) {
-            wrong.add(reader + " did not see " + writer + ", which was acknowledged before it began");
+    }
+
+    /** Once any client has heard of {@code writer}, every transaction that begins sees it, and commits at a greater version. */
+    private void externallyConsistent(Txn writer) {
+        if (!wrong.isEmpty()) {
+            return;
+        }
+        long known = all.values().stream()
+                .filter(txn -> txn == writer ? txn.end == End.COMMITTED : Boolean.TRUE.equals(saw(txn, writer)))
+                .mapToLong(Txn::returned).min().orElse(Long.MAX_VALUE);
+        for (Txn later : all.values()) {
+            if (later.latest && later.invoked > known) {
+                if (Boolean.FALSE.equals(saw(later, writer))) {
+                    wrong.add(later + " did not see " + writer + ", which was known before it began");
+                } else if (later.version != 0 && later.version <= writer.version) {
+                    wrong.add(later + " committed below " + writer + ", which was known before it began");
+                }
+            }
         }
     }
 

@@ -83,6 +83,11 @@ final class NodeRoutes implements Routes {
     }
 
     @Override
+    public void syncClock() {
+        call(node::syncClock);
+    }
+
+    @Override
     public NamespaceTxn beginElsewhere(String mount, long version) {
         return call(() -> node.beginElsewhere(mount, version));
     }

@@ -20,12 +20,15 @@ import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.layout.SharedTxn;
 import io.nokv.kv.layout.VersionedKey;
+import io.nokv.kv.replica.ClusterClock;
+import io.nokv.kv.replica.ClusterClock.RangeVersion;
 import io.nokv.kv.replica.Leaderships;
 import io.nokv.kv.replica.ReplicaKv;
 import io.nokv.kv.replica.WriteApplier;
 import io.nokv.kv.shared.Stores;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
+import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.Applier;
 import io.nokv.raft.store.ApplyObserver;
@@ -34,11 +37,14 @@ import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.store.TopologyOutcome;
 import io.nokv.sim.store.StoreUser;
 import io.nokv.sim.world.SimNode;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /** One life of a process that leads some regions, reads its replicas of the others, and takes transactions over all of them. */
 final class RegionsNode implements StoreUser {
@@ -71,6 +77,8 @@ final class RegionsNode implements StoreUser {
     private final TreeMap<Long, Held> regions = new TreeMap<>();
     private final Coordinator coordinator;
     private final RoutedNamespace namespace;
+    private final ClusterClock clock;
+    private final Supplier<Timestamp> sync;
     private Engine engine;
     private Leaderships leaderships;
     private RaftStore store;
@@ -81,6 +89,8 @@ final class RegionsNode implements StoreUser {
         this.node = node;
         this.coordinator = new Coordinator(node.ports(), () -> horizon.newest().value());
         this.namespace = new RoutedNamespace(new NodeRoutes(this));
+        this.clock = new ClusterClock(new ClockPeers(), horizon, node.ports());
+        this.sync = story.bug().sync(() -> clock.sync(Long.MAX_VALUE), node.scheduler());
     }
 
     long id() {
@@ -305,6 +315,54 @@ final class RegionsNode implements StoreUser {
             store.tellCommit(region);
         }
         return position;
+    }
+
+    Timestamp syncClock() {
+        return sync.get();
+    }
+
+    private List<RangeVersion> versions() {
+        List<RangeVersion> versions = new ArrayList<>();
+        for (Held held : List.copyOf(regions.values())) {
+            try {
+                Led led = held.led;
+                if (led != null) {
+                    versions.add(new RangeVersion(led.kv.range(),
+                            story.bug().position(led.kv, Timestamp.ZERO, node.clock()).version()));
+                }
+            } catch (NokvException e) {
+                // It leads no more.
+                continue;
+            }
+        }
+        return versions;
+    }
+
+    private final class ClockPeers implements ClusterClock.Peers {
+        @Override
+        public List<RangeVersion> local() {
+            return versions();
+        }
+
+        @Override
+        public List<Long> leaders() {
+            return store == null
+                    ? List.of()
+                    : store.regions().stream().map(RegionStatus::leaderStoreId).filter(of -> of != 0 && of != id)
+                            .distinct().toList();
+        }
+
+        @Override
+        public List<Long> all() {
+            return LongStream.rangeClosed(1, 3).filter(of -> of != id).boxed().toList();
+        }
+
+        @Override
+        public List<RangeVersion> ask(long other, boolean relay) {
+            List<RangeVersion> answer = story.wire().ask(RegionsNode.this, story.node(other),
+                    of -> relay ? List.of(new RangeVersion(KeyRange.ALL, of.clock.relay())) : of.versions());
+            return answer == null ? story.bug().unansweredVersions() : answer;
+        }
     }
 
     // ---- transactions over several regions -----------------------------------------------------------------------

@@ -16,7 +16,7 @@ class RegionsPlantedBugsTest {
     /** What shows in nearly every run. */
     @ParameterizedTest
     @EnumSource(names = {"DECIDES_BY_ONE_PART", "ABSENT_PARTS_MAY_COME", "PARTS_DIE_WITH_THEIR_LEADER",
-            "ROLLBACKS_HIDE_ROWS", "READS_DO_NOT_PASS", "THE_PRESENT_IS_THE_CLOCK"})
+            "ROLLBACKS_HIDE_ROWS", "READS_DO_NOT_PASS", "THE_PRESENT_IS_THE_CLOCK", "CLOCKS_ARE_NOT_SYNCED"})
     void isFound(PlantedBug bug) {
         look(bug, "isFound");
     }
@@ -24,7 +24,8 @@ class RegionsPlantedBugsTest {
     /** What takes a node that is lost at the wrong moment. */
     @ParameterizedTest
     @EnumSource(names = {"UNHEARD_IS_ABORTED", "NOBODY_ASKS_THE_OTHERS", "SILENCE_IS_CONSENT",
-            "CUTS_FORGET_TIMESTAMPS", "MERGES_FORGET_TIMESTAMPS", "LEADERS_FORGET_THE_SAFE_POINT"})
+            "CUTS_FORGET_TIMESTAMPS", "MERGES_FORGET_TIMESTAMPS", "LEADERS_FORGET_THE_SAFE_POINT",
+            "SYNC_JOINS_THE_ROUND_IN_FLIGHT", "SILENT_LEADERS_ARE_SKIPPED"})
     @Tag("slow")
     void isFoundInTheEnd(PlantedBug bug) {
         look(bug, "isFoundInTheEnd");

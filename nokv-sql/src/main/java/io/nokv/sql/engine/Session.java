@@ -2,8 +2,10 @@ package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.api.Once;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
@@ -212,7 +214,39 @@ final class Session implements SqlSession {
         return execution;
     }
 
+    /** A point query, which has a few rows at most, without the leaders of other regions; null when it needs them, or there are none. */
+    private SqlResult queryOneRegion(Run run) {
+        NamespaceView view = namespace.viewOfOneRegion();
+        if (view == null) {
+            return null;
+        }
+        Execution execution = execution(run, view);
+        SqlResult result = null;
+        try (view; Cursor cursor = run.plan.operator().open(execution)) {
+            List<Object[]> rows = new ArrayList<>();
+            for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
+                rows.add(row);
+            }
+            result = rows(run, execution, Cursor.of(rows), null);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.CONFLICT) {
+                throw e;
+            }
+        } finally {
+            if (result == null) {
+                ended(run, execution);
+            }
+        }
+        return result;
+    }
+
     private SqlResult query(Run run) {
+        if (run.plan.brief() && !inBlock() && options.maxStalenessMillis() == 0) {
+            SqlResult result = queryOneRegion(run);
+            if (result != null) {
+                return result;
+            }
+        }
         NamespaceView own = null;
         NamespaceView view;
         if (!inBlock()) {
