@@ -21,6 +21,7 @@ final class NodeRegion implements AutoCloseable {
     private volatile Led led;
     /** Opened by the first who reads it. */
     private volatile NamespaceExecutor reads;
+    private volatile boolean closed;
 
     /** @param opening the namespace that a replica has; fails while nobody leads the region */
     NodeRegion(long id, ReplicaKv rows, Function<ReplicaTxnRunner, NamespaceExecutor> opening) {
@@ -75,6 +76,9 @@ final class NodeRegion implements AutoCloseable {
         synchronized (this) {
             if (reads == null) {
                 reads = opening.apply(replica);
+                if (closed) {
+                    reads.close();
+                }
             }
             return reads;
         }
@@ -96,8 +100,10 @@ final class NodeRegion implements AutoCloseable {
         return now == null ? reads() : now.namespace;
     }
 
+    /** Does not wait for a task that opens {@link #reads}: that waits for a leader, and the next one is chosen only after this. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        closed = true;
         if (reads != null) {
             reads.close();
         }
