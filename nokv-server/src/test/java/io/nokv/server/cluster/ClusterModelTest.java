@@ -4,11 +4,13 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.exec.BesideModel;
 import io.nokv.fsmeta.exec.Replay;
+import io.nokv.proto.cluster.v1.SplitMountRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster does what a plain file system does, whichever node is asked, also after the one that led is gone. */
 class ClusterModelTest {
@@ -18,8 +20,9 @@ class ClusterModelTest {
     @TempDir
     private Path directory;
 
-    @Test
-    void doesWhatAPlainFileSystemDoes() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void doesWhatAPlainFileSystemDoes(boolean inARegionOfItsOwn) throws Exception {
         Replay.run(getClass(), "doesWhatAPlainFileSystemDoes", entropy -> {
             List<NamespaceClient> clients = new ArrayList<>();
             try (TestCluster cluster = new TestCluster(directory)) {
@@ -32,6 +35,9 @@ class ClusterModelTest {
                 clients.add(NamespaceClient.connect(cluster.grpcAddresses(), 8090));
                 Namespace first = clients.getFirst();
                 first.registerMount(MOUNT);
+                if (inARegionOfItsOwn) {
+                    cluster.ask(node -> node.splitMount(SplitMountRequest.newBuilder().setMount(MOUNT).build()));
+                }
                 BesideModel both = new BesideModel(clients, MOUNT, entropy);
                 both.change(CHANGES);
                 both.compare();

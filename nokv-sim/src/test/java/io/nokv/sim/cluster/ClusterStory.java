@@ -6,8 +6,10 @@ import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.ExecutorOptions;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
@@ -77,6 +79,9 @@ final class ClusterStory {
     private final long memtableBytes;
     private final KvOptions kvOptions;
     private final ExecutorOptions executorOptions;
+    /** Of the mount; 0: none. */
+    private final long inodeLimit;
+    private boolean limited;
     private final StoreCluster cluster;
     private final ClusterClients clients;
     private final ClusterWatcher watcher;
@@ -103,6 +108,7 @@ final class ClusterStory {
         this.kvOptions = NamespaceStory.anyKvOptions(random)
                 .withSafePointIntervalMillis(random.between(500, 2_000));
         this.executorOptions = NamespaceStory.anyExecutorOptions(random);
+        this.inodeLimit = random.chance(0.3) ? random.between(6, 20) : 0;
         this.cluster = new StoreCluster(world, null, new RaftStoreOptions.Topology(0, 0, 50), this::user);
         this.clients = new ClusterClients(this, world, (int) random.between(2, 4));
         this.watcher = new ClusterWatcher(this, world);
@@ -167,6 +173,22 @@ final class ClusterStory {
 
     ExecutorOptions executorOptions() {
         return executorOptions;
+    }
+
+    /** Before a leader serves: the first one sets the limit. */
+    void limit(LocalNamespace namespace) {
+        if (inodeLimit != 0 && !limited) {
+            namespace.setQuota(Clients.MOUNT, Namespace.ROOT_INODE, 0, inodeLimit);
+            limited = true;
+        }
+    }
+
+    /** Each leader admits changes by the grant that the one before has left. */
+    private void requireWithinLimit(LocalNamespace namespace) {
+        Quota quota = namespace.quota(Clients.MOUNT, Namespace.ROOT_INODE);
+        if (quota.limitInodes() != inodeLimit || inodeLimit != 0 && quota.usedInodes() > inodeLimit) {
+            throw new AssertionError("the limit of " + inodeLimit + " inodes is broken: " + quota);
+        }
     }
 
     ClusterClients clients() {
@@ -327,6 +349,7 @@ final class ClusterStory {
                 watcher.check(last.namespace());
                 clients.clients().readTree(last.namespace());
                 NamespaceStory.audit(last.namespace(), last.store());
+                requireWithinLimit(last.namespace());
                 done[0] = true;
             } catch (NamespaceException | NokvException e) {
                 Reason reason = e instanceof NokvException below

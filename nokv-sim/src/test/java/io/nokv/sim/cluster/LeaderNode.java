@@ -120,6 +120,7 @@ final class LeaderNode implements StoreUser {
         KvTxnRunner store = new KvTxnRunner(kv);
         LocalNamespace namespace = NamespaceExecutor.open(store, node.ports(), story.executorOptions());
         namespace.registerMount(Clients.MOUNT);
+        story.limit(namespace);
         Serving ready = new Serving(node, store, namespace, begunAt);
         story.served(ready);
         serving = ready;

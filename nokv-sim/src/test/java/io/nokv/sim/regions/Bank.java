@@ -26,13 +26,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
- * Files in several mounts are accounts: their sizes never change in sum. One more file is in one of the mounts, and moves. Every transaction leaves its
- * number as the time of what it writes.
+ * Files in several mounts are accounts: their sizes never change in sum. One more file is in one of the mounts, and moves. Further files form
+ * a ring, each with the place of the next as its size, and neighbours change places: it stays one ring. Every transaction leaves its number as the time
+ * of what it writes.
  */
 final class Bank {
     private static final int ACCOUNTS_EACH = 2;
+    private static final int RING_SIZE = 6;
     private static final long OPENING = 1_000;
     private static final String COIN = "coin";
     private static final FileName COIN_NAME = FileName.of(COIN);
@@ -49,6 +53,9 @@ final class Bank {
     private final RegionsStory story;
     private final World world;
     private final Map<String, Account> accounts = new LinkedHashMap<>();
+    /** By key, with the members of the ring. */
+    private final Map<String, Account> files = new LinkedHashMap<>();
+    private final List<String> ring = new ArrayList<>();
     private final History history = new History();
     private final Map<End, Integer> ends = new EnumMap<>(End.class);
     private final List<Promise<Void>> running = new ArrayList<>();
@@ -91,6 +98,12 @@ final class Bank {
             }
         }
         create(all, story.mounts().getFirst(), COIN, 0);
+        files.putAll(accounts);
+        for (int i = 0; i < RING_SIZE; i++) {
+            String mount = story.mounts().get(i % story.mounts().size());
+            ring.add("ring" + i);
+            files.put(ring.getLast(), new Account(mount, create(all, mount, ring.getLast(), (i + 1) % RING_SIZE)));
+        }
     }
 
     private static long create(LocalNamespace all, String mount, String name, long size) {
@@ -146,8 +159,10 @@ final class Bank {
         Promise<Void> over = node.node().scheduler().start("txn", () -> {
             if (random.chance(0.35)) {
                 audit(node.namespace(), txn, random);
+            } else if (random.chance(0.25)) {
+                commit(node.namespace(), txn, all -> swapNeighbours(all, txn, random));
             } else {
-                transfer(node.namespace(), txn, random);
+                commit(node.namespace(), txn, all -> transfer(all, txn, random));
             }
         });
         waiting.put(txn, world.nowNanos());
@@ -171,26 +186,63 @@ final class Bank {
 
     // ---- transactions --------------------------------------------------------------------------------------------
 
-    private void transfer(LocalNamespace namespace, Running txn, SimEntropy random) {
+    private void transfer(NamespaceTxn all, Running txn, SimEntropy random) {
         List<String> keys = new ArrayList<>(accounts.keySet());
         Collections.shuffle(keys, new Random(random.nextLong()));
         List<String> chosen = keys.subList(0, random.chance(0.3) ? 3 : 2);
-        boolean movesCoin = random.chance(0.3);
+        for (String key : chosen) {
+            read(all, txn, key);
+        }
+        String coinAt = random.chance(0.3) ? findCoin(all, txn) : null;
+        long left = 0;
+        for (String key : chosen.subList(1, chosen.size())) {
+            long moved = random.between(-20, 20);
+            write(all, txn, key, txn.reads.get(key).amount() + moved);
+            left -= moved;
+        }
+        write(all, txn, chosen.getFirst(), txn.reads.get(chosen.getFirst()).amount() + left);
+        if (coinAt != null) {
+            moveCoin(all, txn, coinAt, random);
+        }
+    }
+
+    /** a, b, c, d becomes a, c, b, d. */
+    private void swapNeighbours(NamespaceTxn all, Running txn, SimEntropy random) {
+        int a = random.nextInt(RING_SIZE);
+        int b = next(all, txn, a);
+        int c = next(all, txn, b);
+        int d = next(all, txn, c);
+        if (IntStream.of(a, b, c, d).distinct().count() < 4) {
+            throw brokenRing(txn);
+        }
+        write(all, txn, ring.get(a), c);
+        write(all, txn, ring.get(c), b);
+        write(all, txn, ring.get(b), d);
+    }
+
+    private int next(NamespaceView view, Running txn, int place) {
+        read(view, txn, ring.get(place));
+        return (int) txn.reads.get(ring.get(place)).amount();
+    }
+
+    private void walkRing(NamespaceView view, Running txn) {
+        int place = 0;
+        for (int steps = 1; steps <= RING_SIZE; steps++) {
+            place = next(view, txn, place);
+            if (place == 0 != (steps == RING_SIZE)) {
+                throw brokenRing(txn);
+            }
+        }
+    }
+
+    private static AssertionError brokenRing(Running txn) {
+        return new AssertionError("a transaction over several regions is broken: the ring is in pieces at version "
+                + txn.readVersion + ": " + txn.reads);
+    }
+
+    private void commit(LocalNamespace namespace, Running txn, Consumer<NamespaceTxn> changes) {
         try (NamespaceTxn all = namespace.begin(0)) {
-            for (String key : chosen) {
-                read(all, txn, key);
-            }
-            String coinAt = movesCoin ? findCoin(all, txn) : null;
-            long left = 0;
-            for (String key : chosen.subList(1, chosen.size())) {
-                long moved = random.between(-20, 20);
-                write(all, txn, key, txn.reads.get(key).amount() + moved);
-                left -= moved;
-            }
-            write(all, txn, chosen.getFirst(), txn.reads.get(chosen.getFirst()).amount() + left);
-            if (movesCoin) {
-                moveCoin(all, txn, coinAt, random);
-            }
+            changes.accept(all);
             txn.committing = true;
             long version = all.commit();
             end(txn, End.COMMITTED, version);
@@ -209,7 +261,7 @@ final class Bank {
     }
 
     private void read(NamespaceView view, Running txn, String key) {
-        Account account = accounts.get(key);
+        Account account = files.get(key);
         Attributes found = view.batchGetAttr(account.mount, List.of(account.inode)).getFirst();
         txn.readVersion = view.version();
         if (found == null) {
@@ -220,7 +272,7 @@ final class Bank {
     }
 
     private void write(NamespaceTxn all, Running txn, String key, long amount) {
-        Account account = accounts.get(key);
+        Account account = files.get(key);
         all.apply(new Mutation.SetAttr(account.mount, account.inode, null, null, null, amount, null, (long) txn.id,
                 null));
         txn.writes.put(key, amount);
@@ -275,6 +327,7 @@ final class Bank {
             read(view, txn, key);
         }
         findCoin(view, txn);
+        walkRing(view, txn);
         long sum = accounts.keySet().stream().mapToLong(key -> txn.reads.get(key).amount()).sum();
         if (sum != OPENING * accounts.size()) {
             throw new AssertionError("a transaction over several regions is broken: the sum is " + sum + " at version "
