@@ -8,7 +8,7 @@
     <version>0.1.0</version>
   </parent>
   <artifactId>nokv-control</artifactId>
-  <description>Timestamps, ids and routes: the control plane.</description>
+  <description>Timestamps and routes of a store.</description>
 
   <dependencies>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-raft</artifactId></dependency>

@@ -6,28 +6,22 @@ import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
-import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.raft.node.RaftNode;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionEpoch;
-import io.nokv.raft.snapshot.NetSnapshotTransfer;
-import io.nokv.raft.snapshot.SnapshotTransferOptions;
-import io.nokv.raft.storage.RaftLogOptions;
-import io.nokv.raft.storage.RaftLogs;
 import io.nokv.raft.store.Applier;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.ApplyReader;
 import io.nokv.raft.store.ProposalOutcome;
-import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RaftStoreOptions;
-import io.nokv.raft.store.RaftStoreSetup;
-import io.nokv.raft.transport.GrpcNet;
 import io.nokv.raft.transport.GrpcNetOptions;
+import io.nokv.raft.transport.StoreCredentials;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -62,32 +56,21 @@ public final class ReplicatedCounter {
     }
 
     /** A store with its disk and its network. */
-    private record Node(ThreadScheduler scheduler, Engine engine, GrpcNet net, NetSnapshotTransfer transfer,
-            RaftStore store) implements AutoCloseable {
+    private record Node(ThreadScheduler scheduler, RaftNode raft) implements AutoCloseable {
         static Node open(long id, Path directory, Map<Long, String> addresses) {
             ThreadScheduler scheduler = new ThreadScheduler();
             Ports ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, new RealVfs(directory));
-            RaftLogs logs = new RaftLogs(RaftLogOptions.defaults(), scheduler);
-            EngineOptions options = EngineOptions.defaults();
-            Engine engine = Engine.open("db", options.withLog(options.log().withConsumers(List.of(logs))), ports);
-            GrpcNet net = GrpcNet.start(id, GrpcNetOptions.of("example").withAddress("127.0.0.1", 0), addresses::get,
-                    ports.clock(), ports.entropy());
-            addresses.put(id, "127.0.0.1:" + net.port());
-            NetSnapshotTransfer transfer = NetSnapshotTransfer.open(id, net, ports,
-                    SnapshotTransferOptions.of("moving"));
-            RaftStore store = RaftStore
-                    .open(new RaftStoreSetup(id, engine, logs, net, ports, RaftStoreOptions.defaults(),
-                            new Adder(), ApplyObserver.NONE, transfer, count -> scheduler.promise()));
-            store.bootstrap(REGION).await();
-            return new Node(scheduler, engine, net, transfer, store);
+            RaftNode raft = RaftNode.open("db", EngineOptions.defaults(), ports);
+            raft.listen(id, GrpcNetOptions.of("example").withAddress("127.0.0.1", 0), StoreCredentials.none(),
+                    addresses::get);
+            addresses.put(id, "127.0.0.1:" + raft.net().port());
+            raft.start(RaftStoreOptions.defaults(), new Adder(), ApplyObserver.NONE).bootstrap(REGION).await();
+            return new Node(scheduler, raft);
         }
 
         @Override
         public void close() {
-            store.close();
-            transfer.close();
-            net.close();
-            engine.close();
+            raft.close();
             scheduler.close();
         }
     }
@@ -111,7 +94,7 @@ public final class ReplicatedCounter {
     private static long add(List<Node> nodes, long amount) {
         while (true) {
             for (Node node : nodes) {
-                ProposalOutcome outcome = node.store.propose(REGION.header(), new ByteWriter(8).u64(amount).finish())
+                ProposalOutcome outcome = node.raft.store().propose(REGION.header(), new ByteWriter(8).u64(amount).finish())
                         .await();
                 switch (outcome) {
                     case ProposalOutcome.Applied(long _, byte[] sum) -> {

@@ -1,5 +1,6 @@
 package io.nokv.lsm;
 
+import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
 import io.nokv.lsm.compact.LevelPicker;
 import io.nokv.lsm.compact.LevelTargets;
@@ -25,7 +26,7 @@ final class Installer {
     private final Consumer<TableMeta> obsolete;
     private final Consumer<ValueFileMeta> obsoleteValues;
     /** Held while the manifest is written and the version it describes is installed. */
-    private final FlowLock installing;
+    private final FairMutex installing;
     /** Written under {@code installing}. */
     private volatile VersionEdit.LogMark logMark;
 
@@ -41,7 +42,7 @@ final class Installer {
         this.pace = pace;
         this.obsolete = obsolete;
         this.obsoleteValues = obsoleteValues;
-        this.installing = new FlowLock(scheduler);
+        this.installing = new FairMutex(scheduler);
         tellLag(shared.current().version());
     }
 
@@ -57,24 +58,24 @@ final class Installer {
      * @param flushed the memtable that the edit brings into a table, or null
      */
     void install(VersionEdit edit, ReadState.Full flushed) {
-        installing.enter();
+        installing.acquire();
         try {
             apply(edit, flushed);
         } finally {
-            installing.exit();
+            installing.release();
         }
     }
 
     /** Gives tables their place in the order of writes; see {@link Shared#adopt}. */
     long adopt(IngestRecord tables, WriteBatch beside, TableStore store) {
-        installing.enter();
+        installing.acquire();
         try {
             Version before = shared.current().version();
             long sequence = shared.adopt(tables, beside, store, obsolete);
             before.release();
             return sequence;
         } finally {
-            installing.exit();
+            installing.release();
         }
     }
 
@@ -83,11 +84,11 @@ final class Installer {
 
     /** The newest version with what belongs to it; the caller releases it. */
     Settled holdSettled() {
-        installing.enter();
+        installing.acquire();
         try {
             return new Settled(shared.hold().version(), logMark.flushedSequence());
         } finally {
-            installing.exit();
+            installing.release();
         }
     }
 
@@ -104,7 +105,7 @@ final class Installer {
      * @param filled null when nothing was left
      */
     void moveValues(List<Long> emptied, ValueFileMeta filled) {
-        installing.enter();
+        installing.acquire();
         try {
             ValueFileSet values = shared.current().version().values();
             VersionEdit edit = new VersionEdit(List.of(), List.of(), filled == null ? List.of() : List.of(filled),
@@ -114,7 +115,7 @@ final class Installer {
                 obsoleteValues.accept(filled);
             }
         } finally {
-            installing.exit();
+            installing.release();
         }
     }
 
@@ -134,12 +135,12 @@ final class Installer {
 
     /** Reads the manifest in force again; CORRUPTION unless it is whole and says what the store holds. Returns its length. */
     long verifyManifest() {
-        installing.enter();
+        installing.acquire();
         try {
             manifest.verify(shared.current().version().asEdit(logMark, nextNumber.get()));
             return manifest.bytes();
         } finally {
-            installing.exit();
+            installing.release();
         }
     }
 

@@ -22,7 +22,7 @@ public final class RaftStoreProcess {
         }
         String own = addresses.get(id);
         int port = Integer.parseInt(own.substring(own.lastIndexOf(':') + 1));
-        RaftNode node = new RaftNode(id, Path.of(arguments[1]), port, addresses::get, options());
+        ChaosStore node = new ChaosStore(id, Path.of(arguments[1]), port, addresses::get, options());
         System.out.println("ready");
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(node::close));
         Thread.currentThread().join();

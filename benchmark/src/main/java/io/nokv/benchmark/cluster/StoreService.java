@@ -30,13 +30,13 @@ final class StoreService {
     /** The disk is full. */
     static final int DISK_FULL = 4;
 
-    private final RaftNode node;
+    private final ChaosStore node;
 
-    private StoreService(RaftNode node) {
+    private StoreService(ChaosStore node) {
         this.node = node;
     }
 
-    static ServerServiceDefinition of(RaftNode node) {
+    static ServerServiceDefinition of(ChaosStore node) {
         StoreService service = new StoreService(node);
         return ServerServiceDefinition.builder(StoreCall.SERVICE)
                 .addMethod(StoreCall.METHOD, ServerCalls.asyncUnaryCall(service::call)).build();

@@ -2,39 +2,29 @@ package io.nokv.benchmark.raft;
 
 import io.grpc.ServerServiceDefinition;
 import io.nokv.base.port.Ports;
-import io.nokv.base.port.Promise;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.RealVfs;
-import io.nokv.raft.snapshot.NetSnapshotTransfer;
-import io.nokv.raft.snapshot.SnapshotTransferOptions;
-import io.nokv.raft.storage.RaftLogOptions;
-import io.nokv.raft.storage.RaftLogs;
+import io.nokv.raft.node.RaftNode;
 import io.nokv.raft.store.Applier;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RaftStoreOptions;
-import io.nokv.raft.store.RaftStoreSetup;
-import io.nokv.raft.transport.GrpcNet;
 import io.nokv.raft.transport.GrpcNetOptions;
 import io.nokv.raft.transport.StoreAddresses;
+import io.nokv.raft.transport.StoreCredentials;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
 /** What a store is made of: disk, engine, network, snapshots, regions. Regions do not split by themselves. */
 final class StoreNode implements AutoCloseable {
     private final long id;
     private final ThreadScheduler scheduler = new ThreadScheduler();
-    private final AtomicLong lastId;
-    private final Engine engine;
-    private final GrpcNet net;
-    private final NetSnapshotTransfer transfer;
-    private volatile RaftStore raft;
+    private final RaftNode node;
 
     /**
      * Opens what is in {@code directory} and takes part.
@@ -45,26 +35,12 @@ final class StoreNode implements AutoCloseable {
     StoreNode(long id, Path directory, int port, StoreAddresses addresses, RaftStoreOptions options, Applier applier,
             Function<StoreNode, List<ServerServiceDefinition>> services) {
         this.id = id;
-        lastId = new AtomicLong(id << 52 | new SystemClock().wallMillis() << 12 & (1L << 52) - 1);
         Ports ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, new RealVfs(directory));
-        RaftLogs logs = new RaftLogs(RaftLogOptions.defaults(), scheduler);
-        EngineOptions.Log log = new EngineOptions.Log(16 << 20, 8 << 20);
-        engine = Engine.open("engine", EngineOptions.defaults().withLog(log.withConsumers(List.of(logs))), ports);
-        net = GrpcNet.start(id, GrpcNetOptions.of("benchmark").withAddress("127.0.0.1", port), addresses, ports.clock(),
-                ports.entropy(), services.apply(this).toArray(ServerServiceDefinition[]::new));
-        transfer = NetSnapshotTransfer.open(id, net, ports, SnapshotTransferOptions.of("engine/transfer"));
+        node = RaftNode.open("engine", EngineOptions.defaults().withLog(new EngineOptions.Log(16 << 20, 8 << 20)), ports);
+        node.listen(id, GrpcNetOptions.of("benchmark").withAddress("127.0.0.1", port), StoreCredentials.none(), addresses,
+                services.apply(this).toArray(ServerServiceDefinition[]::new));
         RaftStoreOptions.Topology still = new RaftStoreOptions.Topology(0, 0, options.topology().mergeTicks());
-        raft = RaftStore.open(new RaftStoreSetup(id, engine, logs, net, ports, options.withTopology(still), applier,
-                ApplyObserver.NONE, transfer, this::take));
-    }
-
-    /** Ids that no other store gives: its number, the time of its start, a counter. */
-    private Promise<long[]> take(int count) {
-        long[] out = new long[count];
-        for (int i = 0; i < count; i++) {
-            out[i] = lastId.incrementAndGet();
-        }
-        return scheduler.completed(out);
+        node.start(options.withTopology(still), applier, ApplyObserver.NONE);
     }
 
     long id() {
@@ -73,7 +49,7 @@ final class StoreNode implements AutoCloseable {
 
     /** Null while it is being opened. */
     RaftStore raft() {
-        return raft;
+        return node.store();
     }
 
     ThreadScheduler scheduler() {
@@ -81,19 +57,16 @@ final class StoreNode implements AutoCloseable {
     }
 
     Engine engine() {
-        return engine;
+        return node.engine();
     }
 
     int port() {
-        return net.port();
+        return node.net().port();
     }
 
     @Override
     public void close() {
-        raft.close();
-        transfer.close();
-        net.close();
-        engine.close();
+        node.close();
         scheduler.close();
     }
 }

@@ -1,5 +1,6 @@
 package io.nokv.kv.gc;
 
+import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.Fence;
 import io.nokv.control.time.Timestamp;
@@ -8,7 +9,6 @@ import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
-import io.nokv.raft.log.FlowMutex;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /** The version below which history may be gone, and who holds it back. Thread-safe. */
 public final class SafePoint {
     private final Consumer<SafePoints> save;
-    private final FlowMutex advancing;
+    private final FairMutex advancing;
 
     /** Guards the fields below; memory only. */
     private final ReentrantLock guard = new ReentrantLock();
@@ -38,7 +38,7 @@ public final class SafePoint {
 
     private SafePoint(SafePoints stored, Consumer<SafePoints> save, Scheduler scheduler) {
         this.save = save;
-        this.advancing = new FlowMutex(scheduler);
+        this.advancing = new FairMutex(scheduler);
         this.published = stored;
         this.pending = stored.least();
     }

@@ -1,7 +1,7 @@
 package io.nokv.kv.store;
 
+import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
-import io.nokv.raft.log.FlowMutex;
 import java.util.Arrays;
 import java.util.List;
 
@@ -10,15 +10,15 @@ import java.util.List;
  * acquired in stripe order, so that no two requests wait for each other. Thread-safe.
  */
 public final class LatchTable {
-    private final FlowMutex[] stripes;
+    private final FairMutex[] stripes;
 
     /** @param stripes how many, a power of two */
     public LatchTable(Scheduler scheduler, int stripes) {
         if (Integer.bitCount(stripes) != 1) {
             throw new IllegalArgumentException("latch stripes must be a power of two: " + stripes);
         }
-        this.stripes = new FlowMutex[stripes];
-        Arrays.setAll(this.stripes, _ -> new FlowMutex(scheduler));
+        this.stripes = new FairMutex[stripes];
+        Arrays.setAll(this.stripes, _ -> new FairMutex(scheduler));
     }
 
     /** Waits until nobody else holds any of {@code keys}. Close it, once. */

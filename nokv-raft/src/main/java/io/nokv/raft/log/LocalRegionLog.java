@@ -1,5 +1,6 @@
 package io.nokv.raft.log;
 
+import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
@@ -19,7 +20,7 @@ final class LocalRegionLog implements RegionLog {
     private final byte[] appliedKey;
 
     /** Held while an entry gets its place, and while the descriptor changes. The engine may wait inside. */
-    private final FlowMutex order;
+    private final FairMutex order;
     private volatile RegionDescriptor descriptor;
     private volatile long applied;
 
@@ -27,7 +28,7 @@ final class LocalRegionLog implements RegionLog {
             long applied) {
         this.engine = engine;
         this.observer = observer;
-        this.order = new FlowMutex(scheduler);
+        this.order = new FairMutex(scheduler);
         this.descriptor = descriptor;
         this.applied = applied;
         this.appliedKey = RegionKeys.applied(descriptor.id());

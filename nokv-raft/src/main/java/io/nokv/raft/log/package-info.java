@@ -6,7 +6,7 @@
  *
  * <p>Invariants: the entries of a region become visible in index order; an entry and the region's applied index are one
  * engine batch; an entry whose request was routed with another epoch than the region has when it gets its place is
- * refused. Waiting happens only in {@link io.nokv.raft.log.FlowMutex} and at tickets, through promises, so all of it
+ * refused. Waiting happens only in {@link io.nokv.base.port.FairMutex} and at tickets, through promises, so all of it
  * runs as coroutines as well as on threads.
  */
 package io.nokv.raft.log;

@@ -169,7 +169,7 @@ final class Archives {
         if (!begins()) {
             throw new NokvException(FailureCode.OVERLOADED, "too much is being imported or exported already");
         }
-        return new Intake(store, this, regionId, peerId);
+        return new RegionImporter(store, this, regionId, peerId);
     }
 
     /** Why a region of {@code id} cannot come to have {@code descriptor}'s range here; null when it can. On the apply flow. */

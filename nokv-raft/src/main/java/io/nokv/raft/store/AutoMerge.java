@@ -107,7 +107,7 @@ final class AutoMerge {
     }
 
     private boolean isSteady(HostedRegion region) {
-        return region.now() - region.lifeSigns().steadySinceNanos() >= store.options().topology().quietTicks()
+        return region.now() - region.hibernation().steadySinceNanos() >= store.options().topology().quietTicks()
                 * store.options().tickNanos();
     }
 

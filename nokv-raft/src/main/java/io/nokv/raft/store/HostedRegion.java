@@ -29,12 +29,12 @@ final class HostedRegion implements LogSource {
     final EventLoop loop;
     private final HostedStore store;
     private final Requests requests = new Requests();
-    private final RegionDoor door;
+    private final RegionRequestHandler requestHandler;
     private final LeasedReads leasedReads;
-    private final Newcomer newcomer;
+    private final UninitializedReplica uninitialized;
     private final LogCutter cutter;
     private final SnapshotSource snapshots;
-    private final RegionLife lifeSigns;
+    private final Hibernation hibernation;
     private final MergeDriver merge;
     private final AutoSplit autoSplit;
     /** The loop asks its replica at the end of the turn. */
@@ -66,12 +66,12 @@ final class HostedRegion implements LogSource {
         this.id = id;
         this.loop = loop;
         this.store = store;
-        this.door = new RegionDoor(this, store);
+        this.requestHandler = new RegionRequestHandler(this, store);
         this.leasedReads = new LeasedReads(this, store);
-        this.newcomer = new Newcomer(this, store);
+        this.uninitialized = new UninitializedReplica(this, store);
         this.cutter = new LogCutter(this, store);
         this.snapshots = new SnapshotSource(this, store);
-        this.lifeSigns = new RegionLife(this, store);
+        this.hibernation = new Hibernation(this, store);
         this.merge = new MergeDriver(this, store);
         this.autoSplit = new AutoSplit(this, store);
         publish();
@@ -95,10 +95,6 @@ final class HostedRegion implements LogSource {
         return life;
     }
 
-    boolean isServing() {
-        return state == State.SERVING || state == State.FROZEN;
-    }
-
     long peerId() {
         return peerId;
     }
@@ -115,11 +111,11 @@ final class HostedRegion implements LogSource {
     }
 
     boolean isAwake() {
-        return lifeSigns.isAwake();
+        return hibernation.isAwake();
     }
 
-    RegionDoor door() {
-        return door;
+    RegionRequestHandler requestHandler() {
+        return requestHandler;
     }
 
     LeasedReads leasedReads() {
@@ -130,8 +126,8 @@ final class HostedRegion implements LogSource {
         return requests;
     }
 
-    RegionLife lifeSigns() {
-        return lifeSigns;
+    Hibernation hibernation() {
+        return hibernation;
     }
 
     MergeDriver merge() {
@@ -156,7 +152,7 @@ final class HostedRegion implements LogSource {
 
     /** The store that leads it, by all that is known here; 0 when nobody knows. */
     long leaderStore() {
-        return replica == null ? newcomer.leaderStore() : storeOf(replica.leader());
+        return replica == null ? uninitialized.leaderStore() : storeOf(replica.leader());
     }
 
     /** 0 when unknown. */
@@ -229,13 +225,13 @@ final class HostedRegion implements LogSource {
         if (fresh) {
             replica.promisedNothing();
         }
-        lifeSigns.opened();
-        store.heart().peersChanged();
+        hibernation.opened();
+        store.heartbeats().peersChanged();
         merge.changed();
         if (campaign) {
             replica.campaign(now());
         }
-        newcomer.opened().forEach(message -> replica.receive(message, now()));
+        uninitialized.opened().forEach(message -> replica.receive(message, now()));
         loop.touch(this);
     }
 
@@ -244,7 +240,7 @@ final class HostedRegion implements LogSource {
         stopped = why;
         leasedReads.withdraw();
         state = State.STOPPED;
-        lifeSigns.end();
+        hibernation.end();
         life = 0;
         replica = null;
         announce(false);
@@ -258,7 +254,7 @@ final class HostedRegion implements LogSource {
         Peer own = as.region().peerOn(store.storeId());
         peerId = own == null ? 0 : own.id();
         record = as;
-        store.heart().peersChanged();
+        store.heartbeats().peersChanged();
         stop(why);
     }
 
@@ -274,7 +270,7 @@ final class HostedRegion implements LogSource {
         life = 0;
         replica = null;
         state = State.OPENING;
-        lifeSigns.end();
+        hibernation.end();
         announce(false);
         requests.end("the replica left the store", new RegionRefusal.RegionNotFound(id));
     }
@@ -290,7 +286,7 @@ final class HostedRegion implements LogSource {
 
     void received(long fromStore, RegionEpoch epoch, Message message) {
         if (replica == null) {
-            newcomer.received(fromStore, epoch, message);
+            uninitialized.received(fromStore, epoch, message);
             loop.touch(this);
             return;
         }
@@ -306,7 +302,7 @@ final class HostedRegion implements LogSource {
             store.counters().droppedUnknown.increment();
             return;
         }
-        if (!lifeSigns.admits(message)) {
+        if (!hibernation.admits(message)) {
             return;
         }
         if (message instanceof Message.Append append && !append.entries().isEmpty()) {
@@ -318,7 +314,7 @@ final class HostedRegion implements LogSource {
             store.deviceRoom().wrote(Entry.bytes(append.entries()));
         }
         try {
-            if (!(message instanceof Message.InstallSnapshot install) || !newcomer.fetches(fromStore, install)) {
+            if (!(message instanceof Message.InstallSnapshot install) || !uninitialized.fetches(fromStore, install)) {
                 replica.receive(message, now());
             }
         } catch (RuntimeException | Error e) {
@@ -352,7 +348,7 @@ final class HostedRegion implements LogSource {
 
     void tick() {
         if (replica == null) {
-            newcomer.tick();
+            uninitialized.tick();
             return;
         }
         try {
@@ -360,11 +356,11 @@ final class HostedRegion implements LogSource {
             long leased = leasedReads.takeCount();
             if (leased > 0) {
                 autoSplit.asked(leased);
-                lifeSigns.busy();
+                hibernation.busy();
             }
             int expired = requests.expire(loop.ticks());
             store.counters().timedOut.add(expired);
-            lifeSigns.tick();
+            hibernation.tick();
             merge.tick();
             snapshots.tick();
             autoSplit.tick();
@@ -394,7 +390,7 @@ final class HostedRegion implements LogSource {
             boolean leads = replica.isLeader();
             if (led != leads) {
                 led = leads;
-                lifeSigns.leadershipChanged();
+                hibernation.leadershipChanged();
             }
             announce(leads && replica.termAt(replica.applied()) == replica.term());
         } catch (RuntimeException | Error e) {
@@ -418,7 +414,7 @@ final class HostedRegion implements LogSource {
         if (!ready.committed().isEmpty()) {
             handOver(ready);
         }
-        ready.reads().forEach(read -> requests.decided(read, door.notLeader()));
+        ready.reads().forEach(read -> requests.decided(read, requestHandler.notLeader()));
     }
 
     private void handOver(Ready ready) {
@@ -429,7 +425,7 @@ final class HostedRegion implements LogSource {
             loop.heldBack(this);
         }
         loop.apply(new ApplyFlow.Entries(applied, ready.committed(),
-                requests.committed(ready.committed(), door.notLeader()),
+                requests.committed(ready.committed(), requestHandler.notLeader()),
                 ready.membership(), bytes));
     }
 
@@ -479,9 +475,9 @@ final class HostedRegion implements LogSource {
             cutter.applied(bytes);
             autoSplit.wrote(bytes);
             if (changed != null) {
-                store.heart().peersChanged();
+                store.heartbeats().peersChanged();
                 merge.changed();
-                lifeSigns.changed();
+                hibernation.changed();
             }
         } catch (RuntimeException | Error e) {
             store.stopped(this, e);

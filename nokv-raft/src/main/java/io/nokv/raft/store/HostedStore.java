@@ -23,7 +23,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
-/** The store: what its parts share, and the door to them. Thread-safe. */
+/** The store: what its parts share, and its public methods. Thread-safe. */
 final class HostedStore implements RaftStore, RaftLogs.Listener {
     private static final int MOST_COMMAND_BYTES = 64 << 20;
 
@@ -31,7 +31,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
     private final StoreRules rules;
     private final Consumer<Throwable> alarm;
     private final Counters counters = new Counters();
-    private final Ledger ledger;
+    private final ExecutionLog executionLog;
     private final List<EventLoop> loops = new ArrayList<>();
     private final LogSync sync;
     private final ApplyFlow apply;
@@ -40,7 +40,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
     private final Topology topology;
     private final Archives archives;
     private final AutoMerge autoMerge;
-    private final StoreHeart heart;
+    private final StoreHeartbeats heartbeats;
     private final StoreInbox inbox;
     private final LogRoom logRoom;
     private final DeviceRoom deviceRoom;
@@ -56,7 +56,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
         this.setup = setup;
         this.alarm = alarm;
         this.rules = rules;
-        this.ledger = new Ledger(setup.ports().clock());
+        this.executionLog = new ExecutionLog(setup.ports().clock());
         for (int i = 0; i < setup.options().loops(); i++) {
             loops.add(new EventLoop(this, new Outbox(setup.storeId(), setup.net(),
                     setup.options().limits().frameBytes(), counters)));
@@ -69,7 +69,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
         this.topology = new Topology(this);
         this.archives = new Archives(this);
         this.autoMerge = new AutoMerge(this);
-        this.heart = new StoreHeart(this);
+        this.heartbeats = new StoreHeartbeats(this);
         this.inbox = new StoreInbox(this);
         this.logRoom = new LogRoom(setup.ports().scheduler(), setup.logs());
         this.deviceRoom = new DeviceRoom(setup.storeId(), setup.ports().vfs(), setup.ports().scheduler());
@@ -82,7 +82,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
     /** Waits: brings back what is here, then begins to listen. */
     void start() {
         logs().open(engine(), this);
-        new Comeback(this).run();
+        new StoreRecovery(this).run();
         setup.net().listen(storeId(), inbox);
         tickLater();
     }
@@ -93,7 +93,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
             if (!closed) {
                 try {
                     loops.forEach(EventLoop::tickLater);
-                    heart.tick();
+                    heartbeats.tick();
                     autoMerge.tick();
                     logRoom.tick();
                     deviceRoom.tick();
@@ -157,7 +157,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
             region.snapshots().drop();
             region.merge().ended(tombstone);
             logs().remove(region.id);
-            ledger.mended(region.id);
+            executionLog.mended(region.id);
             regions.remove(region.id, region);
             observer().gone(tombstone.last());
         });
@@ -166,14 +166,14 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
     /** A region that never got to know its range is given up. On its loop. */
     void forget(HostedRegion region) {
         if (region.replica() == null && region.record() == null) {
-            region.lifeSigns().end();
+            region.hibernation().end();
             regions.remove(region.id, region);
         }
     }
 
     /** A bug or damage: {@code region} stops, the others go on. */
     void stopped(HostedRegion region, Throwable why) {
-        ledger.degraded(region.id, why.toString());
+        executionLog.degraded(region.id, why.toString());
         region.loop.post(() -> region.stop(why.toString()));
         alarm.accept(why);
     }
@@ -182,7 +182,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
     void failed(Throwable why) {
         if (failure == null && !closed) {
             failure = why;
-            ledger.degraded(0, why.toString());
+            executionLog.degraded(0, why.toString());
             regions.values().forEach(region -> region.loop.post(() -> region.stop("the store failed: " + why)));
             alarm.accept(why);
         }
@@ -190,7 +190,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
 
     /** Something went wrong that is tried again. */
     void noted(String what, long regionId, Throwable why) {
-        ledger.transition(what, regionId, new TopologyOutcome.Unknown(why.toString()));
+        executionLog.transition(what, regionId, new TopologyOutcome.Unknown(why.toString()));
     }
 
     @Override
@@ -275,8 +275,8 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
         return counters;
     }
 
-    Ledger ledger() {
-        return ledger;
+    ExecutionLog executionLog() {
+        return executionLog;
     }
 
     ApplyFlow apply() {
@@ -347,8 +347,8 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
         }
     }
 
-    StoreHeart heart() {
-        return heart;
+    StoreHeartbeats heartbeats() {
+        return heartbeats;
     }
 
     /** Every region that is here in some way. */
@@ -408,14 +408,14 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
                     ? new RegionRefusal.RegionNotFound(header.regionId())
                     : backpressure.room(header.regionId(), region.loop, true);
         }
-        ledger.admitted(AdmissionClass.WRITE, header.regionId(), refusal);
+        executionLog.admitted(AdmissionClass.WRITE, header.regionId(), refusal);
         if (refusal != null || closed) {
             return scheduler().completed(new ProposalOutcome.Refused(
                     refusal == null ? new RegionRefusal.RegionNotFound(header.regionId()) : refusal));
         }
         deviceRoom.wrote(command.length);
         Promise<ProposalOutcome> promise = promise();
-        region.loop.request(() -> region.door().propose(header.epoch().version(), command, promise));
+        region.loop.request(() -> region.requestHandler().propose(header.epoch().version(), command, promise));
         return promise;
     }
 
@@ -471,7 +471,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
                 : null;
         if (leased != null) {
             counters.reads.increment();
-            ledger.admitted(AdmissionClass.READ, header.regionId(), (RegionRefusal) null);
+            executionLog.admitted(AdmissionClass.READ, header.regionId(), (RegionRefusal) null);
             return scheduler().completed(new ReadOutcome.Permitted(leased));
         }
         RegionRefusal refusal = admit(header);
@@ -480,13 +480,13 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
                     ? new RegionRefusal.RegionNotFound(header.regionId())
                     : backpressure.room(header.regionId(), region.loop, false);
         }
-        ledger.admitted(AdmissionClass.READ, header.regionId(), refusal);
+        executionLog.admitted(AdmissionClass.READ, header.regionId(), refusal);
         if (refusal != null || closed) {
             return scheduler().completed(new ReadOutcome.Refused(
                     refusal == null ? new RegionRefusal.RegionNotFound(header.regionId()) : refusal));
         }
         Promise<ReadOutcome> promise = promise();
-        region.loop.request(() -> region.door().read(header.epoch().version(), mode, promise));
+        region.loop.request(() -> region.requestHandler().read(header.epoch().version(), mode, promise));
         return promise;
     }
 
@@ -530,7 +530,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
 
     @Override
     public long silentNanos(long storeId) {
-        return heart.silentNanos(storeId);
+        return heartbeats.silentNanos(storeId);
     }
 
     @Override
@@ -540,7 +540,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
 
     @Override
     public ExecutionStatus execution() {
-        return ledger.status();
+        return executionLog.status();
     }
 
     @Override

@@ -73,7 +73,7 @@ final class StoreInbox implements Net.Inbox {
     private void deliver(long fromStore, Frames.Arrived next) {
         HostedRegion region = store.region(next.region());
         if (region == null) {
-            region = newcomer(fromStore, next);
+            region = createUninitialized(fromStore, next);
         }
         if (region != null) {
             region.received(fromStore, next.epoch(), next.message());
@@ -81,7 +81,7 @@ final class StoreInbox implements Net.Inbox {
     }
 
     /** Null when {@code next} is not to bring a region here. */
-    private HostedRegion newcomer(long fromStore, Frames.Arrived next) {
+    private HostedRegion createUninitialized(long fromStore, Frames.Arrived next) {
         Message message = next.message();
         Tombstone tombstone = store.tombstone(next.region());
         if (tombstone != null && !tombstone.admits(message.to(), next.epoch().confVersion())) {
@@ -93,7 +93,7 @@ final class StoreInbox implements Net.Inbox {
             case Message.Append _,Message.Heartbeat _,Message.InstallSnapshot _,Message.PreVote _,Message.RequestVote _ -> {
                 HostedRegion region = store.adopt(next.region());
                 region.expect(message.to());
-                region.lifeSigns().wake();
+                region.hibernation().wake();
                 yield region;
             }
             case Message.PreVoteReply _,Message.VoteReply _,Message.Appended _,Message.AppendRefused _,Message.HeartbeatReply _,Message.TimeoutNow _,Message.NewerTerm _ -> {
@@ -111,7 +111,7 @@ final class StoreInbox implements Net.Inbox {
     void control(long fromStore, Control message) {
         HostedRegion region = store.region(message.region());
         switch (message) {
-            case Control.Stale stale -> onLoop(region, () -> region.lifeSigns().stale(fromStore, stale));
+            case Control.Stale stale -> onLoop(region, () -> region.hibernation().stale(fromStore, stale));
             case Control.SnapshotDone done -> onLoop(region, () -> {
                 if (region.replica() != null && done.leaderPeer() == region.peerId()) {
                     region.replica().snapshotDone(done.peer(), done.arrived());
@@ -126,9 +126,9 @@ final class StoreInbox implements Net.Inbox {
                 onLoop(region, () -> region.merge().refuse(request));
                 MergeDriver.answer(store, fromStore, request);
             }
-            case Control.Alive beat -> store.heart().heard(fromStore, beat);
-            case Control.Wake _ -> onLoop(region, () -> region.lifeSigns().busy());
-            case Control.Sleep sleep -> onLoop(region, () -> region.lifeSigns().sleep(fromStore, sleep));
+            case Control.Alive beat -> store.heartbeats().heard(fromStore, beat);
+            case Control.Wake _ -> onLoop(region, () -> region.hibernation().busy());
+            case Control.Sleep sleep -> onLoop(region, () -> region.hibernation().sleep(fromStore, sleep));
             case Control.Check check -> check(fromStore, region, check);
         }
     }

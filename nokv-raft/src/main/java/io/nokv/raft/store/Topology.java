@@ -69,7 +69,7 @@ final class Topology {
     private Promise<TopologyOutcome> ask(String name, RegionHeader header,
             BiConsumer<HostedRegion, Promise<TopologyOutcome>> what) {
         Promise<TopologyOutcome> promise = store.promise();
-        promise.whenDone((outcome, failure) -> store.ledger().transition(name, header.regionId(),
+        promise.whenDone((outcome, failure) -> store.executionLog().transition(name, header.regionId(),
                 failure == null ? outcome : new TopologyOutcome.Unknown(failure.toString())));
         HostedRegion region = store.region(header.regionId());
         if (region == null) {
@@ -77,7 +77,7 @@ final class Topology {
             return promise;
         }
         region.loop.request(() -> {
-            RegionRefusal refusal = region.door().admission(header.epoch().version());
+            RegionRefusal refusal = region.requestHandler().admission(header.epoch().version());
             if (refusal == null && !region.record().region().epoch().equals(header.epoch())) {
                 refusal = new RegionRefusal.EpochMismatch(List.of(region.record().region()));
             }
@@ -85,19 +85,19 @@ final class Topology {
                 refuse(promise, region.id, refusal);
                 return;
             }
-            store.ledger().admitted(AdmissionClass.TOPOLOGY, region.id, AdmissionReason.ACCEPTED);
+            store.executionLog().admitted(AdmissionClass.TOPOLOGY, region.id, AdmissionReason.ACCEPTED);
             what.accept(region, promise);
         });
         return promise;
     }
 
     private void refuse(Promise<TopologyOutcome> promise, long regionId, RegionRefusal why) {
-        store.ledger().admitted(AdmissionClass.TOPOLOGY, regionId, why);
+        store.executionLog().admitted(AdmissionClass.TOPOLOGY, regionId, why);
         promise.complete(new TopologyOutcome.Refused(why));
     }
 
     private void reject(Promise<TopologyOutcome> promise, long regionId, String why) {
-        store.ledger().admitted(AdmissionClass.TOPOLOGY, regionId, AdmissionReason.REJECTED);
+        store.executionLog().admitted(AdmissionClass.TOPOLOGY, regionId, AdmissionReason.REJECTED);
         promise.complete(new TopologyOutcome.Rejected(why));
     }
 
@@ -169,9 +169,9 @@ final class Topology {
     /** Proposes {@code command} if the region is still of {@code epoch}. */
     private void propose(HostedRegion region, RegionEpoch epoch, Command command, Promise<TopologyOutcome> promise,
             List<Long> shown) {
-        RegionRefusal refusal = region.door().admission(epoch.version());
+        RegionRefusal refusal = region.requestHandler().admission(epoch.version());
         if (refusal == null) {
-            refusal = region.door().propose(command, entry(region, promise, shown));
+            refusal = region.requestHandler().propose(command, entry(region, promise, shown));
         }
         if (refusal != null) {
             refuse(promise, region.id, refusal);
@@ -202,7 +202,7 @@ final class Topology {
                     case ProposalOutcome.Unknown(String why) -> promise.complete(new TopologyOutcome.Unknown(why));
                 }
             });
-            RegionRefusal refusal = region.door()
+            RegionRefusal refusal = region.requestHandler()
                     .propose(new Command.Prepare(header.epoch(), targetId, other.region().epoch()), entry);
             if (refusal != null) {
                 refuse(promise, region.id, refusal);
@@ -226,7 +226,7 @@ final class Topology {
                     reject(promise, region.id, "no ids for new peers: " + failure);
                 } else {
                     region.loop.post(() -> {
-                        RegionRefusal refusal = region.door().admission(header.epoch().version());
+                        RegionRefusal refusal = region.requestHandler().admission(header.epoch().version());
                         if (refusal != null) {
                             refuse(promise, region.id, refusal);
                         } else {
@@ -284,13 +284,13 @@ final class Topology {
             reject(promise, region.id, "too many of those who would vote have nothing of the log yet");
             return;
         }
-        region.lifeSigns().busy();
+        region.hibernation().busy();
         ProposeOutcome outcome = region.replica().change(change, Peers.writeStores(coming));
         if (outcome instanceof ProposeOutcome.IllegalChange(var why)) {
             reject(promise, region.id, "the members cannot change so: " + why);
             return;
         }
-        RegionRefusal refusal = region.door().taken(outcome, entry(region, promise, List.of(region.id)));
+        RegionRefusal refusal = region.requestHandler().taken(outcome, entry(region, promise, List.of(region.id)));
         region.loop.touch(region);
         if (refusal != null) {
             refuse(promise, region.id, refusal);
@@ -313,13 +313,13 @@ final class Topology {
         return ask("transfer-leader", header, (region, promise) -> {
             RegionDescriptor now = region.record().region();
             Peer to = now.peerOn(toStoreId);
-            region.lifeSigns().busy();
+            region.hibernation().busy();
             TransferOutcome outcome = to == null ? null : region.replica().transfer(to.id());
             region.loop.touch(region);
             switch (outcome) {
                 case null -> reject(promise, region.id, "store " + toStoreId + " has no replica");
                 case TransferOutcome.Started _ -> promise.complete(new TopologyOutcome.Done(List.of(now)));
-                case TransferOutcome.NotLeader _ -> refuse(promise, region.id, region.door().notLeader());
+                case TransferOutcome.NotLeader _ -> refuse(promise, region.id, region.requestHandler().notLeader());
                 case TransferOutcome.BadTarget _ ->
                     reject(promise, region.id, "the replica on store " + toStoreId + " does not vote or leads");
             }

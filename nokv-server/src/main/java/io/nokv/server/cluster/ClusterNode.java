@@ -6,7 +6,6 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
-import io.nokv.base.port.Promise;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
@@ -27,20 +26,15 @@ import io.nokv.proto.cluster.v1.ListMembersResponse;
 import io.nokv.proto.cluster.v1.ListOperatorsResponse;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.raft.admin.RaftAdminService;
+import io.nokv.raft.node.RaftNode;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionEpoch;
-import io.nokv.raft.snapshot.NetSnapshotTransfer;
-import io.nokv.raft.snapshot.SnapshotTransferOptions;
-import io.nokv.raft.storage.RaftLogOptions;
-import io.nokv.raft.storage.RaftLogs;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RaftStoreOptions;
-import io.nokv.raft.store.RaftStoreSetup;
 import io.nokv.raft.store.RegionStatus;
-import io.nokv.raft.transport.GrpcNet;
 import io.nokv.raft.transport.GrpcNetOptions;
 import io.nokv.raft.transport.StoreCredentials;
 import io.nokv.server.access.FirstUser;
@@ -72,7 +66,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
@@ -105,10 +98,9 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     private final Path directory;
     private final CompletableFuture<String> ended = new CompletableFuture<>();
     private NokvConfig config;
-    private RaftLogs logs;
+    private RaftNode raft;
     private VersionFilter filter;
     private Engine engine;
-    private GrpcNet net;
     private OperatorEndpoint http;
     private ClusterService service;
     private PassedCalls passedCalls;
@@ -211,7 +203,6 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 if (store != null || membership.awaitFounders()) {
                     if (membership.id() != before) {
                         // It speaks in the name of another node from now on.
-                        net.close();
                         listenForNodes();
                     }
                     takePart();
@@ -231,23 +222,22 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
             return;
         }
         InetSocketAddress own = ClusterSection.parse("cluster.address", membership.identity().address());
-        net = GrpcNet.start(membership.id(), GrpcNetOptions.of("nokv").withAddress(own.getHostString(), own.getPort()),
-                tls == null ? StoreCredentials.none() : tls.nodes(), membership, ports.clock(), ports.entropy(),
+        raft.listen(membership.id(), GrpcNetOptions.of("nokv").withAddress(own.getHostString(), own.getPort()),
+                tls == null ? StoreCredentials.none() : tls.nodes(), membership,
                 RaftAdminService.of(() -> store), service.bindService(),
                 ServerInterceptors.intercept(passedCalls.service(), new HeardVersions(nodes.horizon())),
                 passedSql.bindService(), new LeaderRowsService(regions::ledStore, scheduler).bindService(),
                 new PassedTxnService(regions, scheduler).bindService());
-        opened.register(net);
+        opened.register(raft.net());
     }
 
     private void openEngine() {
-        logs = new RaftLogs(RaftLogOptions.defaults(), scheduler);
         filter = new VersionFilter();
         EngineOptions options = DatabaseOptions.of(config)
                 .withListener(new EngineLog(run -> scheduler.execute("log", run))).engine();
         try {
-            engine = Engine.open(DataDirectory.ENGINE,
-                    LocalKv.optionsOf(options.withLog(options.log().withConsumers(List.of(logs))), filter), ports);
+            raft = RaftNode.open(DataDirectory.ENGINE, LocalKv.optionsOf(options, filter), ports);
+            engine = raft.engine();
         } catch (NokvException e) {
             throw e.code() == FailureCode.LOCKED
                     ? new NokvException(FailureCode.LOCKED,
@@ -264,12 +254,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
             return;
         }
         NodeIdentity identity = membership.identity();
-        NetSnapshotTransfer transfer = NetSnapshotTransfer.open(identity.node(), net, ports,
-                SnapshotTransferOptions.of("moving"));
-        opened.register(transfer);
-        RaftStore opening = RaftStore.open(new RaftStoreSetup(identity.node(), engine, logs, net, ports,
-                regionOptions(), new WriteApplier(), new Regions(), transfer, this::newIds));
-        opened.register(opening);
+        opened.register(raft::stop);
+        RaftStore opening = raft.start(regionOptions(), new WriteApplier(), new Regions());
         if (!identity.began()) {
             List<Peer> founders = identity.members().keySet().stream().sorted().map(id -> new Peer(id, id)).toList();
             opening.bootstrap(new RegionDescriptor(NodeRegions.FIRST, KeyRange.ALL, RegionEpoch.FIRST, founders))
@@ -292,13 +278,6 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
             replica = ReplicaServer.start(regions, engine, directory.toString(), ports, config, tls);
             opened.register(replica);
         }
-    }
-
-    /** Ids of replicas, drawn from so many that none comes twice; the founders have those of their nodes. */
-    private Promise<long[]> newIds(int count) {
-        long[] ids = new long[count];
-        Arrays.setAll(ids, _ -> 1L << 47 | ports.entropy().nextLong() >>> 17);
-        return scheduler.completed(ids);
     }
 
     /** One region that stays as it is and is always awake, so that its leader always has a lease. */

@@ -30,6 +30,7 @@ class PurityTest {
             "io.nokv.lsm.vfs", "implements the file port by the machine and by memory",
             "io.nokv.kv.postgres", "speaks with a database of somebody else",
             "io.nokv.raft.transport", "implements the network port by the machine",
+            "io.nokv.raft.node", "puts the transport and the store together",
             "io.nokv.raft.admin", "a door: translates messages, decides nothing",
             "io.nokv.fsmeta.grpc", "a door: translates messages, decides nothing",
             "io.nokv.fsmeta.client", "runs in other people's programs");

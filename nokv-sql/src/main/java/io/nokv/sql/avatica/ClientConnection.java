@@ -1,6 +1,7 @@
 package io.nokv.sql.avatica;
 
 import io.nokv.base.port.Clock;
+import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.limit.SharedLimit;
@@ -21,7 +22,7 @@ final class ClientConnection {
     final String principal;
     final SqlSession session;
     final OpenOptions options;
-    final Turns turns;
+    final FairMutex turns;
     final SharedLimit keptFrames;
     final ReplayCache replay;
 
@@ -56,7 +57,7 @@ final class ClientConnection {
         this.clock = clock;
         this.scheduler = scheduler;
         this.keptFrames = keptFrames;
-        turns = new Turns(scheduler);
+        turns = new FairMutex(scheduler);
         replay = new ReplayCache(scheduler);
         lastStatementId = (int) ((clock.wallNanos() * 0x9E3779B97F4A7C15L) >>> 35);
         begun = limits.begun().contains(id);

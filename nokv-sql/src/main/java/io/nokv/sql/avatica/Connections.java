@@ -103,11 +103,11 @@ final class Connections {
     void close(ClientConnection c) {
         if (open.remove(c.id, c)) {
             c.session.cancelAll();
-            c.turns.enter();
+            c.turns.acquire();
             try {
                 c.close();
             } finally {
-                c.turns.leave();
+                c.turns.release();
                 release();
             }
         }
@@ -132,7 +132,7 @@ final class Connections {
     /** Closes every connection that nobody used for the time allowed. One in the middle of a request is not idle. */
     void closeIdle() {
         for (ClientConnection c : open.values()) {
-            if (c.idleNanos() < options.idleNanos() || !c.turns.tryEnter()) {
+            if (c.idleNanos() < options.idleNanos() || !c.turns.tryAcquire()) {
                 continue;
             }
             try {
@@ -142,7 +142,7 @@ final class Connections {
                     c.close();
                 }
             } finally {
-                c.turns.leave();
+                c.turns.release();
             }
         }
     }

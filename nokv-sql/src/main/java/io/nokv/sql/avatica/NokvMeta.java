@@ -121,7 +121,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     }
 
     private <T> T on(ClientConnection c, Function<ClientConnection, T> work) {
-        c.turns.enter();
+        c.turns.acquire();
         try {
             if (c.closed()) {
                 throw connections.missing(c.id);
@@ -134,7 +134,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             throw Failures.translate(e);
         } finally {
             c.end();
-            c.turns.leave();
+            c.turns.release();
         }
     }
 

@@ -14,12 +14,12 @@ import java.util.TreeSet;
  * region whose parts do not fit stays away and is named; the others come back. Nothing is applied before the state machines of all
  * are here: the first entry of one may take over another. Used once, before anybody else; waits.
  */
-final class Comeback {
+final class StoreRecovery {
     private final HostedStore store;
     /** What loops are to do with the regions, once all of them are known. */
     private final List<Runnable> starts = new ArrayList<>();
 
-    Comeback(HostedStore store) {
+    StoreRecovery(HostedStore store) {
         this.store = store;
     }
 
@@ -48,7 +48,7 @@ final class Comeback {
                 continue;
             }
             if (tombstone == null) {
-                store.ledger().degraded(region, "there is a log, but no region");
+                store.executionLog().degraded(region, "there is a log, but no region");
             } else {
                 // A crash came between the tombstone and this.
                 store.logs().remove(region);
@@ -65,7 +65,7 @@ final class Comeback {
     /** The region keeps its range, so that nobody else gets it, and says to everybody what is wrong. */
     private void degrade(long id, byte[] stored, Throwable why) {
         String reason = why instanceof NokvException ? why.getMessage() : why.toString();
-        store.ledger().degraded(id, reason);
+        store.executionLog().degraded(id, reason);
         HostedRegion lost = store.adopt(id);
         RegionRecord record;
         try {

@@ -1,8 +1,6 @@
-package io.nokv.raft.log;
+package io.nokv.base.port;
 
 import io.nokv.base.error.Invariant;
-import io.nokv.base.port.Promise;
-import io.nokv.base.port.Scheduler;
 import java.util.ArrayDeque;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -10,7 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Mutual exclusion that may be held across waits: flows queue on promises, first come, first served, and ownership is
  * handed over directly. Not reentrant; it belongs to no thread, so any flow may release it. Thread-safe.
  */
-public final class FlowMutex {
+public final class FairMutex {
     private final Scheduler scheduler;
 
     /** Guards the fields below; memory only, never held across a wait. */
@@ -18,7 +16,7 @@ public final class FlowMutex {
     private boolean held;
     private ArrayDeque<Promise<Void>> queue;
 
-    public FlowMutex(Scheduler scheduler) {
+    public FairMutex(Scheduler scheduler) {
         this.scheduler = scheduler;
     }
 
@@ -42,7 +40,19 @@ public final class FlowMutex {
         turn.await();
     }
 
-    /** Hands the mutex to who waits longest. */
+    /** Takes the mutex when it is free. */
+    public boolean tryAcquire() {
+        guard.lock();
+        try {
+            boolean free = !held;
+            held = true;
+            return free;
+        } finally {
+            guard.unlock();
+        }
+    }
+
+    /** Hands the mutex to the task that has waited longest. */
     public void release() {
         Promise<Void> next;
         guard.lock();

@@ -1,4 +1,4 @@
-package io.nokv.raft.log;
+package io.nokv.base.port;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class FlowMutexTest {
+class FairMutexTest {
     @Test
     void oneAtATimeAcrossWaits() throws Exception {
         try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
-            FlowMutex mutex = new FlowMutex(scheduler);
+            FairMutex mutex = new FairMutex(scheduler);
             int[] counter = new int[1];
             List<Thread> flows = new ArrayList<>();
             for (int f = 0; f < 8; f++) {
@@ -36,7 +36,7 @@ class FlowMutexTest {
     @Test
     void releasingWhatNobodyHoldsIsABug() {
         try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
-            assertThrows(AssertionError.class, () -> new FlowMutex(scheduler).release());
+            assertThrows(AssertionError.class, () -> new FairMutex(scheduler).release());
         }
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a store makes of its disk when it starts, where everything that may run runs at once. */
-class ComebackTest {
+class StoreRecoveryTest {
     private static final byte[] BORDER = {5};
     private static final KeyRange LEFT = new KeyRange(new byte[0], BORDER);
     private static final KeyRange RIGHT = new KeyRange(BORDER, null);

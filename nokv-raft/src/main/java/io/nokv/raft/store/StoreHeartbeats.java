@@ -11,7 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Heartbeats between stores that share regions: one per pair, in place of those of all regions that sleep. Each names the life of
  * its sender, so that a store that was away for a moment is known to have forgotten what it led. Thread-safe.
  */
-final class StoreHeart {
+final class StoreHeartbeats {
     /** So many election timeouts pass between questions of one that sleeps whether it is still a member. */
     private static final int SLEEPER_CHECKS = 100;
     /** So many between those of one that is stopped. */
@@ -30,7 +30,7 @@ final class StoreHeart {
     private TreeSet<Long> neighbours = new TreeSet<>();
     private int ticks;
 
-    StoreHeart(HostedStore store) {
+    StoreHeartbeats(HostedStore store) {
         this.store = store;
         this.life = store.entropy().nextLong() >>> 2 | 1;
     }
@@ -51,14 +51,14 @@ final class StoreHeart {
         if (ticks % (SLEEPER_CHECKS * store.options().replica().electionTicks()) == 0) {
             store.loops().forEach(loop -> loop.post(() -> store.hosted().forEach(region -> {
                 if (region.loop == loop) {
-                    region.lifeSigns().checkInSleep();
+                    region.hibernation().checkInSleep();
                 }
             })));
         }
         if (ticks % (STOPPED_CHECKS * store.options().replica().electionTicks()) == 0) {
             store.hosted().forEach(region -> {
                 if (region.state() == RegionStatus.State.STOPPED) {
-                    region.loop.post(region.lifeSigns()::checkWhenStopped);
+                    region.loop.post(region.hibernation()::checkWhenStopped);
                 }
             });
         }
@@ -118,7 +118,7 @@ final class StoreHeart {
     private void wake(long other) {
         store.loops().forEach(loop -> loop.post(() -> store.hosted().forEach(region -> {
             if (region.loop == loop) {
-                region.lifeSigns().storeLost(other);
+                region.hibernation().storeLost(other);
             }
         })));
     }

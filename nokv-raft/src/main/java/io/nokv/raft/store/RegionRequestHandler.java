@@ -9,11 +9,11 @@ import io.nokv.raft.region.RegionRefusal;
 import java.util.List;
 
 /** Where requests come to a region: says what may be asked of its replica, and asks it. Used by the region's loop alone. */
-final class RegionDoor {
+final class RegionRequestHandler {
     private final HostedRegion region;
     private final HostedStore store;
 
-    RegionDoor(HostedRegion region, HostedStore store) {
+    RegionRequestHandler(HostedRegion region, HostedStore store) {
         this.region = region;
         this.store = store;
     }
@@ -58,7 +58,7 @@ final class RegionDoor {
 
     /** Null when {@code command} is in the log; then {@code promise} will be settled. */
     RegionRefusal propose(Command command, Promise<ProposalOutcome> promise) {
-        region.lifeSigns().busy();
+        region.hibernation().busy();
         RegionRefusal refusal = taken(region.replica().propose(List.of(command.encode())), promise);
         region.loop.touch(region);
         return refusal;
@@ -89,7 +89,7 @@ final class RegionDoor {
             return;
         }
         region.autoSplit().asked(1);
-        region.lifeSigns().busy();
+        region.hibernation().busy();
         Replica replica = region.replica();
         Requests requests = region.requests();
         Requests.Read read = new Requests.Read(version, promise);

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class RegionLifeTest {
+class HibernationTest {
     private static final int TIMEOUT = RaftStoreOptions.defaults().replica().electionTicks();
 
     private final OneStore one = new OneStore();

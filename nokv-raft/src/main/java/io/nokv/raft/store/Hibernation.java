@@ -17,7 +17,7 @@ import java.util.TreeSet;
  * meanwhile: when those of its leader's store end, or tell of another life of it, it wakes and campaigns in its time. While they
  * come, it does not help others to become leader, but wakes the leader.
  */
-final class RegionLife {
+final class Hibernation {
     private final HostedRegion region;
     private final HostedStore store;
     private volatile boolean awake;
@@ -34,7 +34,7 @@ final class RegionLife {
     /** Since the range or the leadership is what it is. */
     private volatile long steadySinceNanos;
 
-    RegionLife(HostedRegion region, HostedStore store) {
+    Hibernation(HostedRegion region, HostedStore store) {
         this.region = region;
         this.store = store;
         this.farewell = new Farewell(region, store);
@@ -128,7 +128,7 @@ final class RegionLife {
     /** Whether the store of the leader, of which nothing else is heard in sleep, is heard. */
     private boolean leaderLives() {
         long leader = region.leaderStore();
-        return !region.isLeader() && leader != 0 && store.heart().isAlive(leader);
+        return !region.isLeader() && leader != 0 && store.heartbeats().isAlive(leader);
     }
 
     private void nudgeLeader() {
@@ -212,7 +212,7 @@ final class RegionLife {
             }
         } else if (!replica.isLeader() && replica.leader() == message.fromPeer()
                 && replica.applied() == replica.lastIndex() && region.requests().isEmpty()
-                && store.heart().isAlive(fromStore)) {
+                && store.heartbeats().isAlive(fromStore)) {
             if (awake) {
                 sleep();
             }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** Remembers what {@link ExecutionStatus} tells. Thread-safe. */
-final class Ledger {
+final class ExecutionLog {
     private static final int MOST_TRANSITIONS = 256;
     private static final int MOST_DEGRADED = 1_000;
 
@@ -28,7 +28,7 @@ final class Ledger {
     private volatile Admission last;
     private long count;
 
-    Ledger(Clock clock) {
+    ExecutionLog(Clock clock) {
         this.clock = clock;
     }
 

@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * snapshot. It begins with one member, this store, at the index and term of the archive and an epoch above its own. Each call
  * works on a flow of its own.
  */
-final class Intake implements RegionImport {
+final class RegionImporter implements RegionImport {
     private enum Stage {
         TAKING, OVER
     }
@@ -36,7 +36,7 @@ final class Intake implements RegionImport {
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.TAKING);
     private boolean admitted;
 
-    Intake(HostedStore store, Archives archives, long regionId, long peerId) {
+    RegionImporter(HostedStore store, Archives archives, long regionId, long peerId) {
         this.store = store;
         this.archives = archives;
         this.regionId = regionId;
@@ -70,7 +70,7 @@ final class Intake implements RegionImport {
             String damage = damage(reader::finish);
             return damage == null ? bring() : new ImportOutcome.Damaged(damage);
         });
-        result.whenDone((outcome, failure) -> store.ledger().transition("import", regionId, switch (outcome) {
+        result.whenDone((outcome, failure) -> store.executionLog().transition("import", regionId, switch (outcome) {
             case null -> new TopologyOutcome.Unknown(failure.toString());
             case ImportOutcome.Done done -> new TopologyOutcome.Done(List.of(done.region()));
             case ImportOutcome.Rejected(String why) -> new TopologyOutcome.Rejected(why);

@@ -13,7 +13,7 @@ import java.util.List;
  * <p>While nothing but its id is known the region acknowledges nothing; it answers a leader so that the leader knows it lives and
  * sends a snapshot, and after a while it votes ({@link EarlyVotes}).
  */
-final class Newcomer {
+final class UninitializedReplica {
     /** A region that hears nothing for so many election timeouts is forgotten. */
     private static final int PATIENCE = 20;
 
@@ -24,7 +24,7 @@ final class Newcomer {
     private int silentTicks;
     private boolean fetching;
 
-    Newcomer(HostedRegion region, HostedStore store) {
+    UninitializedReplica(HostedRegion region, HostedStore store) {
         this.region = region;
         this.store = store;
         this.votes = new EarlyVotes(region, store);
@@ -113,10 +113,5 @@ final class Newcomer {
                         new Control.SnapshotDone(region.id, install.from(), install.to(), false));
             }
         });
-    }
-
-    /** True while a snapshot is on its way. */
-    boolean isFetching() {
-        return fetching;
     }
 }
