@@ -2,6 +2,8 @@ package io.nokv.server.cluster;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Clock;
+import io.nokv.base.system.SystemClock;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.Exposure;
@@ -34,13 +36,15 @@ public final class GrowingServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(GrowingServer.class.getName());
 
     private final Path directory;
+    private final Clock clock;
     private final CompletableFuture<String> ended = new CompletableFuture<>();
     private NokvConfig config;
     private StandaloneServer alone;
     private ClusterNode node;
     private volatile boolean closed;
 
-    private GrowingServer(Path directory, NokvConfig config) {
+    private GrowingServer(Path directory, NokvConfig config, Clock clock) {
+        this.clock = clock;
         this.directory = directory;
         this.config = config;
         open();
@@ -48,7 +52,12 @@ public final class GrowingServer implements AutoCloseable {
 
     /** Starts what the configuration and the directory say, as {@link ClusterNode#start(Path, NokvConfig)} or {@link StandaloneServer#start}. */
     public static GrowingServer start(Path directory, NokvConfig config) {
-        GrowingServer server = new GrowingServer(directory, config);
+        return start(directory, config, new SystemClock());
+    }
+
+    /** The same, with the clock that it has as a node. */
+    public static GrowingServer start(Path directory, NokvConfig config, Clock clock) {
+        GrowingServer server = new GrowingServer(directory, config, clock);
         Thread.ofVirtual().name("nokv-grow").start(server::watch);
         return server;
     }
@@ -56,7 +65,7 @@ public final class GrowingServer implements AutoCloseable {
     /** Ports that are chosen stay. */
     private void open() {
         if (ClusterNode.isNode(directory, config)) {
-            node = ClusterNode.start(directory, config);
+            node = ClusterNode.start(directory, config, clock);
             node.ended().thenAccept(ended::complete);
             config = config.cluster().isStore()
                     ? config.withPorts(null, null, null, port(node.httpAddress()))

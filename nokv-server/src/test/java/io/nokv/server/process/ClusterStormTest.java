@@ -10,6 +10,7 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.ExitCode;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.LocalTime;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -56,17 +58,18 @@ class ClusterStormTest {
         UPGRADE
     }
 
-    @TempDir
+    /** Stays after a failure, with the logs of the nodes. */
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
     @Test
     void whatWasAcknowledgedIsThereWhateverFails() throws Exception {
-        long seconds = Long.getLong("nokv.chaos.seconds", 240);
+        long seconds = Long.getLong("nokv.chaos.seconds", 300);
         long seed = Long.getLong("nokv.seed", new SecureRandom().nextLong() >>> 16);
         try (StormCluster cluster = new StormCluster(directory, OtherVersion.in(BEFORE))) {
             storm(cluster, seconds, seed);
         } catch (Throwable e) {
-            throw new AssertionError("failed with seed " + seed, e);
+            throw new AssertionError("failed with seed " + seed + "; the logs are in " + directory, e);
         }
     }
 
@@ -103,6 +106,7 @@ class ClusterStormTest {
         while (System.nanoTime() < end) {
             Fault fault = allowed.get(random.nextInt(allowed.size()));
             if (isPossible(cluster, fault)) {
+                System.out.println(LocalTime.now() + " " + fault);
                 strike(cluster, fault, random);
                 faults.merge(fault, 1, Integer::sum);
                 silences.merge(fault, awaitService(clients, fault) / 1_000_000, Long::max);

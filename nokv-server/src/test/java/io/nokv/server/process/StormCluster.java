@@ -1,6 +1,7 @@
 package io.nokv.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.StatusRuntimeException;
@@ -42,6 +43,8 @@ final class StormCluster implements AutoCloseable {
     static final int NODES = 3;
     private static final String DISK_BYTES = "1500m";
     private static final long ANSWER_MILLIS = 30_000;
+    /** A cluster that is not whole by then never will be. */
+    private static final long WHOLE_NANOS = TimeUnit.MINUTES.toNanos(3);
     private static final int MOST_TURNS = 1_000;
     private static final Set<MemberRole> VOTERS = Set.of(MemberRole.MEMBER_ROLE_LEADER,
             MemberRole.MEMBER_ROLE_FOLLOWER);
@@ -186,8 +189,14 @@ final class StormCluster implements AutoCloseable {
         }
     }
 
-    void free(int node) throws IOException {
+    /** Returns when the node takes part again. */
+    void free(int node) throws IOException, InterruptedException {
         Files.deleteIfExists(ballast(node));
+        if (isOld[node]) {
+            kill(node);
+            start(node);
+        }
+        awaitWhole();
     }
 
     /** The machine of a node is back with an empty disk; returns when it votes again, under a new id. */
@@ -211,7 +220,13 @@ final class StormCluster implements AutoCloseable {
             }
         }
         start(node);
+        awaitWhole();
+    }
+
+    private void awaitWhole() throws InterruptedException {
+        long begun = System.nanoTime();
         while (!isWhole()) {
+            assertTrue(System.nanoTime() - begun < WHOLE_NANOS, () -> "not every node takes part: " + members());
             TimeUnit.MILLISECONDS.sleep(100);
         }
     }

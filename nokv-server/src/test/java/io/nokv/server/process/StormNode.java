@@ -1,6 +1,7 @@
 package io.nokv.server.process;
 
 import io.nokv.server.cluster.ClusterNode;
+import io.nokv.server.cluster.GrowingServer;
 import io.nokv.server.cluster.SteppedClock;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
@@ -16,6 +17,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.logging.ConsoleHandler;
+import java.util.logging.Logger;
 
 /**
  * A node as {@code nokv server --config FILE} runs it, with a wall clock that steps: every line of standard input is how many milliseconds
@@ -47,18 +50,29 @@ final class StormNode {
      * @param arguments the configuration, by how many milliseconds the clock is ahead at the start, and the port of the proxy over which it
      * reaches the other nodes
      */
-    public static void main(String... arguments) throws IOException {
+    public static void main(String... arguments) throws Exception {
         SteppedClock clock = new SteppedClock();
         clock.step(Long.parseLong(arguments[1]));
         ProxySelector.setDefault(new EverythingOver(Integer.parseInt(arguments[2])));
         NokvConfig config = ConfigFile.find(Path.of(arguments[0]), Path.of(""));
-        ClusterNode node = ClusterNode.start(Path.of(config.data()), config, clock);
+        Logger.getLogger("").addHandler(new ConsoleHandler());
+        AutoCloseable server;
+        ClusterNode node;
+        try {
+            GrowingServer growing = GrowingServer.start(Path.of(config.data()), config, clock);
+            server = growing;
+            node = growing.node();
+        } catch (NoSuchMethodError e) {
+            // An older version. Nobody opens its database again after a full disk: the storm restarts it.
+            node = ClusterNode.start(Path.of(config.data()), config, clock);
+            server = node;
+        }
         System.out.println("ready jdbc=" + node.jdbcAddress() + " grpc=" + node.grpcAddress());
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             clock.step(Long.parseLong(line));
         }
-        node.close();
+        server.close();
         System.exit(0);
     }
 }
