@@ -1,5 +1,6 @@
 package io.nokv.server.standalone;
 
+import io.nokv.base.system.WaitFree;
 import io.nokv.server.console.Statements;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
@@ -112,6 +113,11 @@ final class ObservedSqlEngine implements SqlEngine {
                 statements.end(running);
                 observer.ended(statement.sql(), options, System.nanoTime() - start, failure);
             }
+        }
+
+        @Override
+        public boolean supportsWaitFreeQueries() {
+            return session.supportsWaitFreeQueries();
         }
 
         @Override
@@ -236,6 +242,11 @@ final class ObservedSqlEngine implements SqlEngine {
                 return row;
             } catch (SqlFailure e) {
                 end(e);
+                throw e;
+            } catch (WaitFree.WouldWait e) {
+                // The query is executed again, and counted then.
+                ended = true;
+                statements.end(running);
                 throw e;
             }
         }

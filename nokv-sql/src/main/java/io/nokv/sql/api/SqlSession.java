@@ -46,6 +46,14 @@ public interface SqlSession extends AutoCloseable {
         return counts;
     }
 
+    /**
+     * Whether a {@link PreparedSql#isBrief brief} query outside a transaction may be tried on a {@link io.nokv.base.system.WaitFree} thread.
+     * If so, {@link #execute} and {@link SqlResult#next} throw {@code WouldWait} in place of every wait, and the query can be executed again.
+     */
+    default boolean supportsWaitFreeQueries() {
+        return false;
+    }
+
     /** Makes the running statement fail with 57014; true when it was running. Callable from any thread. */
     boolean cancel(long statementId);
 

@@ -436,6 +436,11 @@ final class Session implements SqlSession {
     }
 
     @Override
+    public boolean supportsWaitFreeQueries() {
+        return true;
+    }
+
+    @Override
     public boolean cancel(long statementId) {
         Execution execution = running.get(statementId);
         if (execution == null) {

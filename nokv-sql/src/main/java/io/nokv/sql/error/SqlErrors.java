@@ -1,6 +1,7 @@
 package io.nokv.sql.error;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.api.SqlFailure;
@@ -58,8 +59,15 @@ public final class SqlErrors {
         return false;
     }
 
-    /** Never null; a {@link SqlFailure} comes back as it is. Programming errors are logged and shown as internal. */
+    /**
+     * Never null; a {@link SqlFailure} comes back as it is. Programming errors are logged and shown as internal.
+     *
+     * @throws WaitFree.WouldWait when that is {@code failure}: the event loop that tried the statement must see it
+     */
     public static SqlFailure of(Throwable failure) {
+        if (failure instanceof WaitFree.WouldWait retry) {
+            throw retry;
+        }
         if (isStackOverflow(failure)) {
             return SqlState.STATEMENT_TOO_COMPLEX.failure("the statement is nested too deeply", failure);
         }

@@ -17,7 +17,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * One connection. On the event loop it takes what the client sends into a queue; one flow at a time serves the queue, in
- * order. The monitor guards the queue only.
+ * order. The event loop takes the flow's place for prepared point queries that need no wait, which saves two thread switches
+ * for each. The monitor guards the queue only.
  */
 final class ClientHandler extends ChannelInboundHandlerAdapter {
     private static final int VERSION = 3;
@@ -29,6 +30,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     /** Of a client that sends on without waiting for answers; then it has to. */
     private static final int MOST_QUEUED = 1_000;
     private static final long MOST_QUEUED_BYTES = 256 << 10;
+    /** What the event loop serves of one client at a time; its other clients wait meanwhile. */
+    private static final int MOST_ON_LOOP = 64;
+    private static final int MOST_BYTES_ON_LOOP = 8 << 10;
 
     private final PostgresEndpoint endpoint;
     private final int process;
@@ -130,6 +134,50 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (claim()) {
+            boolean done = false;
+            try {
+                done = serveOnLoop();
+            } finally {
+                if (!done) {
+                    handOver();
+                }
+            }
+        }
+        context.fireChannelReadComplete();
+    }
+
+    /** False when a flow has to go on with the queue. */
+    private boolean serveOnLoop() {
+        PostgresSession known = session;
+        if (known == null || endpoint.isDraining()) {
+            return false;
+        }
+        for (int served = 0; served < MOST_ON_LOOP; served++) {
+            Frame frame = peek();
+            if (frame == null) {
+                return pause(0);
+            }
+            if (frame.body().length > MOST_BYTES_ON_LOOP) {
+                return false;
+            }
+            Request request;
+            try {
+                request = Request.of(frame);
+            } catch (SqlFailure _) {
+                // The flow reads it again, and ends the connection.
+                return false;
+            }
+            if (!known.tryServe(request)) {
+                return false;
+            }
+            drop(frame);
+        }
+        return false;
+    }
+
     private void startup(Frame frame) {
         MessageReader in = new MessageReader(frame.body());
         int version = in.int32();
@@ -190,7 +238,6 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         if (queue.size() >= MOST_QUEUED || queuedBytes > MOST_QUEUED_BYTES) {
             ctx.channel().config().setAutoRead(false);
         }
-        serveSoon();
     }
 
     /** The connection ends when what is being served has ended. @param why null when nobody hears it */
@@ -200,16 +247,24 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
                 gone = true;
                 refusal = why;
             }
-            serveSoon();
+            if (claim()) {
+                handOver();
+            }
         }
     }
 
-    private void serveSoon() {
-        if (!serving && !ended) {
-            serving = true;
-            endpoint.requests().begin();
-            endpoint.scheduler().execute("postgres-request", () -> serveAll(false));
+    /** Whether there is work that nobody serves; if so, it is the caller's until {@link #pause} or {@link #finish}. */
+    private synchronized boolean claim() {
+        if (serving || ended || !gone && queue.isEmpty()) {
+            return false;
         }
+        serving = true;
+        endpoint.requests().begin();
+        return true;
+    }
+
+    private void handOver() {
+        endpoint.scheduler().execute("postgres-request", () -> serveAll(false));
     }
 
     private synchronized Frame peek() {

@@ -2,6 +2,7 @@ package io.nokv.sql.postgres;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.sql.api.SqlFailure;
@@ -17,6 +18,8 @@ final class Output {
     private final Channel channel;
     private final Scheduler scheduler;
     private ByteBuf buffer;
+    /** Null before the first. */
+    private ChannelFuture lastWrite;
     /** Of the flow that waits for the client; null: none. */
     private volatile Promise<Void> waiting;
 
@@ -43,13 +46,26 @@ final class Output {
         return !channel.isWritable();
     }
 
-    /** Sends what was written. 08006 when the client is gone. */
-    void send() {
+    /** Sends what was written, also to a client that {@link #isSlow}. */
+    void sendWithoutWaiting() {
         ByteBuf full = buffer;
         buffer = null;
         if (full != null) {
-            channel.writeAndFlush(full);
+            lastWrite = channel.writeAndFlush(full);
         }
+    }
+
+    /**
+     * Whether the socket has taken everything that was sent. Until then the event loop must not send: it would overtake what a flow has queued
+     * for it, or pile up answers for a client that does not read.
+     */
+    boolean isDrained() {
+        return lastWrite == null || lastWrite.isDone();
+    }
+
+    /** Sends what was written. 08006 when the client is gone. */
+    void send() {
+        sendWithoutWaiting();
         while (!channel.isWritable() && channel.isActive()) {
             Promise<Void> taken = scheduler.promise();
             waiting = taken;

@@ -2,6 +2,7 @@ package io.nokv.sql.postgres;
 
 import io.nokv.sql.api.SqlFailure;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
@@ -48,9 +49,24 @@ final class Portals {
         List.copyOf(open.keySet()).forEach(this::close);
     }
 
+    /** Whether one has a result that was not read to its end. */
+    boolean hasOpenResult() {
+        for (Portal portal : open.values()) {
+            if (portal.result != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Those that end with a transaction. */
     void closeOfTransaction() {
-        open.entrySet().stream().filter(entry -> !entry.getValue().held).map(Map.Entry::getKey).toList()
-                .forEach(this::close);
+        for (Iterator<Portal> all = open.values().iterator(); all.hasNext();) {
+            Portal portal = all.next();
+            if (!portal.held) {
+                all.remove();
+                portal.close();
+            }
+        }
     }
 }

@@ -10,7 +10,6 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
@@ -55,8 +54,7 @@ public final class PostgresEndpoint implements AutoCloseable {
         this.limits = limits;
         this.scheduler = scheduler;
         requests = new InProgress(scheduler);
-        loops = new MultiThreadIoEventLoopGroup(options.ioThreads(), new DefaultThreadFactory("nokv-postgres-io", true),
-                NioIoHandler.newFactory());
+        loops = new MultiThreadIoEventLoopGroup(options.ioThreads(), new LoopThreads(), NioIoHandler.newFactory());
     }
 
     /**

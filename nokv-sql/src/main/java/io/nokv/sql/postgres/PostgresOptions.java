@@ -19,10 +19,10 @@ public record PostgresOptions(InetSocketAddress address, String defaultMount, in
     /** Unlike PostgreSQL's 5432, which a PostgreSQL on the same machine has. */
     public static final int DEFAULT_PORT = 8432;
 
-    /** Loopback, 4 MiB messages, an hour for a statement, 30 minutes, 2 threads, plain text. */
+    /** Loopback, 4 MiB messages, an hour for a statement, 30 minutes, a thread for each core, plain text. */
     public static PostgresOptions defaults() {
         return new PostgresOptions(new InetSocketAddress("127.0.0.1", DEFAULT_PORT), "default", 4 << 20, 3_600_000L,
-                1_800, 2, null);
+                1_800, Runtime.getRuntime().availableProcessors(), null);
     }
 
     public PostgresOptions withAddress(InetSocketAddress to) {

@@ -1,13 +1,12 @@
 package io.nokv.sql.postgres;
 
-import io.nokv.sql.catalog.PostgresType;
+import io.nokv.base.system.WaitFree;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.CursorStatement;
-import io.nokv.sql.parse.DollarQuotes;
 import io.nokv.sql.parse.StatementText;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -47,6 +46,7 @@ final class PostgresSession implements AutoCloseable {
     private final Map<String, Statement> statements = new HashMap<>();
     private final Portals portals = new Portals();
     private final Savepoints savepoints = new Savepoints();
+    private final Preparer preparer;
     private Block block = Block.NONE;
     /** After an error, until Sync. */
     private boolean skipping;
@@ -63,6 +63,7 @@ final class PostgresSession implements AutoCloseable {
         this.sql = sql;
         this.settings = settings;
         this.out = out;
+        this.preparer = new Preparer(sql, portals);
         apply("TimeZone");
         apply("default_transaction_read_only");
     }
@@ -130,6 +131,55 @@ final class PostgresSession implements AutoCloseable {
             fail(e, text);
             skipping = true;
         }
+    }
+
+    /**
+     * Serves the request on an event loop if it is a step of a prepared point query, outside a transaction, that needs no wait.
+     *
+     * @return false, with nothing changed or written, when a flow has to {@link #serve} it
+     */
+    boolean tryServe(Request request) {
+        if (skipping || copying != null || block != Block.NONE || !sql.supportsWaitFreeQueries() || out.isFull()
+                || !out.isDrained() || portals.hasOpenResult()) {
+            return false;
+        }
+        switch (request) {
+            case Request.Bind r -> serve(r, false);
+            case Request.Describe r -> serve(r, false);
+            case Request.Execute r when r.maxRows() == 0 && portals.find(r.portal()) instanceof Portal portal
+                    && !portal.ended && portal.statement.isPointQuery() -> {
+                return tryQuery(portal);
+            }
+            case Request.Sync _ -> {
+                portals.closeOfTransaction();
+                Reply.ready(out.buffer(), status());
+                out.sendWithoutWaiting();
+            }
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean tryQuery(Portal portal) {
+        int before = out.buffer().writerIndex();
+        try (SqlResult rows = sql.execute(portal.statement.prepared(), portal.values, ++lastExecution, 0,
+                settings.timeoutMillis())) {
+            long count = 0;
+            for (Object[] row = rows.next(); row != null; row = rows.next(), count++) {
+                Reply.row(out.buffer(), row, portal.statement.columns(), portal.formats, settings.zone());
+            }
+            portal.close();
+            Reply.complete(out.buffer(), portal.statement.tag(count));
+        } catch (WaitFree.WouldWait _) {
+            out.buffer().writerIndex(before);
+            return false;
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
+            fail(e, portal.statement.sql());
+            skipping = true;
+        }
+        return true;
     }
 
     /** Tells the client, and gives up the transaction. */
@@ -248,60 +298,8 @@ final class PostgresSession implements AutoCloseable {
 
     // ---- extended queries -------------------------------------------------------------------------------------
 
-    private Statement prepare(String written, int[] declared) {
-        String text = DollarQuotes.translated(written);
-        String verb = Script.verb(text);
-        if (block == Block.FAILED && !new Statement(text, verb, null, List.of(), declared).endsTransaction()) {
-            throw new SqlFailure("25P02", "FAILED_TRANSACTION",
-                    "current transaction is aborted, commands ignored until end of transaction block", null);
-        }
-        switch (verb) {
-            case "" -> {
-                if (Script.split(text).isEmpty()) {
-                    return new Statement(text, verb, null, List.of(), declared);
-                }
-            }
-            case "SET", "RESET", "SHOW" -> {
-                return new Statement(text, verb, null, SettingCommand.columns(verb, text), declared);
-            }
-            case "BEGIN", "START", "COMMIT", "END", "ROLLBACK", "ABORT", "DISCARD", "DEALLOCATE", "SAVEPOINT",
-                    "RELEASE" -> {
-                return new Statement(text, verb, null, List.of(), declared);
-            }
-            case "COPY" -> {
-                CopyStatement copy = CopyStatement.of(text);
-                return copy.from()
-                        ? new Statement(text, verb, null, List.of(), new int[0])
-                        : around(text, verb, copy.source(), declared);
-            }
-            case "DECLARE" -> {
-                return around(text, verb, ((CursorStatement.Declare) CursorStatement.of(text)).query(), declared);
-            }
-            case "FETCH", "MOVE", "CLOSE" -> {
-                return new Statement(text, verb, null, CursorStatement.of(text) instanceof CursorStatement.Fetch fetch
-                        && fetch.show() ? portals.get(fetch.cursor(), "cursor").statement.columns() : List.of(),
-                        declared);
-            }
-            default -> {
-            }
-        }
-        PreparedSql prepared = sql.prepare(text);
-        int[] types = new int[prepared.parameters().size()];
-        for (int i = 0; i < types.length; i++) {
-            boolean told = i < declared.length && declared[i] != 0 && declared[i] != PostgresType.UNKNOWN.oid();
-            types[i] = told ? declared[i] : PostgresType.of(prepared.parameters().get(i)).oid();
-        }
-        ArrayParameters.describe(text, sql.catalog(), declared, types);
-        return new Statement(text, verb, prepared, prepared.returnsRows() ? prepared.columns() : List.of(), types);
-    }
-
-    /** A command that takes the rows of a query elsewhere. */
-    private Statement around(String text, String verb, String query, int[] declared) {
-        Statement inner = prepare(query, declared);
-        if (inner.columns().isEmpty() || inner.prepared() == null) {
-            throw new SqlFailure("42601", "SYNTAX_ERROR", "syntax error: " + verb + " wants a query with rows", null);
-        }
-        return new Statement(text, verb, null, List.of(), inner.types(), inner);
+    private Statement prepare(String text, int[] declared) {
+        return preparer.prepare(text, declared, block == Block.FAILED);
     }
 
     private void parse(Request.Parse r) {

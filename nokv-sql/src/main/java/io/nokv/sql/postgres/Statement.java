@@ -26,6 +26,11 @@ record Statement(String sql, String verb, PreparedSql prepared, List<Column> col
         };
     }
 
+    /** Whether it reads a few rows by their keys. */
+    boolean isPointQuery() {
+        return prepared != null && prepared.kind() == PreparedSql.Kind.QUERY && prepared.isBrief();
+    }
+
     boolean changes() {
         return prepared != null && prepared.kind() == PreparedSql.Kind.CHANGE;
     }

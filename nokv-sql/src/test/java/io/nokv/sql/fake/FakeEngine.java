@@ -38,6 +38,7 @@ public final class FakeEngine implements SqlEngine {
     /** Executions of changes, failed ones excluded. */
     public final AtomicLong changes = new AtomicLong();
     /** Results that were opened and not yet closed. */
+    public final AtomicInteger queriesOnLoop = new AtomicInteger();
     public final AtomicInteger openResults = new AtomicInteger();
     public final AtomicInteger openSessions = new AtomicInteger();
     /** Rows handed out by all results. */

@@ -1,5 +1,6 @@
 package io.nokv.sql.fake;
 
+import io.nokv.base.system.WaitFree;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
@@ -137,8 +138,19 @@ final class FakeSession implements SqlSession {
         LongFunction<Object[]> rows = switch (p.verb()) {
             case "all" -> listed(view().entrySet().stream().map(e -> new Object[]{e.getKey(), e.getValue()}).toList());
             case "get" -> {
-                Long value = view().get((String) parameters.get(0));
-                yield listed(value == null ? List.of() : List.<Object[]>of(new Object[]{value}));
+                String key = (String) parameters.get(0);
+                Long value = view().get(key);
+                LongFunction<Object[]> found = listed(
+                        value == null ? List.of() : List.<Object[]>of(new Object[]{value}));
+                yield i -> {
+                    if (i == 1 && key.startsWith("cold")) {
+                        // After the row: what was written of the answer must be taken back.
+                        WaitFree.refuse();
+                    } else if (i == 1 && WaitFree.isHere()) {
+                        engine.queriesOnLoop.incrementAndGet();
+                    }
+                    return found.apply(i);
+                };
             }
             case "types" -> listed(everyType());
             case "numbers" -> i -> i >= n
@@ -171,6 +183,11 @@ final class FakeSession implements SqlSession {
                 new Object[]{"", Long.MAX_VALUE, Integer.MIN_VALUE, 1.0, new BigDecimal("-0.001"), false, new byte[0],
                         -1L, -1, 0},
                 new Object[10]);
+    }
+
+    @Override
+    public boolean supportsWaitFreeQueries() {
+        return true;
     }
 
     @Override

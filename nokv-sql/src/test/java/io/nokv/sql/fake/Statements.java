@@ -10,7 +10,12 @@ import java.util.regex.Pattern;
 /** What the fake can parse. */
 final class Statements {
     record Prepared(String sql, PreparedSql.Kind kind, List<Column> columns, List<Column.Type> parameters, String verb,
-            String argument) implements PreparedSql {}
+            String argument) implements PreparedSql {
+        @Override
+        public boolean isBrief() {
+            return verb.equals("get");
+        }
+    }
 
     static final List<Column> EVERY_TYPE = List.of(column("c_varchar", Column.Type.VARCHAR, 20),
             column("c_bigint", Column.Type.BIGINT, 0), column("c_integer", Column.Type.INTEGER, 0),

@@ -11,6 +11,7 @@ import io.nokv.sql.limit.SharedLimit;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
@@ -82,6 +83,53 @@ class PostgresEndpointTest {
             assertTrue(messages.getFirst().startsWith("E 42601"), messages.toString());
             c.send('P', "s", "SELECT * FROM kv", 0).send('P', "s", "SELECT * FROM kv", 0).send('S');
             assertEquals(List.of("1", "E 42P05 prepared statement \"s\" already exists", "Z I"), c.untilReady());
+        }
+    }
+
+    /** Bind, Execute and Sync of the statement "get", as one packet. */
+    private static byte[] get(String key) {
+        byte[] value = key.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(35 + value.length).put((byte) 'B').putInt(19 + value.length)
+                .put("\0get\0".getBytes(StandardCharsets.UTF_8)).putShort((short) 0).putShort((short) 1)
+                .putInt(value.length).put(value).putShort((short) 0).put((byte) 'E').putInt(9).put((byte) 0).putInt(0)
+                .put((byte) 'S').putInt(4).array();
+    }
+
+    @Test
+    void theEventLoopAnswersPointQueriesThatNeedNoWait() throws IOException {
+        try (WireClient c = connect()) {
+            c.send('Q', "INSERT INTO kv VALUES ('warm', 1); INSERT INTO kv VALUES ('cold', 2)").untilReady();
+            c.send('P', "get", "SELECT v FROM kv WHERE k = ?", 0).send('S').untilReady();
+            await(() -> endpoint.inFlight() == 0);
+            c.raw(get("warm"));
+            assertEquals(List.of("2", "D 1", "C SELECT 1", "Z I"), c.untilReady());
+            assertEquals(1, engine.queriesOnLoop.get());
+            c.raw(get("cold"));
+            assertEquals(List.of("2", "D 2", "C SELECT 1", "Z I"), c.untilReady());
+            c.send('Q', "BEGIN").untilReady();
+            await(() -> endpoint.inFlight() == 0);
+            c.raw(get("warm"));
+            assertEquals(List.of("2", "D 1", "C SELECT 1", "Z T"), c.untilReady());
+            assertEquals(1, engine.queriesOnLoop.get());
+        }
+    }
+
+    /** The event loop and flows take turns at one connection whose client does not wait for answers. */
+    @Test
+    void pipelinedAnswersKeepTheirOrder() throws IOException {
+        try (WireClient c = connect()) {
+            c.send('Q', "INSERT INTO kv VALUES ('warm', 1); INSERT INTO kv VALUES ('cold', 2)").untilReady();
+            c.send('P', "get", "SELECT v FROM kv WHERE k = ?", 0).send('S').untilReady();
+            for (int round = 0; round < 1_000; round++) {
+                int warm = 1 + round % 8;
+                c.raw(get("cold"));
+                for (int i = 0; i < warm; i++) {
+                    c.raw(get("warm"));
+                }
+                for (int i = 0; i <= warm; i++) {
+                    assertEquals(List.of("2", i == 0 ? "D 2" : "D 1", "C SELECT 1", "Z I"), c.untilReady());
+                }
+            }
         }
     }
 
@@ -205,7 +253,7 @@ class PostgresEndpointTest {
         String[] messages = {"QSELECT * FROM numbers(3)\0", "P\0SELECT v FROM kv WHERE k = ?\0\0\0",
                 "B\0\0\0\0\0\1\0\0\0\1a\0\0", "DS\0", "E\0\0\0\0\0", "S", "H", "CP\0", "QBEGIN\0", "p\0\0\0\0",
                 "QSET timezone = 'UTC'\0", "d12", "Q;;\0"};
-        byte[] body = messages[random.nextInt(messages.length)].getBytes(java.nio.charset.StandardCharsets.ISO_8859_1);
+        byte[] body = messages[random.nextInt(messages.length)].getBytes(StandardCharsets.ISO_8859_1);
         if (random.nextInt(3) == 0) {
             body[random.nextInt(body.length)] = (byte) random.nextInt(256);
         }
