@@ -7,9 +7,12 @@ import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.database.BorrowedFiles;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +24,7 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
-/** A directory with backups of one database, which share what they have in common. */
+/** A directory with backups of one database, which share what they have in common; or the same files in one tar archive. */
 public final class BackupDirectory implements AutoCloseable {
     private static final String MARK = "nokv.backup";
     private static final byte[] FORMAT = "nokv backup 1\n".getBytes(StandardCharsets.UTF_8);
@@ -49,23 +52,73 @@ public final class BackupDirectory implements AutoCloseable {
      * @param shown the root of {@code files}, for people
      */
     public static BackupDirectory openOrCreate(Vfs files, String shown) {
+        mark(files, shown);
+        return new BackupDirectory(files, shown, lock(files, LOCK, shown));
+    }
+
+    /** Whether {@code place} names an archive, and no directory. */
+    public static boolean isArchive(Path place) {
+        return place.toString().endsWith(".tar") && !Files.isDirectory(place);
+    }
+
+    /** {@link #openOrCreate(Vfs, String)} of a directory or of an archive; from an archive nothing can be removed. */
+    public static BackupDirectory openOrCreate(Path place, Clock clock) {
+        return isArchive(place)
+                ? openOrCreateArchive(new RealVfs(place.toAbsolutePath().getParent()), place.getFileName().toString(),
+                        clock, place.toString())
+                : openOrCreate(directory(place), place.toString());
+    }
+
+    static BackupDirectory openOrCreateArchive(Vfs parent, String archive, Clock clock, String shown) {
+        parent.makeDirectories("");
+        // Locked before it is read: its end must stay where it is found.
+        BackupDirectory locked = new BackupDirectory(parent, shown, lock(parent, archive, shown));
+        try {
+            TarVfs files = new TarVfs(parent, archive, clock);
+            mark(files, shown);
+            return new BackupDirectory(files, shown, locked.lock);
+        } catch (RuntimeException e) {
+            locked.close();
+            throw e;
+        }
+    }
+
+    /** {@link #open(Vfs, String)} of a directory or of an archive. CORRUPTION for an archive that is cut off. */
+    public static BackupDirectory open(Path place) {
+        if (!isArchive(place)) {
+            return open(directory(place), place.toString());
+        }
+        if (!Files.exists(place)) {
+            throw NokvException.invalid("there are no backups in " + place + ": no such file");
+        }
+        return open(new TarVfs(new RealVfs(place.toAbsolutePath().getParent()), place.getFileName().toString(), null),
+                place.toString());
+    }
+
+    private static Vfs directory(Path place) {
+        if (Files.isRegularFile(place)) {
+            throw NokvException.invalid(place + " is a file; backups are in a directory, or in a file named *.tar");
+        }
+        return new RealVfs(place);
+    }
+
+    private static void mark(Vfs files, String shown) {
         files.makeDirectories("");
         if (!files.exists(MARK)) {
             List<String> others = files.list("").stream().filter(name -> !name.startsWith(MARK)).toList();
             if (!others.isEmpty()) {
-                throw NokvException.invalid("the directory " + shown + " has something else than backups ("
+                throw NokvException.invalid(shown + " has something else than backups ("
                         + others.getFirst() + "); name an empty or a new one");
             }
             VfsIo.replace(files, "", MARK, FORMAT);
         }
         checkMark(files, shown);
         files.makeDirectories(PARTS);
-        return new BackupDirectory(files, shown, lock(files, shown));
     }
 
-    private static AutoCloseable lock(Vfs files, String shown) {
+    private static AutoCloseable lock(Vfs files, String path, String shown) {
         try {
-            return files.lock(LOCK);
+            return files.lock(path);
         } catch (NokvException e) {
             throw e.code() != FailureCode.LOCKED
                     ? e
@@ -119,7 +172,8 @@ public final class BackupDirectory implements AutoCloseable {
     public record Added(Backup backup, int newParts, long newBytes) {}
 
     /**
-     * Adds a backup of the database. What an interrupted call brought is not fetched again.
+     * Adds a backup of the database. What an interrupted call or an earlier backup brought is read and checked, and fetched again only when it
+     * is damaged: so the new backup is whole, and mends those that share the part.
      *
      * @param fetched hears of bytes as they come, and may wait
      */
@@ -154,7 +208,8 @@ public final class BackupDirectory implements AutoCloseable {
     }
 
     private boolean has(Part part) {
-        return files.exists(path(part)) && files.size(path(part)) == part.bytes();
+        return files.exists(path(part)) && files.size(path(part)) == part.bytes()
+                && checksum(part, _ -> {}) == part.checksum();
     }
 
     private void fetch(DatabaseCopy copy, DatabaseCopy.File file, Part part, LongConsumer fetched) {

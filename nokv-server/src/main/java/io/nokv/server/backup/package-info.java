@@ -11,6 +11,8 @@
  * break. Nothing has to be kept in the database between two backups. A part appears under its name when all of it is there, checked and
  * synced; a list when all of its parts are.
  *
+ * <p>A file of backups is a tar archive of the same files ({@code TarVfs}).
+ *
  * <p>Threads: each object belongs to one thread. A lock keeps other processes from changing the directory at the same time.
  */
 package io.nokv.server.backup;

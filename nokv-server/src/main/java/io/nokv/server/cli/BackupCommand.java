@@ -1,10 +1,11 @@
 package io.nokv.server.cli;
 
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.system.SystemClock;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
 import java.nio.file.Path;
@@ -19,16 +20,16 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv backup}. */
 @Command(name = "backup", description = {
-        "Adds a backup of the whole database, at one version, to a directory: of a running server with --addr, while others write, or of a "
+        "Adds a backup of the whole database, at one version, to a directory or a file: of a running server with --addr, while others write, or of a "
                 + "data directory that nobody has open.",
-        "A further backup in the same directory copies only what is new, and so does the same command after a break. Each one can be "
+        "A further backup in the same place copies only what is new, and so does the same command after a break. Each one can be "
                 + "restored by itself, with nokv restore."}, footer = {"",
                         "Example: nokv backup /backup/nokv --addr 127.0.0.1:8090 --keep 7",
                         "         nokv backup /backup/nokv --verify"})
 final class BackupCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "DIR", description = "The directory with the backups; made when it does not exist.")
+    @Parameters(paramLabel = "DIR|FILE", description = "The directory with the backups, or one file named *.tar; made when it does not exist.")
     private Path directory;
 
     @Option(names = "--keep", paramLabel = "N", description = "Then removes all backups but the newest N.")
@@ -37,10 +38,10 @@ final class BackupCommand implements Callable<Integer> {
     @Option(names = "--rate", paramLabel = "BYTES", converter = ByteSize.class, description = "Copies at most so many bytes a second: 50M; default: as fast as it goes.")
     private Long rate;
 
-    @Option(names = "--list", description = "Lists the backups in the directory instead.")
+    @Option(names = "--list", description = "Lists the backups there instead.")
     private boolean list;
 
-    @Option(names = "--verify", description = "Reads every byte of the backups in the directory instead, and ends with 1 when one is damaged.")
+    @Option(names = "--verify", description = "Reads every byte of the backups there instead, and ends with 1 when one is damaged.")
     private boolean verify;
 
     @Option(names = "--json", description = "Prints JSON.")
@@ -61,8 +62,12 @@ final class BackupCommand implements Callable<Integer> {
         if (list || verify) {
             return look();
         }
+        if (keep != null && BackupDirectory.isArchive(directory)) {
+            throw new CommandFailure(ExitCode.USAGE,
+                    "--keep needs a directory: a file only grows. Begin a new file, and delete the old one");
+        }
         try (OpenNamespace open = where.openExistingOrNode();
-                BackupDirectory backups = BackupDirectory.openOrCreate(new RealVfs(directory), directory.toString());
+                BackupDirectory backups = BackupDirectory.openOrCreate(directory, new SystemClock());
                 DatabaseCopy copy = open.namespace().copyDatabase()) {
             BackupDirectory.Added added = backups.add(copy, new SystemClock(), new Pace(rate)::took);
             int removed = keep == null ? 0 : backups.removeAllBut(keep);
@@ -99,9 +104,20 @@ final class BackupCommand implements Callable<Integer> {
                 ? new Table("name", "version", "files", "bytes", "damage")
                 : new Table("name", "version", "files", "bytes");
         boolean damaged = false;
-        try (BackupDirectory backups = BackupDirectory.open(new RealVfs(directory), directory.toString())) {
+        try (BackupDirectory backups = BackupDirectory.open(directory)) {
             for (String name : backups.names()) {
-                Backup backup = backups.find(name);
+                Backup backup;
+                try {
+                    backup = backups.find(name);
+                } catch (NokvException e) {
+                    if (!verify || e.code() != FailureCode.CORRUPTION) {
+                        throw e;
+                    }
+                    // The other backups may be whole.
+                    damaged = true;
+                    table.row(name, null, null, null, e.getMessage());
+                    continue;
+                }
                 List<Object> row = new ArrayList<>(
                         List.of(name, backup.version(), backup.parts().size(), backup.bytes()));
                 if (verify) {

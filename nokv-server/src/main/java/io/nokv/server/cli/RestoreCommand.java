@@ -1,6 +1,5 @@
 package io.nokv.server.cli;
 
-import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.backup.Restore;
@@ -25,7 +24,7 @@ import picocli.CommandLine.Parameters;
 final class RestoreCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "DIR", description = "The directory with the backups.")
+    @Parameters(paramLabel = "DIR|FILE", description = "The directory with the backups, or their file.")
     private Path directory;
 
     @Option(names = "--backup", paramLabel = "NAME", description = "Which one, as nokv backup --list names it; default: the newest.")
@@ -52,7 +51,7 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        try (BackupDirectory backups = BackupDirectory.open(new RealVfs(directory), directory.toString())) {
+        try (BackupDirectory backups = BackupDirectory.open(directory)) {
             Backup backup = backups.find(name);
             if (mount != null || path != null) {
                 return part(backups, backup);

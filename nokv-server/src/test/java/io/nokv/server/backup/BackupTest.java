@@ -1,5 +1,6 @@
 package io.nokv.server.backup;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -190,6 +192,82 @@ class BackupTest {
         refused("20200101T000000.000Z.json: the list of the backup is damaged: it is the list of the backup",
                 "--backup",
                 "20200101T000000.000Z");
+    }
+
+    @Test
+    void theNextBackupMendsAPartThatItShares() throws Exception {
+        String data = data(200);
+        String first = backup("--data", data).get("name").asText();
+        Path table = part(".sst");
+        byte[] flipped = Files.readAllBytes(table);
+        flipped[flipped.length / 2] ^= 1;
+        Files.write(table, flipped);
+        String second = backup("--data", data).get("name").asText();
+        assertEquals(restored(first), restored(second));
+
+        Files.writeString(directory.resolve("backups").resolve(first + ".json"), "{");
+        String verified = nokv("backup", directory.resolve("backups").toString(), "--verify").expect(1).out();
+        assertTrue(verified.contains(first + ".json: the list of the backup is damaged") && verified.contains(second),
+                verified);
+    }
+
+    @Test
+    void oneFileHoldsBackupsAsADirectoryDoes() throws Exception {
+        String data = data(500);
+        Path file = directory.resolve("nokv.tar");
+        String[] command = {"backup", file.toString(), "--data", data, "--json"};
+        JsonNode first = JSON.readTree(nokv(command).expect(0).out()).get(0);
+        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+        nokv("mount", "register", "later", "--data", data).expect(0);
+        JsonNode second = JSON.readTree(nokv(command).expect(0).out()).get(0);
+        assertTrue(second.get("new_bytes").asLong() < first.get("bytes").asLong() / 4, second.toString());
+        nokv("backup", file.toString(), "--verify").expect(0);
+        nokv("backup", file.toString(), "--data", data, "--keep", "1").expect(2);
+        String part = nokv("restore", file.toString(), "--path", "/sets/a", "--to", "/b", "--data", data).expect(0)
+                .out();
+        assertTrue(part.contains("500 names"), part);
+        Path whole = directory.resolve("whole");
+        nokv("restore", file.toString(), "--data", whole.toString()).expect(0);
+
+        Path unpacked = Files.createDirectory(directory.resolve("backups"));
+        Process tar = new ProcessBuilder("tar", "-xf", file.toString(), "-C", unpacked.toString())
+                .redirectErrorStream(true).start();
+        assertEquals("", new String(tar.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+        assertEquals(0, tar.waitFor());
+        assertFalse(restored(first.get("name").asText()).toString().contains("later"));
+        try (Database database = Database.open(whole, DatabaseOptions.defaults())) {
+            assertEquals(restored(second.get("name").asText()), WholeNamespace.at(database.namespace(), 0));
+        }
+    }
+
+    @Test
+    void aTornOrFlippedOrForeignFileIsRefusedAndLeftAlone() throws Exception {
+        String data = data(200);
+        Path file = directory.resolve("nokv.tar");
+        nokv("backup", file.toString(), "--data", data).expect(0);
+        byte[] whole = Files.readAllBytes(file);
+        int header = new String(whole, StandardCharsets.ISO_8859_1).indexOf(".sst") / 512 * 512;
+        byte[] inPart = whole.clone();
+        inPart[header + 600] ^= 1;
+        byte[] inHeader = whole.clone();
+        inHeader[header + 130] ^= 1;
+        refusedFile(inPart, ".sst is damaged");
+        refusedFile(inHeader, "the header behind");
+        refusedFile(Arrays.copyOf(whole, header + 700), "nokv.tar is cut off after " + (header + 700) + " bytes");
+        // Between two members, where nothing but the missing end tells.
+        refusedFile(Arrays.copyOf(whole, header), "nokv.tar is cut off");
+        for (byte[] foreign : List.of(new byte[4_096], "notes\n".repeat(200).getBytes(StandardCharsets.UTF_8))) {
+            Files.write(file, foreign);
+            assertTrue(nokv("backup", file.toString(), "--data", data).expect(1).err().contains("is no tar archive"));
+            assertArrayEquals(foreign, Files.readAllBytes(file));
+        }
+    }
+
+    private void refusedFile(byte[] content, String why) throws IOException {
+        Path file = Files.write(directory.resolve("nokv.tar"), content);
+        CapturedRun run = nokv("restore", file.toString(), "--data", directory.resolve("nothing").toString()).expect(1);
+        assertTrue(run.err().contains(why), run.err());
+        assertFalse(Files.exists(directory.resolve("nothing")));
     }
 
     private void refused(Path file, byte[] damaged, String why) throws IOException {
