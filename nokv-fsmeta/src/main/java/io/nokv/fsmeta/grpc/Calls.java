@@ -139,9 +139,12 @@ final class Calls {
     private final RpcMetrics metrics;
     private final Failures failures;
     private final SlowCalls slow;
+    private final Admission admission;
     private final int maxPageBytes;
 
-    Calls(Namespace namespace, GrpcServerOptions options, RpcMetrics metrics, Failures failures, SlowCalls slow) {
+    Calls(Namespace namespace, GrpcServerOptions options, RpcMetrics metrics, Failures failures, SlowCalls slow,
+            Admission admission) {
+        this.admission = admission;
         this.slow = slow;
         this.metrics = metrics;
         this.failures = failures;
@@ -206,10 +209,18 @@ final class Calls {
     }
 
     private <Q, R> void bind(Rpc<Q, R> rpc, Handler<Q, R> handler) {
-        Bound<Q, R> bound = new Bound<>(rpc, handler, metrics.recorder(rpc), failures, slow,
+        Bound<Q, R> bound = new Bound<>(rpc, admitted(rpc, handler), metrics.recorder(rpc), failures, slow,
                 maxPageBytes);
         all.add(bound);
         Invariant.check(byCase.put(rpc.callCase(), bound) == null, "two handlers for " + rpc);
+    }
+
+    /** Renewals are exempt: a user who is over the quota must not lose open files and locks for it. */
+    private <Q, R> Handler<Q, R> admitted(Rpc<Q, R> rpc, Handler<Q, R> handler) {
+        return admission == Admission.ALL || rpc == Rpc.RENEW_SESSION ? handler : request -> {
+            admission.admitRequest();
+            return handler.handle(request);
+        };
     }
 
     List<Bound<?, ?>> all() {

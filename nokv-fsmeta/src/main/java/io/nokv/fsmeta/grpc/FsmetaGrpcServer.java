@@ -117,6 +117,13 @@ public final class FsmetaGrpcServer implements AutoCloseable {
     /** {@link #start(Function, Authenticator, GrpcServerOptions, ServerCredentials)}, and {@code slow} hears of calls that took long. */
     public static FsmetaGrpcServer start(Function<String, Namespace> namespaces, Authenticator authenticator,
             GrpcServerOptions options, ServerCredentials credentials, SlowCalls slow) {
+        return start(namespaces, _ -> Admission.ALL, authenticator, options, credentials, slow);
+    }
+
+    /** The same, and {@code admissions} keeps each user within quotas. */
+    public static FsmetaGrpcServer start(Function<String, Namespace> namespaces,
+            Function<String, ? extends Admission> admissions, Authenticator authenticator, GrpcServerOptions options,
+            ServerCredentials credentials, SlowCalls slow) {
         RpcMetrics metrics = new RpcMetrics(new SystemClock());
         StreamRegistry streams = new StreamRegistry();
         HealthStatusManager health = new HealthStatusManager();
@@ -141,7 +148,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
                 .maxConnectionIdle(options.maxConnectionIdleMillis(), TimeUnit.MILLISECONDS)
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS).addTransportFilter(counting(metrics))
                 .addStreamTracerFactory(requests)
-                .addService(service(namespaces, authenticator, options, metrics, streams, threads, slow))
+                .addService(service(namespaces, admissions, authenticator, options, metrics, streams, threads, slow))
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance()).addService(earlierReflection());
         if (options.maxConnectionAgeMillis() > 0) {
@@ -169,9 +176,9 @@ public final class FsmetaGrpcServer implements AutoCloseable {
     }
 
     /** Takes each call to the handler of its user. */
-    private static ServerServiceDefinition service(Function<String, Namespace> namespaces, Authenticator authenticator,
-            GrpcServerOptions options, RpcMetrics metrics, StreamRegistry streams, CallThreads threads,
-            SlowCalls slow) {
+    private static ServerServiceDefinition service(Function<String, Namespace> namespaces,
+            Function<String, ? extends Admission> admissions, Authenticator authenticator, GrpcServerOptions options,
+            RpcMetrics metrics, StreamRegistry streams, CallThreads threads, SlowCalls slow) {
         Failures failures = new Failures(new SystemEntropy());
         AnswerMemory answers = new AnswerMemory(options.maxAnswersBytes());
         Map<String, ServerServiceDefinition> users = new ConcurrentHashMap<>();
@@ -183,7 +190,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
                 return known != null
                         ? known
                         : users.computeIfAbsent(user, name -> service(namespaces.apply(name), options, metrics, streams,
-                                threads, failures, answers, slow));
+                                threads, failures, answers, slow, admissions.apply(name)));
             }, threads, failures);
         }
         return service.build();
@@ -205,8 +212,9 @@ public final class FsmetaGrpcServer implements AutoCloseable {
 
     /** All calls for one user. */
     static ServerServiceDefinition service(Namespace namespace, GrpcServerOptions options, RpcMetrics metrics,
-            StreamRegistry streams, CallThreads threads, Failures failures, AnswerMemory answers, SlowCalls slow) {
-        Calls calls = new Calls(namespace, options, metrics, failures, slow);
+            StreamRegistry streams, CallThreads threads, Failures failures, AnswerMemory answers, SlowCalls slow,
+            Admission admission) {
+        Calls calls = new Calls(namespace, options, metrics, failures, slow, admission);
         ServerServiceDefinition.Builder service = ServerServiceDefinition
                 .builder(FSMetadataGrpc.getServiceDescriptor());
         for (Calls.Bound<?, ?> bound : calls.all()) {
@@ -215,20 +223,20 @@ public final class FsmetaGrpcServer implements AutoCloseable {
         service.addMethod(Rpc.PIPELINE.method(), new PipelineHandler(calls, metrics, streams, threads,
                 answers, options.maxPipelineCallsInFlight(), options.maxRequestsInFlight(), options.maxRequestBytes()));
         Watches watches = new Watches(namespace, metrics, metrics.recorder(Rpc.WATCH_SUBTREE), failures, streams,
-                threads, options.maxWatches());
+                threads, options.maxWatches(), admission);
         service.addMethod(Rpc.WATCH_SUBTREE.method(), (call, _) -> WatchStream.start(watches, call));
         service.addMethod(Rpc.WATCH.method(), (call, _) -> ManyWatches.start(watches, call));
         AnswerStream.Method<SnapshotDiffRequest, SnapshotDiffResponse> diff = new AnswerStream.Method<>(
-                Rpc.SNAPSHOT_DIFF, new SnapshotDiffs(namespace), metrics.recorder(Rpc.SNAPSHOT_DIFF), failures, streams,
-                threads);
+                Rpc.SNAPSHOT_DIFF, admitted(admission, new SnapshotDiffs(namespace)),
+                metrics.recorder(Rpc.SNAPSHOT_DIFF), failures, streams, threads);
         service.addMethod(Rpc.SNAPSHOT_DIFF.method(), (call, _) -> diff.start(call));
         AnswerStream.Method<RestoreSubtreeRequest, RestoreSubtreeResponse> restore = new AnswerStream.Method<>(
-                Rpc.RESTORE_SUBTREE, new Restorations(namespace), metrics.recorder(Rpc.RESTORE_SUBTREE), failures,
-                streams, threads);
+                Rpc.RESTORE_SUBTREE, admitted(admission, new Restorations(namespace)),
+                metrics.recorder(Rpc.RESTORE_SUBTREE), failures, streams, threads);
         service.addMethod(Rpc.RESTORE_SUBTREE.method(), (call, _) -> restore.start(call));
         AnswerStream.Method<CloneSubtreeRequest, CloneSubtreeResponse> clone = new AnswerStream.Method<>(
-                Rpc.CLONE_SUBTREE, new Clones(namespace), metrics.recorder(Rpc.CLONE_SUBTREE), failures, streams,
-                threads);
+                Rpc.CLONE_SUBTREE, admitted(admission, new Clones(namespace)), metrics.recorder(Rpc.CLONE_SUBTREE),
+                failures, streams, threads);
         service.addMethod(Rpc.CLONE_SUBTREE.method(), (call, _) -> clone.start(call));
         AnswerStream.Method<CheckUsageRequest, CheckUsageResponse> check = new AnswerStream.Method<>(Rpc.CHECK_USAGE,
                 new UsageChecks(namespace), metrics.recorder(Rpc.CHECK_USAGE), failures, streams, threads);
@@ -236,6 +244,13 @@ public final class FsmetaGrpcServer implements AutoCloseable {
         service.addMethod(Rpc.COPY_DATABASE.method(),
                 new CopyHandler(namespace, metrics.recorder(Rpc.COPY_DATABASE), failures, streams, threads));
         return service.build();
+    }
+
+    private static <Q, R> AnswerStream.Source<Q, R> admitted(Admission admission, AnswerStream.Source<Q, R> source) {
+        return (request, to) -> {
+            admission.admitRequest();
+            source.answer(request, to);
+        };
     }
 
     private static <Q, R> void addUnary(ServerServiceDefinition.Builder service, Calls.Bound<Q, R> bound,

@@ -19,7 +19,8 @@ public final class PassedCalls implements AutoCloseable {
     private PassedCalls(Namespace namespace, GrpcServerOptions options) {
         threads = CallThreads.start(new RequestMemory(options.maxLargeRequestsBytes()));
         service = FsmetaGrpcServer.service(namespace, options, new RpcMetrics(new SystemClock()), streams, threads,
-                new Failures(new SystemEntropy()), new AnswerMemory(options.maxAnswersBytes()), SlowCalls.NONE);
+                new Failures(new SystemEntropy()), new AnswerMemory(options.maxAnswersBytes()), SlowCalls.NONE,
+                Admission.ALL);
     }
 
     /** Calls of {@code namespace}; of the options the limits count. */

@@ -92,8 +92,10 @@ final class WatchDelivery implements StreamRegistry.Stream {
                 throw new NamespaceException(Reason.OVERLOADED,
                         "the server has " + server.maxWatches() + " watches already");
             }
-            server.streams().add(this);
-            failure = deliver();
+            try (Admission.Slot _ = server.admission().admitWatch()) {
+                server.streams().add(this);
+                failure = deliver();
+            }
         } catch (Throwable t) {
             failure = server.failures().of(Rpc.WATCH_SUBTREE.name(), t);
         } finally {

@@ -32,11 +32,11 @@ class LateCallsTest {
     private final StreamRegistry streams = new StreamRegistry();
     private final RecordingNamespace namespace = new RecordingNamespace();
     private final Calls calls = new Calls(namespace, GrpcServerOptions.defaults(), metrics, failures,
-            SlowCalls.NONE);
+            SlowCalls.NONE, Admission.ALL);
     private final CallThreads gone = new CallThreads(closed(), closed(), new RequestMemory(1_000));
     private final Watches watches = new Watches(namespace, metrics, metrics.recorder(Rpc.WATCH_SUBTREE), failures,
             streams,
-            gone, 10);
+            gone, 10, Admission.ALL);
     private final AnswerMemory answers = new AnswerMemory(1_000);
 
     private static ExecutorService closed() {

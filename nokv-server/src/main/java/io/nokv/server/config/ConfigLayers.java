@@ -38,6 +38,7 @@ public final class ConfigLayers {
     public static final String DEFAULT = "default";
 
     private static final long MAX_BYTES = 1 << 20;
+    private static final String QUOTAS_BY_NAME = "users.byName";
 
     private static final JsonMapper JSON = JsonMapper
             .builder(JsonFactory.builder()
@@ -178,6 +179,8 @@ public final class ConfigLayers {
             JsonNode taken = value;
             if (bounds != null) {
                 taken = LongNode.valueOf(bounds.of(amount(bounds, value)));
+            } else if (field.equals(QUOTAS_BY_NAME)) {
+                taken = quotasByName(value);
             } else {
                 JSON.readerFor(JSON.constructType(declared.getGenericType())).readValue(value);
             }
@@ -189,6 +192,29 @@ public final class ConfigLayers {
             incomplete.add(field.split("\\.")[0]);
             problems.add(place + "field \"" + field + "\" must be " + form(declared.getType()));
         }
+    }
+
+    /** The quotas of single users have the units and bounds of those of all users. */
+    private static JsonNode quotasByName(JsonNode users) {
+        if (!users.isObject() || !users.valueStream().allMatch(JsonNode::isObject)) {
+            throw new ConfigException("field \"" + QUOTAS_BY_NAME
+                    + "\" must be an object with an object for each user: {\"ada\": {\"maxConnections\": 5}}");
+        }
+        ObjectNode checked = JSON.createObjectNode();
+        users.properties().forEach(user -> user.getValue().properties().forEach(quota -> {
+            String field = QUOTAS_BY_NAME + "." + user.getKey() + "." + quota.getKey();
+            Bounds ofAll = Schema.bounds("users." + quota.getKey());
+            if (ofAll == null) {
+                throw new ConfigException(
+                        "unknown field \"" + field + "\"" + Schema.suggestion("users." + quota.getKey()));
+            }
+            if (!quota.getValue().isNull()) {
+                Bounds bounds = new Bounds(field, 0, ofAll.least(), ofAll.most());
+                checked.withObjectProperty(user.getKey()).put(quota.getKey(),
+                        bounds.of(amount(bounds, quota.getValue())));
+            }
+        }));
+        return checked;
     }
 
     private static Long amount(Bounds bounds, JsonNode value) {

@@ -29,13 +29,14 @@ import java.util.List;
  * @param adminPasswordFile with the password of the user "admin", who is made when there is no user
  * @param insecure whether others than this machine may connect without TLS and without users
  * @param log what the log of a server has
+ * @param users what each user may use of the server
  */
 public record NokvConfig(String data, StoreSection store, String mount, Long memoryBytes, Long retentionMillis,
         Long trashMillis,
         EngineSection engine,
         String listen, JdbcSection jdbc, PostgresSection postgres, GrpcSection grpc, HttpSection http,
         ClusterSection cluster, TlsSection tls,
-        String adminPasswordFile, Boolean insecure, LogSection log) {
+        String adminPasswordFile, Boolean insecure, LogSection log, UsersSection users) {
     static final Bounds MEMORY_BYTES = new Bounds("memoryBytes", 0, 512L << 20, 1L << 40);
     static final Bounds RETENTION_MILLIS = new Bounds("retentionMillis", KvOptions.defaults().retentionMillis(), 60_000,
             365 * 86_400_000L);
@@ -61,6 +62,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
         adminPasswordFile = adminPasswordFile == null ? "" : adminPasswordFile;
         insecure = insecure != null && insecure;
         log = log == null ? new LogSection(null, null, null, null) : log;
+        users = users == null ? UsersSection.none() : users;
         if (store.isElsewhere() && !cluster.isAlone()) {
             throw new ConfigException("field \"store.url\" excludes a cluster: the database that it names replicates"
                     + " the rows itself, and further servers on it stand by");
@@ -73,8 +75,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
 
     public static NokvConfig defaults() {
         return new NokvConfig(null, null, null, null, null, null, null, null, null, null, null, null, null, null, null,
-                null,
-                null);
+                null, null, null);
     }
 
     /** The same with what the command line says; null leaves a value alone. ConfigException. */
@@ -84,14 +85,14 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                 jdbcPort == null ? jdbc : jdbc.withPort(jdbcPort),
                 postgres, grpcPort == null ? grpc : grpc.withPort(grpcPort),
                 httpPort == null ? http : new HttpSection(httpPort, http.mountNames()), cluster, tls, adminPasswordFile,
-                insecure, log);
+                insecure, log, users);
     }
 
     /** The same with another port for clients of PostgreSQL. ConfigException. */
     public NokvConfig withPostgresPort(int port) {
         return new NokvConfig(data, store, mount, memoryBytes, retentionMillis, trashMillis, engine, listen, jdbc,
                 new PostgresSection(port, postgres.replicaPort()), grpc, http, cluster, tls, adminPasswordFile,
-                insecure, log);
+                insecure, log, users);
     }
 
     /** The same as a node of a cluster. */
@@ -100,7 +101,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                 postgres,
                 grpc, http, as,
                 tls,
-                adminPasswordFile, insecure, log);
+                adminPasswordFile, insecure, log, users);
     }
 
     /** The same with other certificates. */
@@ -110,7 +111,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                 grpc, http,
                 cluster,
                 other, adminPasswordFile,
-                insecure, log);
+                insecure, log, users);
     }
 
     /** The same with a password for the first user. */
@@ -119,7 +120,13 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                 postgres,
                 grpc, http,
                 cluster, tls,
-                file, insecure, log);
+                file, insecure, log, users);
+    }
+
+    /** The same with other quotas of users. */
+    public NokvConfig withUsers(UsersSection quotas) {
+        return new NokvConfig(data, store, mount, memoryBytes, retentionMillis, trashMillis, engine, listen, jdbc,
+                postgres, grpc, http, cluster, tls, adminPasswordFile, insecure, log, quotas);
     }
 
     /** The same, open to others or not. */
@@ -128,7 +135,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                 postgres,
                 grpc, http,
                 cluster, tls,
-                adminPasswordFile, allowed, log);
+                adminPasswordFile, allowed, log, users);
     }
 
     /**
@@ -239,7 +246,9 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                 PostgresSection.PORT, PostgresSection.REPLICA_PORT,
                 GrpcSection.PORT,
                 GrpcSection.MAX_MESSAGE_BYTES, GrpcSection.MAX_CALLS_PER_CONNECTION, GrpcSection.REPLICA_PORT,
-                HttpSection.PORT, LogSection.SLOW_MILLIS, ClusterSection.REPLACE_AFTER_MILLIS);
+                HttpSection.PORT, LogSection.SLOW_MILLIS, ClusterSection.REPLACE_AFTER_MILLIS,
+                UsersSection.MAX_CONNECTIONS, UsersSection.MAX_REQUESTS_PER_SECOND, UsersSection.MAX_WATCHES,
+                UsersSection.MAX_STATEMENT_MILLIS);
     }
 
     private static String text(String field, String value, String whenAbsent) {

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.grpc.FsmetaGrpcServer;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.fsmeta.grpc.RpcStats;
 import io.nokv.server.access.Logins;
+import io.nokv.server.access.UserQuotas;
 import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.console.ConsoleClients;
@@ -44,6 +45,7 @@ public final class ClientServers {
     private SlowOperations slow;
     private AccessControl access;
     private Logins logins;
+    private UserQuotas quotas;
     /** Null in a dedicated store, as the next two. */
     private FsmetaGrpcServer grpc;
     private AvaticaEndpoint jdbc;
@@ -75,6 +77,8 @@ public final class ClientServers {
         slow = SlowOperations.start(config.log().slowMillis(), database.namespace());
         access = new AccessControl(database.namespace(), !Exposure.needsUsers(config));
         logins = new Logins(access, database.namespace().users());
+        quotas = new UserQuotas(config.users(), access::isAdministrator, database.ports().clock(),
+                database.ports().scheduler()::pause);
         SqlEngine sql = database.sqlForClients(access);
         running = new Statements(sql, config.log().slowMillis());
         if (!config.cluster().isStore()) {
@@ -89,7 +93,7 @@ public final class ClientServers {
                 .maxLargeRequestsBytes(Math.max(heap / 8, 2L * config.grpc().maxMessageBytes()))
                 .maxAnswersBytes(heap / 8)
                 .maxCallsPerConnection(config.grpc().maxCallsPerConnection()).build();
-        grpc = FsmetaGrpcServer.start(access::as, logins, grpcOptions,
+        grpc = FsmetaGrpcServer.start(access::as, quotas::of, logins, grpcOptions,
                 tls == null ? InsecureServerCredentials.create() : tls.grpc(), slow.calls());
 
         EndpointOptions defaults = EndpointOptions.defaults();
@@ -103,7 +107,7 @@ public final class ClientServers {
                 .withBegunTransactions(BegunTransactions.in(database.ports().vfs()));
         MetaOptions metaOptions = metaDefaults.withLimits(config.jdbc().maxConnections(),
                 metaDefaults.maxStatementsPerConnection(), metaDefaults.maxCursorsPerConnection());
-        SqlEngine sql = new ObservedSqlEngine(ofClients, running, this::ended);
+        SqlEngine sql = new ObservedSqlEngine(ofClients, running, quotas, this::ended);
         jdbc = AvaticaEndpoint.start(sql, metaOptions, jdbcOptions, logins, database.ports().clock(),
                 database.ports().scheduler());
         PostgresOptions postgresOptions = PostgresOptions.defaults().withDefaultMount(config.mount())
@@ -186,7 +190,7 @@ public final class ClientServers {
     public String metrics(boolean mounts) {
         String ofClients = areListening()
                 ? RpcMetricsText.of(grpc.metrics())
-                        + statements.text(jdbc.connectionCount() + postgres.connectionCount())
+                        + statements.text(jdbc.connectionCount() + postgres.connectionCount()) + quotas.metrics()
                 : "";
         return ofClients + (mounts ? ofMounts() : "");
     }

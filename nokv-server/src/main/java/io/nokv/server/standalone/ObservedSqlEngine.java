@@ -1,6 +1,9 @@
 package io.nokv.server.standalone;
 
 import io.nokv.base.system.WaitFree;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.grpc.Admission;
+import io.nokv.server.access.UserQuotas;
 import io.nokv.server.console.Statements;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
@@ -8,10 +11,12 @@ import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.error.SqlErrors;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
 
-/** The same engine, whose statements an observer hears of when they end. Thread-safe. */
+/** The same engine, which keeps users within their quotas and tells an observer of statements that end. Thread-safe. */
 final class ObservedSqlEngine implements SqlEngine {
     /** Hears of a statement on the thread that ran it: it returns at once. */
     @FunctionalInterface
@@ -25,18 +30,32 @@ final class ObservedSqlEngine implements SqlEngine {
 
     private final SqlEngine engine;
     private final Statements statements;
+    private final UserQuotas quotas;
     private final Observer observer;
 
     /** @param statements for those that run */
-    ObservedSqlEngine(SqlEngine engine, Statements statements, Observer observer) {
+    ObservedSqlEngine(SqlEngine engine, Statements statements, UserQuotas quotas, Observer observer) {
         this.engine = engine;
         this.statements = statements;
+        this.quotas = quotas;
         this.observer = observer;
     }
 
     @Override
     public SqlSession open(SessionOptions options) {
-        return new Session(engine.open(options), options);
+        UserQuotas.Account account = quotas.of(options.principal());
+        Admission.Slot slot;
+        try {
+            slot = account.admitConnection();
+        } catch (NamespaceException e) {
+            throw SqlErrors.of(e);
+        }
+        try {
+            return new Session(engine.open(options), options, account, slot);
+        } catch (RuntimeException | Error e) {
+            slot.close();
+            throw e;
+        }
     }
 
     @Override
@@ -53,10 +72,28 @@ final class ObservedSqlEngine implements SqlEngine {
     private final class Session implements SqlSession {
         private final SqlSession session;
         private final SessionOptions options;
+        private final UserQuotas.Account account;
+        /** Null once the session is closed. */
+        private final AtomicReference<Admission.Slot> slot;
 
-        Session(SqlSession session, SessionOptions options) {
+        Session(SqlSession session, SessionOptions options, UserQuotas.Account account, Admission.Slot slot) {
             this.session = session;
             this.options = options;
+            this.account = account;
+            this.slot = new AtomicReference<>(slot);
+        }
+
+        /** Waits for the user's turn and returns the statement's time limit. A transaction can always be ended. */
+        private long admit(PreparedSql statement, long timeoutMillis) {
+            if (statement.kind() == PreparedSql.Kind.CONTROL) {
+                return timeoutMillis;
+            }
+            try {
+                account.admitRequest();
+                return account.timeoutMillis(timeoutMillis);
+            } catch (NamespaceException e) {
+                throw SqlErrors.of(e);
+            }
         }
 
         @Override
@@ -80,7 +117,7 @@ final class ObservedSqlEngine implements SqlEngine {
                     : statements.begin(statement.sql(), options, this, () -> session.cancel(statementId));
             SqlResult result;
             try {
-                result = session.execute(statement, parameters, statementId, maxRows, timeoutMillis);
+                result = session.execute(statement, parameters, statementId, maxRows, admit(statement, timeoutMillis));
             } catch (SqlFailure e) {
                 statements.end(running);
                 observer.ended(statement.sql(), options, System.nanoTime() - start, e);
@@ -105,7 +142,7 @@ final class ObservedSqlEngine implements SqlEngine {
                     () -> session.cancel(statementId));
             SqlFailure failure = null;
             try {
-                return session.executeBatch(statement, rows, statementId, timeoutMillis);
+                return session.executeBatch(statement, rows, statementId, admit(statement, timeoutMillis));
             } catch (SqlFailure e) {
                 failure = e;
                 throw e;
@@ -197,8 +234,10 @@ final class ObservedSqlEngine implements SqlEngine {
 
         @Override
         public void close() {
-            statements.endAll(this);
-            session.close();
+            try (Admission.Slot _ = slot.getAndSet(null)) {
+                statements.endAll(this);
+                session.close();
+            }
         }
     }
 

@@ -158,6 +158,21 @@ class ConfigFileTest {
     }
 
     @Test
+    void quotasOfSingleUsersHaveUnitsAndBounds() throws Exception {
+        write("c.json", """
+                {"users": {"maxConnections": 7, "maxWatches": 3,
+                  "byName": {"a.b": {"maxStatementMillis": "10 s", "maxWatches": 0}}}}""");
+        UsersSection users = ConfigFile.find(directory.resolve("c.json"), directory).users();
+        assertEquals(new UsersSection.Quota(7, 0, 0, 10_000), users.of("a.b"));
+        assertEquals(new UsersSection.Quota(7, 0, 3, 0), users.of("other"));
+        refused("{\"users\": {\"byName\": {\"ada\": {\"maxWatches\": -1}}}}",
+                "field \"users.byName.ada.maxWatches\" is -1 and must be between 0 and 10000");
+        refused("{\"users\": {\"byName\": {\"ada\": {\"maxWatchs\": 1}}}}",
+                "unknown field \"users.byName.ada.maxWatchs\"; did you mean \"maxWatches\"?");
+        refused("{\"users\": {\"byName\": {\"ada\": 5}}}", "must be an object with an object for each user");
+    }
+
+    @Test
     void aTextThatIsEmptyIsNoText() throws Exception {
         for (String field : List.of("data", "mount", "listen")) {
             refused("{\"" + field + "\": \" \"}", "field \"" + field + "\" is empty");
