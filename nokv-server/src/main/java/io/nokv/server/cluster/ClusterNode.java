@@ -60,6 +60,7 @@ import io.nokv.server.metrics.StoreMetrics;
 import io.nokv.server.posix.ThreadPriority;
 import io.nokv.server.standalone.ClientServers;
 import io.nokv.server.tls.ServerTls;
+import io.nokv.sql.api.Topology;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -456,6 +457,11 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         @Override
         public NodesPage nodes() {
             return MembersPage.of(membership.id(), service.members(false), nodes);
+        }
+
+        @Override
+        public List<Topology.Region> regions() {
+            return regions.topology().regions();
         }
 
         @Override

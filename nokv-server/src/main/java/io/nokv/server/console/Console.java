@@ -3,6 +3,7 @@ package io.nokv.server.console;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -168,14 +169,25 @@ public final class Console implements Pages, AutoCloseable {
             case "past" ->
                 json(PastPage.of(visitor.namespace(), host.config().retentionMillis(), visitor.administrates(),
                         visitor.known().holds().get(), host.store()));
-            case "nodes" -> {
-                visitor.known();
-                yield json(host.nodes());
-            }
+            case "nodes" -> json(nodes(visitor));
             case "space" -> json(summing(() -> space(request.query(), visitor)));
             case "files" -> json(summing(() -> files(request.query(), visitor.namespace())));
             default -> HttpAnswer.text(404, "there is no such answer");
         };
+    }
+
+    private NodesPage nodes(Visitor visitor) {
+        visitor.known();
+        NodesPage page = host.nodes();
+        if (page == null || !page.serves() || !visitor.administrates()) {
+            return page;
+        }
+        try {
+            return page.withRegions(host.regions());
+        } catch (NokvException | NamespaceException _) {
+            // The names of the mounts need a leader, and the nodes are wanted most when there is none.
+            return page;
+        }
     }
 
     /** @param slowMillis what takes longer is kept; 0: nothing */

@@ -3,6 +3,7 @@ package io.nokv.server.console;
 import io.nokv.lsm.EngineStats;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.doctor.Finding;
+import io.nokv.sql.api.Topology;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -26,4 +27,9 @@ public interface ConsoleHost {
 
     /** Null for a server that works alone. May ask the other nodes, and wait for seconds. */
     NodesPage nodes();
+
+    /** Those of a cluster, as this node knows them. */
+    default List<Topology.Region> regions() {
+        return List.of();
+    }
 }

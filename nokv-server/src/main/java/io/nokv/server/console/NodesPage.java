@@ -1,14 +1,24 @@
 package io.nokv.server.console;
 
+import io.nokv.sql.api.Topology;
 import java.util.List;
 
 /**
- * The nodes of a cluster.
+ * The nodes and regions of a cluster.
  *
  * @param self the node that tells
  * @param summary a sentence on what may fail
+ * @param regions null while no node leads, and for a user who is no administrator: they have the names of all mounts
  */
-public record NodesPage(long self, boolean serves, String summary, List<Node> nodes) {
+public record NodesPage(long self, boolean serves, String summary, List<Node> nodes, List<Topology.Region> regions) {
+    public NodesPage(long self, boolean serves, String summary, List<Node> nodes) {
+        this(self, serves, summary, nodes, null);
+    }
+
+    NodesPage withRegions(List<Topology.Region> all) {
+        return new NodesPage(self, serves, summary, nodes, all);
+    }
+
     /**
      * @param address where the other nodes reach it
      * @param http where its console is; null when it does not answer, as for all numbers of its own

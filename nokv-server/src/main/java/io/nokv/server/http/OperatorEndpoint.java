@@ -19,10 +19,12 @@ import io.nokv.fsmeta.api.CommonName;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLParameters;
@@ -139,8 +141,10 @@ public final class OperatorEndpoint implements AutoCloseable {
             try {
                 answer = answer(exchange);
             } catch (RuntimeException e) {
-                LOG.log(Level.WARNING, "answering " + exchange.getRequestURI().getPath() + " failed", e);
-                answer = HttpAnswer.text(500, "failed; the log of the server says why");
+                String incident = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+                LOG.log(Level.ERROR,
+                        "incident " + incident + ": answering " + exchange.getRequestURI().getPath() + " failed", e);
+                answer = HttpAnswer.text(500, "internal error; the server's log says more under incident " + incident);
             }
             exchange.getResponseHeaders().set("Content-Type", answer.type());
             exchange.getResponseHeaders().set("Cache-Control", "no-store");

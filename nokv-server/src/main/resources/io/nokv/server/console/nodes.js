@@ -1,9 +1,10 @@
-// The nodes of a cluster: who leads, how far each is, its disk.
+// The nodes of a cluster: who leads, how far each is, its disk; and its regions.
 
-import { el, follow, meter } from './page.js';
+import { el, follow, meter, table } from './page.js';
 import { bytes, count, shown, time } from './text.js';
 
 const AGAIN_MILLIS = 5000;
+const MOST_MOUNTS = 8;
 
 function fact(name, ...value) {
   return el('div', {}, el('dt', {}, name), el('dd', {}, ...value));
@@ -29,10 +30,19 @@ function card(node, self) {
       node.disk_size === null ? null : fact('Disk', `${bytes(node.disk_free)} free of ${bytes(node.disk_size)}`, meter([['others', used]], node.disk_size))));
 }
 
+function regionTable(regions) {
+  const mounts = (names) => names.slice(0, MOST_MOUNTS).map(shown).join(', ')
+    + (names.length > MOST_MOUNTS ? ` and ${count(names.length - MOST_MOUNTS)} more` : '');
+  return [el('h2', {}, 'Regions'), table(['Region', 'Mounts', 'Leader', 'Replicas', 'Term'], regions.map((region) => [
+    String(region.id), mounts(region.mounts), region.leader === null ? 'none' : `Node ${region.leader}`, region.nodes.join(', '),
+    count(region.term ?? 0)]))];
+}
+
 export async function nodes(page, _, signal) {
   const failure = el('p', { class: 'tight', role: 'alert' });
   const summary = el('p', { role: 'status' });
   const list = el('ul', { class: 'nodes' });
+  const regions = el('section', { class: 'card regions', hidden: true });
   const draw = (answer) => {
     if (answer === null) {
       summary.textContent = 'This server works alone. A cluster of three goes on when one machine fails: nokv cluster begin makes this server its first node.';
@@ -44,9 +54,11 @@ export async function nodes(page, _, signal) {
     if (!list.contains(document.activeElement)) {
       list.replaceChildren(...answer.nodes.map((node) => card(node, answer.self)));
     }
+    regions.hidden = !answer.regions;
+    regions.replaceChildren(...(answer.regions ? regionTable(answer.regions) : []));
   };
   await follow('nodes', AGAIN_MILLIS, signal, draw, (error) => {
     failure.textContent = error ? error.message : '';
   });
-  page.append(el('h1', {}, 'Nodes'), failure, summary, list);
+  page.append(el('h1', {}, 'Nodes'), failure, summary, list, regions);
 }

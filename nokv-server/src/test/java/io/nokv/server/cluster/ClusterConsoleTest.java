@@ -19,6 +19,9 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -71,6 +74,15 @@ class ClusterConsoleTest {
             assertEquals(List.of("follows", "follows", "leads"), states(page));
             assertEquals("The cluster serves. 1 more of its nodes may fail.", page.get("summary").asText());
             assertTrue(page.at("/nodes/0/disk_size").asLong() > page.at("/nodes/0/disk_free").asLong());
+            assertEquals("[\"default\"] [1,2,3]", page.at("/regions/0/mounts") + " " + page.at("/regions/0/nodes"));
+            try (Connection admin = DriverManager
+                    .getConnection("jdbc:nokv://" + follower.jdbcAddress() + "/default?user=admin&password=secret");
+                    Statement statement = admin.createStatement()) {
+                statement.execute("CREATE USER ada PASSWORD 'p'");
+            }
+            HttpResponse<String> ofAda = ask(follower, "ada:p", "nodes");
+            assertEquals(200, ofAda.statusCode(), ofAda.body());
+            assertFalse(ofAda.body().contains("default"), ofAda.body());
 
             cluster.stop(cluster.leader());
             cluster.stop(cluster.leader());

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.server.cluster.TestCluster;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
 import java.nio.file.Path;
@@ -159,6 +160,20 @@ class ConsoleBrowserTest {
         assertEquals(List.of(), browser.complaints());
     }
 
+    @Test
+    void aClusterShowsItsNodesAndRegionsOnAPhone() throws Exception {
+        try (TestCluster cluster = new TestCluster(directory.resolve("cluster"))) {
+            int leader = cluster.leader();
+            browser.look(360, 740, "light");
+            browser.open("http://" + cluster.node(leader).httpAddress() + "/console/#nodes");
+            browser.await(".node", "Node 3");
+            browser.await(".regions td", "default");
+            browser.await(".regions td", "1, 2, 3");
+            assertEquals(360, browser.value("document.documentElement.scrollWidth").asInt());
+            assertEquals(List.of(), browser.complaints());
+        }
+    }
+
     /** Prints how long each page takes, the first time and again. */
     @Test
     @Tag("slow")
@@ -176,8 +191,10 @@ class ConsoleBrowserTest {
                 client.transact(steps, null);
             });
         }
+        long opened = System.nanoTime();
         browser.open("http://" + server.httpAddress());
         browser.await(".health", "Ready");
+        System.out.println("console: the first page after " + (System.nanoTime() - opened) / 1_000_000 + " ms");
         for (int round = 0; round < 2; round++) {
             timed("nav a", "Space", ".big", "1,000,000 files");
             timed("a.tile", "project-0", ".big", "25,000 files");

@@ -98,7 +98,7 @@ class OperatorEndpointTest {
     void aBrokenGroupIsAnErrorWithoutDetails() throws Exception {
         notReady.set("broken");
         String text = get("/debug/vars", 500);
-        assertTrue(!text.contains("secret"), text);
+        assertTrue(!text.contains("secret") && text.matches("(?s).* incident [0-9a-f]{16}\\s*"), text);
     }
 
     private String get(String path, int status) throws Exception {
