@@ -2,14 +2,17 @@ package io.nokv.server.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.nokv.server.Programs;
+import io.nokv.server.Programs.Ended;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -17,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The programs in {@code docs/connect.md} that are not in Java run as they stand there, where their interpreters and libraries are installed. */
 class SnippetsTest {
+    private static final String DEBIAN_PLUGIN = "/usr/bin/grpc_python_plugin";
+
     @TempDir
     Path directory;
 
@@ -29,21 +34,8 @@ class SnippetsTest {
         return block.group(1);
     }
 
-    private record Ended(int code, String out) {}
-
-    private Ended run(List<String> command) throws IOException, InterruptedException {
-        Path out = directory.resolve("out");
-        try {
-            ProcessBuilder builder = new ProcessBuilder(command).directory(Page.root().toFile())
-                    .redirectErrorStream(true).redirectOutput(out.toFile());
-            builder.environment().put("PYTHONPATH", directory.toString());
-            builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
-            int code = builder.start().waitFor();
-            return new Ended(code, Files.readString(out));
-        } catch (IOException e) {
-            // There is no such program.
-            return new Ended(127, e.toString());
-        }
+    private Ended run(String... command) throws InterruptedException {
+        return Programs.run(Map.of("PYTHONPATH", directory.toString()), command);
     }
 
     /** Runs {@code program}, whose server is one of its own. */
@@ -53,27 +45,30 @@ class SnippetsTest {
             assertTrue(program.contains("localhost:8090"));
             Path written = Files.writeString(directory.resolve(file),
                     program.replace("localhost:8090", server.grpcAddress()));
-            Ended ended = run(List.of(interpreter, written.toString()));
-            assertEquals(0, ended.code, ended.out);
-            return ended.out;
+            Ended ended = run(interpreter, written.toString());
+            assertEquals(0, ended.code(), ended.out());
+            return ended.out();
         }
     }
 
     @Test
     void python() throws Exception {
-        Ended there = run(List.of("python3", "-c", "import grpc, grpc_tools"));
-        assumeTrue(there.code == 0, "no grpcio for python3");
-        Ended generated = run(List.of("python3", "-m", "grpc_tools.protoc", "-I", "nokv-proto/src/main/proto",
-                "--python_out=" + directory, "--grpc_python_out=" + directory, "nokv/fsmeta/v1/fsmeta.proto"));
-        assertEquals(0, generated.code, generated.out);
-        assertEquals("b'runs' 0\n", against(snippet("python"), "python3", "snippet.py"));
+        boolean ofDebian = Files.isExecutable(Path.of(DEBIAN_PLUGIN));
+        String python = Programs.python(ofDebian ? "grpc, google.protobuf" : "grpc, grpc_tools");
+        List<String> command = new ArrayList<>(ofDebian
+                ? List.of("protoc", "--plugin=protoc-gen-grpc_python=" + DEBIAN_PLUGIN)
+                : List.of(python, "-m", "grpc_tools.protoc"));
+        command.addAll(List.of("-I", "nokv-proto/src/main/proto", "--python_out=" + directory,
+                "--grpc_python_out=" + directory, "nokv/fsmeta/v1/fsmeta.proto"));
+        Ended generated = run(command.toArray(String[]::new));
+        assertEquals(0, generated.code(), generated.out());
+        assertEquals("b'runs' 0\n", against(snippet("python"), python, "snippet.py"));
     }
 
-    /** NODE_PATH says where the libraries are. */
     @Test
     void node() throws Exception {
-        Ended there = run(List.of("node", "-e", "require('@grpc/grpc-js'); require('@grpc/proto-loader')"));
-        assumeTrue(there.code == 0, "no @grpc/grpc-js for node");
+        Programs.require("Node.js with @grpc/grpc-js", "node", "-e",
+                "require('@grpc/grpc-js'); require('@grpc/proto-loader')");
         assertEquals("ALREADY_EXISTS\n", against(snippet("js"), "node", "snippet.js"));
     }
 }
