@@ -1,0 +1,49 @@
+package io.nokv.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.config.ClusterSection;
+import io.nokv.server.config.NokvConfig;
+import io.nokv.server.database.DataDirectoryRecipe;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
+import java.util.Map;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The data directory of a node opens in every format there has been. Each was made by the version that wrote it: the directory of {@link
+ * DataDirectoryRecipe}, then {@code nokv server --cluster-address}, {@code nokv cluster split second} and {@code kill -9}.
+ */
+class NodeFormatsTest {
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = "nokv-2-node")
+    void whatAnEarlierVersionWroteIsServed(String format) throws Exception {
+        Path data = Files.createDirectory(directory.resolve("data"));
+        DataDirectoryRecipe.unpack(format, data);
+        try (HeldPorts ports = new HeldPorts(1);
+                ClusterNode node = ClusterNode.start(data, NokvConfig.defaults().withPorts(null, 0, 0, 0)
+                        .withCluster(new ClusterSection(1, Map.of(1, "127.0.0.1:" + ports.get(0)))))) {
+            String url = "jdbc:nokv://" + node.jdbcAddress();
+            DataDirectoryRecipe.checkNamespace(url);
+            try (Connection connection = DriverManager.getConnection(url);
+                    Statement statement = connection.createStatement()) {
+                assertEquals(2, statement.executeUpdate("INSERT INTO entries (mount, parent, name) "
+                        + "VALUES ('default', 16777216, 'new'), ('second', 16777216, 'new')"));
+            }
+        }
+        String backup = directory.resolve("backup").toString();
+        String restored = directory.resolve("restored").toString();
+        CapturedRun.of("backup", backup, "--data", data.toString()).expect(0);
+        CapturedRun.of("restore", backup, "--data", restored).expect(0);
+        CapturedRun.of("fsck", "--data", restored).expect(0);
+    }
+}
