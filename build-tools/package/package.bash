@@ -75,9 +75,9 @@ step() { # label, function
   die 5 "packaging failed; all of its output is in $state/package.log"
 }
 
-# From nothing, so that no class of an earlier build gets in.
+# From nothing, so that no class of an earlier build gets in. Not into the user's own repository, where the check would find the modules.
 build_modules() {
-  run_maven -B clean deploy -Dmaven.test.skip=true -Dformatter.skip=true -pl nokv-server -am \
+  run_maven -B clean deploy -Dmaven.test.skip=true -Dmaven.install.skip=true -Dformatter.skip=true -pl nokv-server -am \
     -DaltDeploymentRepository="packages::file://$stage/maven"
 }
 
