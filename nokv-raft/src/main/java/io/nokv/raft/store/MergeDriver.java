@@ -55,9 +55,16 @@ final class MergeDriver {
         if (source.frozen() != null || target.frozen() != null) {
             return "one of them is being merged already";
         }
-        return haveSameVoters(source.region(), target.region())
+        return haveSameMembers(source.region(), target.region())
                 ? null
-                : "they must have their voters, and no others, on the same stores";
+                : "they must have their voters and their learners on the same stores";
+    }
+
+    /** A learner is asked like a voter whether it is frozen, so every store of the target has all rows of the source. */
+    private static boolean haveSameMembers(RegionDescriptor one, RegionDescriptor other) {
+        return stores(one).equals(stores(other)) && one.peers().stream()
+                .allMatch(peer -> (peer.role() == Role.VOTER || peer.role() == Role.LEARNER)
+                        && other.peerOn(peer.storeId()).role() == peer.role());
     }
 
     static boolean haveSameVoters(RegionDescriptor one, RegionDescriptor other) {
@@ -197,7 +204,7 @@ final class MergeDriver {
     void takeOver(Control.TakeOver request) {
         RegionRecord now = region.record();
         if (region.isLeader() && now.frozen() == null && now.region().epoch().equals(request.epoch())
-                && haveSameVoters(now.region(), request.source())) {
+                && haveSameMembers(now.region(), request.source())) {
             region.requestHandler().propose(new Command.Commit(request.epoch(), request.source(), request.atIndex()),
                     store.scheduler().promise());
         }

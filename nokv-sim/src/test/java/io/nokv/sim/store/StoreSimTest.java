@@ -53,6 +53,15 @@ class StoreSimTest {
     }
 
     @Test
+    void regionsWithLearnersMerge() {
+        Totals totals = new Totals();
+        Seeds.run(StoreSimTest.class, "regionsWithLearnersMerge", Integer.getInteger("nokv.sim.runs", 20),
+                (seed, replay) -> totals.add(new StoreStory(new World(seed, replay), null, null).runWithLearners()));
+        System.out.println(totals);
+        assertTrue(totals.seen.merges() > 0 || totals.counts[0] == 1, totals::toString);
+    }
+
+    @Test
     @Tag("slow")
     void hours() {
         Totals totals = new Totals();

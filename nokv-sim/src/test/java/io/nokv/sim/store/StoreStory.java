@@ -6,7 +6,9 @@ import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.Peer;
+import io.nokv.raft.store.PeerChange;
 import io.nokv.raft.store.PlantedStoreBug;
+import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RaftStoreStats;
 import io.nokv.raft.store.ReadMode;
 import io.nokv.raft.store.RegionStatus;
@@ -17,6 +19,7 @@ import io.nokv.sim.world.SimEntropy;
 import io.nokv.sim.world.SimulationFailure;
 import io.nokv.sim.world.World;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -108,16 +111,46 @@ final class StoreStory {
     }
 
     Outcome run() {
+        return run(() -> cluster.begin(random.chance(0.5)), faults);
+    }
+
+    /** Every region has two voters and a learner, and is split and merged much more often than its members change. */
+    Outcome runWithLearners() {
+        List<StoreFault.Kind> kinds = StoreFault.some(world.entropy("kinds"), EnumSet.allOf(StoreFault.Kind.class));
+        kinds.addAll(List.of(StoreFault.Kind.SPLIT, StoreFault.Kind.MERGE, StoreFault.Kind.MERGE));
+        return run(this::beginWithLearners,
+                StoreFault.storm(world.entropy("learners"), cluster.machines().size(), STORM_MILLIS, kinds));
+    }
+
+    private void beginWithLearners() {
+        cluster.begin(true);
+        for (int register = 0; register < StoreCluster.REGISTERS;) {
+            RegionStatus status = cluster.leading(StoreCluster.bound(register));
+            if (status != null && status.region().peerOn(3).role() == Peer.Role.LEARNER) {
+                register++;
+            } else if (status != null) {
+                RaftStore leader = cluster.leader(status.regionId()).store();
+                if (leader.storeId() == 3) {
+                    leader.transferLeader(status.region().header(), 1).await();
+                } else {
+                    leader.changePeers(status.region().header(), List.of(new PeerChange.Demote(3))).await();
+                }
+            }
+            world.driver().scheduler().pause(10_000_000);
+        }
+    }
+
+    private Outcome run(Runnable begin, List<StoreFault> storm) {
         world.run(() -> {
-            cluster.begin(random.chance(0.5));
+            begin.run();
             clients.start((int) random.between(1, 6), 200);
-            cluster.suffer(faults, STORM_MILLIS);
+            cluster.suffer(storm, STORM_MILLIS);
             cluster.repair();
             clients.stop();
             recover();
             check();
         });
-        return new Outcome(world.nowNanos(), faults.size(), cluster.rules().elections(), cluster.rules().applied(),
+        return new Outcome(world.nowNanos(), storm.size(), cluster.rules().elections(), cluster.rules().applied(),
                 clients.acknowledged().size(), decided, seen());
     }
 
