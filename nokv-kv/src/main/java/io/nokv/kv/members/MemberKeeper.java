@@ -54,6 +54,7 @@ public final class MemberKeeper implements AutoCloseable {
     private final LostMembers lost;
     /** Whether somebody reads the rows to write them. */
     private final AtomicBoolean changing = new AtomicBoolean();
+    private volatile Runnable afterWrite = () -> {};
     private volatile boolean closed;
 
     /**
@@ -86,6 +87,11 @@ public final class MemberKeeper implements AutoCloseable {
                 scheduler.pause(periodNanos);
             }
         });
+    }
+
+    /** Runs {@code listener} after each change of the rows, before the next one. It may wait. */
+    public void afterWrite(Runnable listener) {
+        afterWrite = listener;
     }
 
     public MemberList members() {
@@ -122,6 +128,7 @@ public final class MemberKeeper implements AutoCloseable {
             batch.put(Family.LOCAL, MemberList.key(other.id()), other.encode());
         }
         rows.write(batch, Durability.FSYNC);
+        afterWrite.run();
         return new MemberAnswer.Done(member);
     }
 
@@ -364,6 +371,7 @@ public final class MemberKeeper implements AutoCloseable {
             rows.write(
                     new WriteBatch().put(Family.LOCAL, Scheduling.KEY, change.apply(Scheduling.read(applied)).encode()),
                     Durability.FSYNC);
+            afterWrite.run();
             return new MemberAnswer.Done(members().get(store.storeId()));
         });
     }

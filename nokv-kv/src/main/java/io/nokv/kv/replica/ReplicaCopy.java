@@ -1,6 +1,7 @@
 package io.nokv.kv.replica;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.control.root.RootReader;
 import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.layout.PartRecord;
 import io.nokv.kv.layout.SharedTxn;
@@ -69,7 +70,10 @@ public final class ReplicaCopy {
         TreeMap<byte[], byte[]> rows = new TreeMap<>(Bytes.ORDER);
         try (Cursor stored = RegionLayout.FIRST.cursor(copy, Family.LOCAL, Range.ALL, null)) {
             for (stored.seekToFirst(); stored.isValid(); stored.next()) {
-                rows.put(stored.key(), stored.value());
+                // The history of a cluster stays with that cluster.
+                if (!RootReader.isOwn(stored.key())) {
+                    rows.put(stored.key(), stored.value());
+                }
                 batch.delete(Family.DEFAULT, RegionLayout.FIRST.keyOf(Family.LOCAL, stored.key()));
             }
         }

@@ -261,6 +261,11 @@ public final class ReplicaKv {
         return new ChangedKeys(engine, from, to, after, last);
     }
 
+    /** Whether this replica has applied everything up to {@code version}, which {@link #readVersion()} gave. */
+    public boolean has(Timestamp version) {
+        return !version.isAfter(newest());
+    }
+
     /** What only the leader has read may be here in part. */
     private void requireHere(Timestamp version) {
         if (version.isAfter(newest())) {

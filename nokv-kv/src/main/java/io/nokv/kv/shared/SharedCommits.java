@@ -246,6 +246,11 @@ public final class SharedCommits {
         return answers;
     }
 
+    /** The parts whose outcome this store does not know yet: they hold back its read version, and the answers to later commits. */
+    public List<PartRecord> undecided() {
+        return parts.all().stream().filter(part -> !part.isCommitted()).map(Part::record).toList();
+    }
+
     /** A region has no parts when it is merged into the one before it, whose part must not count for both. */
     private boolean isMerged(byte[] of, Part part) {
         return part.txn().stores().stream().anyMatch(other -> Bytes.ORDER.compare(other, of) < 0 && isHere.test(other));
