@@ -30,6 +30,11 @@ record NodeIdentity(String directory, long node, String cluster, String address,
         return new NodeIdentity(HexFormat.of().toHexDigits(random), 0, "", address, Map.of(), false, 0);
     }
 
+    /** The same directory, before it was to be a founder. */
+    NodeIdentity withoutId() {
+        return new NodeIdentity(directory, 0, "", address, Map.of(), false, 0);
+    }
+
     /** As a founder. */
     NodeIdentity founding(long id, Map<Long, String> founders) {
         return new NodeIdentity(directory, id, "", address, Map.copyOf(founders), false, 0);

@@ -46,6 +46,11 @@ final class NodeStart {
      */
     NodeIdentity identity(DataDirectory.Kind kind) {
         NodeIdentity stored = NodeIdentity.read(ports.vfs());
+        if (stored != null && !stored.began() && stored.node() != 0 && cluster.node() == 0
+                && !cluster.join().isEmpty()) {
+            // A founder that never took part, as after a start with an empty disk that was refused, is still new.
+            stored = stored.withoutId();
+        }
         if (stored != null && cluster.node() != 0 && stored.node() != 0 && stored.node() != cluster.node()
                 && stored.instead() != cluster.node()) {
             throw NokvException.invalid("the data directory " + shown + " belongs to node " + stored.node()

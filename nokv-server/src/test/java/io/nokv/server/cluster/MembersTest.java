@@ -14,7 +14,9 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.MemberRole;
+import io.nokv.server.config.ClusterSection;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -98,6 +100,22 @@ class MembersTest {
         assertTrue(last.contains("node " + lost + " has another data directory"), last);
         cluster.start(lost);
         requireNames("x");
+    }
+
+    /** The refused start has left an identity in the directory, which the operator takes for empty. */
+    @Test
+    void aDirectoryThatWasRefusedJoinsAsANewNode() {
+        create("x");
+        int lost = cluster.leader();
+        cluster.stop(lost);
+        Path empty = directory.resolve("empty");
+        cluster.startRefused(lost, empty);
+        cluster.remove(lost);
+        try (ClusterNode joined = ClusterNode.start(empty, cluster.config(lost).withCluster(
+                new ClusterSection(null, null, cluster.address(lost), List.of(cluster.address(lost % 3 + 1)))))) {
+            assertEquals(4, joined.id());
+            cluster.awaitRole(4, MemberRole.MEMBER_ROLE_FOLLOWER);
+        }
     }
 
     /** The leader is lost, and nobody does anything about it. */
