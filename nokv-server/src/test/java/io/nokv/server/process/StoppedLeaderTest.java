@@ -20,11 +20,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -32,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -39,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * before, and with clients that never left. What it answers is right, or a refusal.
  */
 @Tag("slow")
+@Timeout(600)
 class StoppedLeaderTest {
     private static final long STOPPED_SECONDS = Long.getLong("nokv.stopped.seconds", 60);
     private static final String MOUNT = "default";
@@ -51,6 +54,7 @@ class StoppedLeaderTest {
     private final AtomicLong acknowledged = new AtomicLong();
     /** The size that a file was last given, as far as whoever gave it was told. */
     private final AtomicLong newest = new AtomicLong();
+    private final AtomicLong refusals = new AtomicLong();
     private volatile boolean done;
 
     @Test
@@ -78,21 +82,26 @@ class StoppedLeaderTest {
 
                 cluster.stand(leader, true);
                 long taken = maker.createFile(MOUNT, "taken");
-                List<Future<?>> clients = new ArrayList<>();
+                // In the order of their ends: the first failure ends the test, and with it the other clients.
+                CompletionService<Void> clients = new ExecutorCompletionService<>(threads);
                 Map<Long, String> made = new ConcurrentHashMap<>();
                 for (int i = 0; i < CLIENTS; i++) {
                     String name = "woken-" + i + "-";
-                    clients.add(threads.submit(() -> read(() -> sizeOverGrpc(client, file))));
-                    clients.add(threads.submit(() -> create(client, name, made)));
+                    clients.submit(() -> read(() -> sizeOverGrpc(client, file)));
+                    clients.submit(() -> create(client, name, made), null);
                 }
-                clients.add(threads.submit(() -> read(() -> sizeOverJdbc(select))));
+                clients.submit(() -> read(() -> sizeOverJdbc(select)));
                 long before = newest.get();
                 TimeUnit.SECONDS.sleep(STOPPED_SECONDS);
                 assertTrue(newest.get() > before, "others go on meanwhile");
                 cluster.stand(leader, false);
-                for (Future<?> each : clients) {
-                    each.get();
+                long woken = System.nanoTime();
+                for (int left = 2 * CLIENTS + 1; left > 0; left--) {
+                    clients.take().get();
                 }
+                System.out.printf("%d changes elsewhere; after %d refusals all clients had their answers %d ms after"
+                        + " the node woke%n", newest.get() - before, refusals.get(),
+                        (System.nanoTime() - woken) / 1_000_000);
                 done = true;
                 writer.get();
                 assertEquals(taken, client.lookup(MOUNT, Namespace.ROOT_INODE, FileName.of("taken"), 0).inode());
@@ -106,7 +115,7 @@ class StoppedLeaderTest {
     }
 
     /** Null when the node refuses. */
-    private static Long sizeOverGrpc(NamespaceClient client, long file) {
+    private Long sizeOverGrpc(NamespaceClient client, long file) {
         try {
             return client.getAttr(MOUNT, file, 0).size();
         } catch (NamespaceException e) {
@@ -127,7 +136,8 @@ class StoppedLeaderTest {
         }
     }
 
-    private static void requirePassing(NamespaceException e) {
+    private void requirePassing(NamespaceException e) {
+        refusals.incrementAndGet();
         // A client that hears nothing for a while gives its connection up.
         assertTrue(List
                 .of(Reason.OVERLOADED, Reason.UNKNOWN_OUTCOME, Reason.TIMEOUT, Reason.CONFLICT, Reason.IO_ERROR)
@@ -135,7 +145,7 @@ class StoppedLeaderTest {
     }
 
     private Void read(Callable<Long> size) throws Exception {
-        for (int answers = 0; answers < ANSWERS;) {
+        for (int answers = 0; answers < ANSWERS && !done;) {
             long least = newest.get();
             Long found = size.call();
             if (found != null) {
@@ -147,8 +157,8 @@ class StoppedLeaderTest {
     }
 
     /** Makes files, and each time tries one whose name was given away while the node stood still. */
-    private static void create(NamespaceClient client, String prefix, Map<Long, String> made) {
-        for (int answers = 0; answers < ANSWERS;) {
+    private void create(NamespaceClient client, String prefix, Map<Long, String> made) {
+        for (int answers = 0; answers < ANSWERS && !done;) {
             assertEquals(Reason.ALREADY_EXISTS, refusal(client));
             String name = prefix + answers;
             // Of a call without an answer the next one tells what became of it.
@@ -163,8 +173,8 @@ class StoppedLeaderTest {
         }
     }
 
-    private static Reason refusal(NamespaceClient client) {
-        while (true) {
+    private Reason refusal(NamespaceClient client) {
+        while (!done) {
             try {
                 client.apply(new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of("taken"),
                         NewInode.file(0644)), null);
@@ -176,5 +186,6 @@ class StoppedLeaderTest {
                 requirePassing(e);
             }
         }
+        return null;
     }
 }
