@@ -178,6 +178,7 @@ pack() {
   make_debian_package
   place 644 image/Dockerfile "$packages/Dockerfile"
   place 644 image/compose.yaml "$packages/compose.yaml"
+  place 644 image/compose-cluster.yaml "$packages/compose-cluster.yaml"
   cp "$root/nokv-jdbc/target/nokv-jdbc-$version-all.jar" "$packages/"
   # The times of the publication would differ, and nobody needs them to take a release.
   archive "$packages/nokv-$version-maven.tar.gz" "$stage/maven" --exclude='maven-metadata*' io
