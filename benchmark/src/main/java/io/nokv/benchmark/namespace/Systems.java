@@ -81,8 +81,8 @@ final class Systems implements AutoCloseable {
             }
             case "grpc" -> add(new NamespaceTarget(name, name, () -> client(directory, false), false));
             case "pipeline" -> add(new NamespaceTarget(name, name, () -> client(directory, true), true));
-            case "cluster" -> {
-                String address = cluster(directory.resolve("cluster"));
+            case "cluster", "onenode" -> {
+                String address = cluster(directory.resolve(name), name.equals("cluster") ? 3 : 1);
                 add(new NamespaceTarget(name, name, () -> connect(address, true), true));
             }
             case "jdbc" -> add(new JdbcTarget(name,
@@ -119,8 +119,8 @@ final class Systems implements AutoCloseable {
         return addresses;
     }
 
-    /** Starts three processes that hold one database; returns where the one that leads takes namespace calls. */
-    private String cluster(Path directory) throws IOException {
+    /** Starts processes that hold one database; returns where the one that leads takes namespace calls. */
+    private String cluster(Path directory, int nodes) throws IOException {
         if (LAUNCHER == null) {
             throw new IOException("the cluster is started by the launcher: run ./nokv benchmark namespace");
         }
@@ -128,7 +128,8 @@ final class Systems implements AutoCloseable {
         Map<String, String> environment = Map.of("NOKV_JAVA_OPTS", SERVER_JVM_OPTIONS);
         open.push(() -> ChildProcess.start(List.of(LAUNCHER, "cluster", "down", "--dir", place), environment,
                 line -> line.startsWith("ended ")));
-        ChildProcess up = ChildProcess.start(List.of(LAUNCHER, "cluster", "up", "--dir", place), environment,
+        ChildProcess up = ChildProcess.start(
+                List.of(LAUNCHER, "cluster", "up", "--dir", place, "--nodes", Integer.toString(nodes)), environment,
                 line -> line.startsWith("Connect "));
         for (String line : up.heard()) {
             String[] words = line.strip().split("\\s+");
