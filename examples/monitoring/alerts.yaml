@@ -43,3 +43,8 @@ groups:
         expr: min by (node) (nokv_cluster_silent_seconds) > 60
         labels: { severity: warning }
         annotations: { summary: "Nobody has heard of node {{ $labels.node }} for {{ $value | humanizeDuration }}" }
+      - alert: NokvRegionWithoutLeader
+        expr: max by (region) (nokv_region_serving) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations: { summary: "No node leads region {{ $labels.region }}", description: "nokv cluster status and nokv cluster events tell." }

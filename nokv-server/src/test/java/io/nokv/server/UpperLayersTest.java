@@ -71,6 +71,23 @@ class UpperLayersTest {
         assertEquals(Set.of(), out);
     }
 
+    /** Rules, records and SQL know neither gRPC nor its generated messages; the packages that translate do. */
+    @Test
+    void onlyAdaptersKnowGrpc() {
+        Set<String> adapters = new TreeSet<>();
+        for (JavaClass from : CLASSES) {
+            for (Dependency dependency : from.getDirectDependenciesFromSelf()) {
+                JavaClass to = dependency.getTargetClass().getBaseComponentType();
+                if (isIn(to, "io.grpc") || isIn(to, "io.nokv.proto")) {
+                    adapters.add(from.getPackageName().substring("io.nokv.".length()));
+                }
+            }
+        }
+        assertTrue(adapters.removeAll(Set.of("fsmeta.client", "fsmeta.grpc", "fsmeta.grpc.wire", "raft.admin",
+                "raft.node", "raft.transport", "server.cli", "server.cluster", "server.standalone", "server.tls")));
+        assertEquals(Set.of(), adapters);
+    }
+
     @Test
     void theRulesSawTheCode() {
         for (String layer : List.of("io.nokv.jdbc", "io.nokv.sqlline", "io.nokv.server", "io.nokv.sql")) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
                         ClusterCommand.Up.class, ClusterCommand.Down.class, ClusterStatus.class, BeginCommand.class,
                         MemberCommands.Nodes.class, MemberCommands.Add.class, MemberCommands.Remove.class,
                         MemberCommands.Drain.class, RegionCommands.Regions.class, RegionCommands.Split.class,
-                        RegionCommands.Merge.class, RegionCommands.Operators.class})
+                        RegionCommands.Merge.class, RegionCommands.Operators.class, EventsCommand.class})
 final class ClusterCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -38,7 +38,8 @@ final class ClusterCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(),
-                "what about the cluster: up, down, status, begin, nodes, add, remove, drain, regions or split?");
+                "what about the cluster: up, down, status, begin, nodes, add, remove, drain, regions, split, merge,"
+                        + " operators or events?");
     }
 
     /** What the three have in common. */

@@ -63,7 +63,7 @@ final class RegionCommands {
     }
 
     @Command(name = "merge", description = {
-            "Merges a region into the one that nokv cluster regions lists before it. Every node must answer and vote.",
+            "Merges a region into the one that nokv cluster regions lists before it. Every node must answer.",
             "Clients of both notice what they notice of a new leader."}, footer = {"",
                     "Example: nokv cluster merge 201326592412345 --addr 10.0.0.1:7300"})
     static final class Merge extends MemberCommands.OnMembers {

@@ -70,6 +70,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -104,10 +105,11 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     private Engine engine;
     private OperatorEndpoint http;
     private ClusterService service;
+    private RootEventsService rootEvents;
     private PassedCalls passedCalls;
     private PassedSqlService passedSql;
     private NodeRegions regions;
-    private ClientServers clients;
+    private volatile ClientServers clients;
     private volatile ReplicaServer replica;
     /** Null until it is known which node this is. */
     private volatile Membership membership;
@@ -176,14 +178,15 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         membership = new Membership(identity, config.cluster(), engine, nodes, ports, this::end);
         opened.register(membership);
 
+        service = new ClusterService(this, nodes, scheduler);
+        rootEvents = new RootEventsService(this, engine, ports);
         regions = new NodeRegions(engine, filter,
                 DatabaseOptions.of(config).transactions().withTimestampWindowMillis(TIMESTAMP_WINDOW_MILLIS),
                 DatabaseOptions.of(config).namespace(), ports, membership::addressOf, nodes, this::serve,
-                new ClusterTopology(() -> service.members(false), () -> regions));
+                new ClusterTopology(service, rootEvents, () -> regions, membership::addresses, nodes));
         WholeDatabase whole = new WholeDatabase(regions, nodes, engine, ports);
         AccessControl access = new AccessControl(whole.namespace(), !Exposure.needsUsers(config));
 
-        service = new ClusterService(this, nodes, scheduler);
         passedCalls = PassedCalls.of(LedNamespace.of(regions), GrpcServerOptions.defaults().toBuilder()
                 .maxRequestBytes(GrpcServerOptions.MOST_REQUEST_BYTES).build());
         opened.register(passedCalls);
@@ -225,7 +228,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         InetSocketAddress own = ClusterSection.parse("cluster.address", membership.identity().address());
         raft.listen(membership.id(), GrpcNetOptions.of("nokv").withAddress(own.getHostString(), own.getPort()),
                 tls == null ? StoreCredentials.none() : tls.nodes(), membership,
-                RaftAdminService.of(() -> store), service.bindService(),
+                RaftAdminService.of(() -> store), service.bindService(), rootEvents.bindService(),
                 ServerInterceptors.intercept(passedCalls.service(), new HeardVersions(nodes.horizon())),
                 passedSql.bindService(), new LeaderRowsService(regions::ledStore, scheduler).bindService(),
                 new PassedTxnService(regions, scheduler).bindService());
@@ -271,10 +274,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 id -> canLead(nodes.ask(membership.addressOf(id))), new RangeChanges(this, nodes, scheduler));
         opened.register(regionKeeper);
         opened.register(StorageWatch.start(engine, opening, scheduler, this::handOver));
-        opened.register(LeaderWatch.start(membership.id(), () -> {
-            RegionStatus status = opening.status(NodeRegions.FIRST);
-            return status == null ? 0 : status.isLeader() ? membership.id() : status.leaderStoreId();
-        }, scheduler));
+        opened.register(LeaderWatch.start(membership.id(),
+                () -> LeaderWatch.leaderOf(opening, opening.status(NodeRegions.FIRST)), scheduler));
         if (clients.areListening()) {
             replica = ReplicaServer.start(regions, engine, directory.toString(), ports, config, tls);
             opened.register(replica);
@@ -420,8 +421,14 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     }
 
     private String metrics() {
+        RaftStore replicas = store;
+        RegionKeeper keeper = regionKeeper;
         return ProcessMetrics.text(reasonNotReady() == null) + StoreMetrics.text(engine.stats(), directory)
-                + ClusterMetrics.text(members().getMembersList())
+                + ClusterMetrics.nodes(ClusterTopology.nodes(members()))
+                + ClusterMetrics.regions(replicas == null ? List.of() : replicas.regions(),
+                        region -> LeaderWatch.leaderOf(replicas, region) != 0, id -> regions.ledStore(id) != null)
+                + ClusterMetrics.control(rootEvents.revision(), keeper == null ? Map.of() : keeper.pending(),
+                        keeper == null ? Map.of() : keeper.completed())
                 + clients.metrics(serving != null && reasonNotReady() == null);
     }
 
@@ -491,7 +498,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
             return "closing";
         }
         RegionStatus status = store == null ? null : store.status(NodeRegions.FIRST);
-        return serving != null || status != null && status.leaderStoreId() != 0 && !status.isLeader()
+        return serving != null || LeaderWatch.leaderOf(store, status) != 0 && !status.isLeader()
                 ? null
                 : "no node leads";
     }
@@ -522,11 +529,15 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
             database.close();
             throw e;
         }
+        RootRecorder recorder = new RootRecorder(kv, store, regions, ports);
+        keeper.afterWrite(recorder::recordMembers);
         serving = new Serving(database, keeper);
+        recorder.start();
         LOG.log(System.Logger.Level.INFO, "node {0} leads", membership.id());
         return () -> {
             Serving last = serving;
             serving = null;
+            recorder.close();
             last.members.close();
             regions.region(NodeRegions.FIRST).lead(null);
             last.database.close();
@@ -555,12 +566,15 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
     @Override
     public Node describe() {
+        if (clients == null) {
+            return null;
+        }
         RaftStore regions = store;
         ReplicaServer reads = replica;
         RegionStatus status = regions == null ? null : regions.status(NodeRegions.FIRST);
         File disk = directory.toFile();
         Node.Builder node = Node.newBuilder().setHostsRegions(true).setKnowsIndexes(true).setMergesRegions(true)
-                .setDiskFreeBytes(disk.getUsableSpace())
+                .setMergesWithLearners(true).setDiskFreeBytes(disk.getUsableSpace())
                 .setDiskSizeBytes(disk.getTotalSpace()).setId(membership.id()).setServes(serving != null && !closing)
                 .setClusterId(membership.clusterId())
                 .setJdbcAddress(jdbcAddress()).setGrpcAddress(grpcAddress()).setPostgresAddress(postgresAddress())
@@ -575,7 +589,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         String problem = status.state() != RegionStatus.State.SERVING
                 ? status.state().name()
                 : regions.hasSpace() ? "" : DISK_FULL;
-        return node.setLeaderId(status.isLeader() ? membership.id() : status.leaderStoreId()).setTerm(status.term())
+        return node.setLeaderId(LeaderWatch.leaderOf(regions, status)).setTerm(status.term())
                 .setCommittedIndex(status.committed()).setAppliedIndex(status.applied()).setProblem(problem).build();
     }
 

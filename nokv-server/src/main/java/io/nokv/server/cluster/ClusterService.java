@@ -6,6 +6,8 @@ import io.grpc.stub.StreamObserver;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.time.Timestamp;
+import io.nokv.kv.LocalKv;
+import io.nokv.kv.layout.PartRecord;
 import io.nokv.kv.members.Member;
 import io.nokv.kv.members.MemberAnswer;
 import io.nokv.kv.members.MemberKeeper;
@@ -20,6 +22,8 @@ import io.nokv.proto.cluster.v1.GetVersionsRequest;
 import io.nokv.proto.cluster.v1.GetVersionsResponse;
 import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.JoinResponse;
+import io.nokv.proto.cluster.v1.ListLocksRequest;
+import io.nokv.proto.cluster.v1.ListLocksResponse;
 import io.nokv.proto.cluster.v1.ListMembersRequest;
 import io.nokv.proto.cluster.v1.ListMembersResponse;
 import io.nokv.proto.cluster.v1.ListOperatorsRequest;
@@ -40,6 +44,8 @@ import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.proto.cluster.v1.SplitMountResponse;
 import io.nokv.proto.cluster.v1.TransferLeaderRequest;
 import io.nokv.proto.cluster.v1.TransferLeaderResponse;
+import io.nokv.raft.region.RegionDescriptor;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -55,7 +61,7 @@ final class ClusterService extends ClusterNodeImplBase {
 
     /** The node that answers. */
     interface Host {
-        /** Does not wait. */
+        /** Null until its ports are open. Does not wait. */
         Node describe();
 
         /** Null when this node does not serve as the leader. */
@@ -101,7 +107,12 @@ final class ClusterService extends ClusterNodeImplBase {
 
     @Override
     public void getNode(GetNodeRequest request, StreamObserver<Node> out) {
-        out.onNext(host.describe());
+        Node node = host.describe();
+        if (node == null) {
+            out.onError(Status.UNAVAILABLE.withDescription("this node is starting").asRuntimeException());
+            return;
+        }
+        out.onNext(node);
         out.onCompleted();
     }
 
@@ -142,6 +153,23 @@ final class ClusterService extends ClusterNodeImplBase {
         answer(out, () -> {
             NodeRegions regions = host.regions();
             return regions == null ? ListRegionsResponse.getDefaultInstance() : regions.list();
+        });
+    }
+
+    @Override
+    public void listLocks(ListLocksRequest request, StreamObserver<ListLocksResponse> out) {
+        answer(out, () -> {
+            ListLocksResponse.Builder all = ListLocksResponse.newBuilder();
+            for (RegionDescriptor region : host.regions().all()) {
+                // Also while a new leader finds out what became of the parts, which is when they last.
+                LocalKv kv = host.regions().leaderships().open(region.id());
+                for (PartRecord part : kv == null ? List.<PartRecord>of() : kv.shared().undecided()) {
+                    all.addLocksBuilder().setRegionId(region.id()).setTransaction(part.txn().number())
+                            .setVersion(part.txn().commitTs().value()).setRegions(part.txn().stores().size())
+                            .setRows(part.keys().size());
+                }
+            }
+            return all.build();
         });
     }
 

@@ -1,6 +1,8 @@
 package io.nokv.server.cluster;
 
 import io.nokv.base.port.Scheduler;
+import io.nokv.raft.store.RaftStore;
+import io.nokv.raft.store.RegionStatus;
 import java.lang.System.Logger.Level;
 import java.util.function.LongSupplier;
 
@@ -31,6 +33,20 @@ final class LeaderWatch implements AutoCloseable {
             }
         });
         return watch;
+    }
+
+    /**
+     * The node that leads a region as this one knows; 0 for none. A replica that does not vote holds no election, and so never gives its leader up by
+     * itself: a silent leader does not count.
+     *
+     * @param status null when the region is not here
+     */
+    static long leaderOf(RaftStore store, RegionStatus status) {
+        if (status == null || status.isLeader()) {
+            return status == null ? 0 : store.storeId();
+        }
+        long leader = status.leaderStoreId();
+        return leader == 0 || store.silentNanos(leader) >= RegionKeeper.SILENT_NANOS ? 0 : leader;
     }
 
     private void look() {

@@ -113,7 +113,7 @@ final class Membership implements StoreAddresses, AutoCloseable {
     }
 
     /** Those that are in, and where. */
-    private TreeMap<Long, String> addresses() {
+    TreeMap<Long, String> addresses() {
         TreeMap<Long, String> addresses = new TreeMap<>();
         members.present().forEach(member -> addresses.put(member.id(), addressOf(member.id())));
         return addresses.isEmpty() ? new TreeMap<>(identity.members()) : addresses;

@@ -16,6 +16,7 @@ import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeBlockingStub;
 import io.nokv.proto.cluster.v1.GetNodeRequest;
 import io.nokv.proto.cluster.v1.LookAtUsersRequest;
 import io.nokv.proto.cluster.v1.Node;
+import io.nokv.proto.cluster.v1.RootEventsGrpc;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.tls.ServerTls;
@@ -35,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Connections to the nodes of a cluster, where they listen for each other. Thread-safe. */
 public final class Nodes implements AutoCloseable {
@@ -77,6 +79,11 @@ public final class Nodes implements AutoCloseable {
         return ClusterNodeGrpc.newBlockingStub(channel(address)).withDeadlineAfter(answerMillis, TimeUnit.MILLISECONDS);
     }
 
+    /** The root log of the node at {@code address}, for a stream without a deadline. */
+    public RootEventsGrpc.RootEventsBlockingStub rootEvents(String address) {
+        return RootEventsGrpc.newBlockingStub(channel(address));
+    }
+
     ManagedChannel channel(String address) {
         ManagedChannel channel = channels.computeIfAbsent(address, _ -> {
             InetSocketAddress to = ClusterSection.parse("address", address);
@@ -112,8 +119,12 @@ public final class Nodes implements AutoCloseable {
 
     /** What the node at {@code address} says of itself; null when it does not answer in time. */
     public Node ask(String address) {
+        return ask(address, node -> node.getNode(GetNodeRequest.getDefaultInstance()));
+    }
+
+    private <A> A ask(String address, Function<ClusterNodeBlockingStub, A> question) {
         try {
-            return at(address, ANSWER_MILLIS).getNode(GetNodeRequest.getDefaultInstance());
+            return question.apply(at(address, ANSWER_MILLIS));
         } catch (StatusRuntimeException e) {
             // Then it may as well not be there.
             return null;
@@ -141,11 +152,17 @@ public final class Nodes implements AutoCloseable {
 
     /** Every one of {@code addresses} by its id; null for those that do not answer. */
     public <I extends Comparable<I>> Map<I, Node> askAll(Map<I, String> addresses) {
-        Map<I, Future<Node>> answers = new TreeMap<>();
+        return askAll(addresses, node -> node.getNode(GetNodeRequest.getDefaultInstance()));
+    }
+
+    /** The same with another question. */
+    <I extends Comparable<I>, A> Map<I, A> askAll(Map<I, String> addresses,
+            Function<ClusterNodeBlockingStub, A> question) {
+        Map<I, Future<A>> answers = new TreeMap<>();
         try (ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor()) {
-            addresses.forEach((id, address) -> answers.put(id, asking.submit(() -> ask(address))));
+            addresses.forEach((id, address) -> answers.put(id, asking.submit(() -> ask(address, question))));
         }
-        Map<I, Node> all = new TreeMap<>();
+        Map<I, A> all = new TreeMap<>();
         answers.forEach((id, answer) -> all.put(id, answer.resultNow()));
         return all;
     }

@@ -6,8 +6,11 @@ import java.util.stream.Collectors;
 
 /** One step that brings a region nearer to what it should be. The node that leads the region carries it out. */
 sealed interface Operator {
+    String CHANGE_PEERS = "change-peers";
+    String EVICT_LEADER = "evict-leader";
     String BALANCE_LEADER = "balance-leader";
     String SPLIT_HOT_REGION = "split-hot-region";
+    List<String> KINDS = List.of(CHANGE_PEERS, EVICT_LEADER, BALANCE_LEADER, SPLIT_HOT_REGION);
 
     long region();
 
@@ -28,7 +31,7 @@ sealed interface Operator {
     record ChangePeers(long region, List<PeerChange> changes) implements Operator {
         @Override
         public String kind() {
-            return "change-peers";
+            return CHANGE_PEERS;
         }
 
         @Override
@@ -46,7 +49,7 @@ sealed interface Operator {
     record TransferLeader(long region, long to, boolean evicts) implements Operator {
         @Override
         public String kind() {
-            return evicts ? "evict-leader" : BALANCE_LEADER;
+            return evicts ? EVICT_LEADER : BALANCE_LEADER;
         }
 
         @Override

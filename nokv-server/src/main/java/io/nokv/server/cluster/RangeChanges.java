@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.runtime.MountRegions;
 import io.nokv.proto.cluster.v1.Member;
+import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.MergeRegionRequest;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** Splits and merges regions: the node that leads the region does it, whoever is asked. A StatusRuntimeException says why it did not happen. */
@@ -147,23 +149,30 @@ final class RangeChanges {
 
     /** The region refuses everything until each of its replicas has heard of the merge. */
     private void requireMergeable(RegionDescriptor region) {
-        for (Peer peer : region.peers()) {
-            if (peer.role() != Peer.Role.VOTER) {
-                throw refusal(
-                        "node " + peer.storeId() + " does not vote, and regions are merged only while every node does");
+        requireNewNodes();
+        for (Member member : host.members().getMembersList()) {
+            if (member.getRole() == MemberRole.MEMBER_ROLE_LEARNER
+                    || member.getRole() == MemberRole.MEMBER_ROLE_CHANGING) {
+                throw new NokvException(FailureCode.OVERLOADED,
+                        "node " + member.getId() + " is joining or leaving; ask again when that is over");
             }
         }
-        requireNewNodes();
+        if (region.peers().stream().anyMatch(peer -> peer.role() != Peer.Role.VOTER)) {
+            requireNodes(Node::getMergesWithLearners, "merges regions only while every node votes");
+        }
     }
 
     /** An older version would stop at the first row of a second region, or leave the change log behind. */
     private void requireNewNodes() {
+        requireNodes(Node::getMergesRegions, "cannot move the change log between regions");
+    }
+
+    private void requireNodes(Predicate<Node> isNewer, String older) {
         Map<Long, String> addresses = new TreeMap<>();
         for (Member member : host.members().getMembersList()) {
             addresses.put(member.getId(), member.getAddress());
         }
-        String problem = OlderNodes.problem(nodes, addresses, Node::getMergesRegions,
-                "cannot move the change log between regions");
+        String problem = OlderNodes.problem(nodes, addresses, isNewer, older);
         if (problem != null) {
             throw refusal(problem);
         }

@@ -49,9 +49,10 @@ final class RegionKeeper implements AutoCloseable {
     /** For how many looks this node has led a region. */
     private final Map<Long, Integer> led = new HashMap<>();
     private final Map<Long, RegionLoad> loads = new HashMap<>();
-    /** Guarded by this, as the next. */
+    /** Guarded by this, as the next two. */
     private final Map<Operator, OperatorStatus> due = new LinkedHashMap<>();
     private final Deque<OperatorStatus> done = new ArrayDeque<>();
+    private final Map<String, Long> completed = new TreeMap<>();
     private volatile boolean closed;
 
     private RegionKeeper(NodeRegions regions, RaftStore store, Engine engine, Ports ports, LongPredicate hasSpace,
@@ -183,6 +184,7 @@ final class RegionKeeper implements AutoCloseable {
 
     private synchronized void finished(Operator operator) {
         due.remove(operator);
+        completed.merge(operator.kind(), 1L, Long::sum);
         done.addLast(status(operator, "done"));
         if (done.size() > MOST_DONE) {
             done.removeFirst();
@@ -199,6 +201,25 @@ final class RegionKeeper implements AutoCloseable {
         Scheduling scheduling = Scheduling.read(engine);
         return ListOperatorsResponse.newBuilder().addAllOperators(done).addAllOperators(due.values())
                 .setPaused(scheduling.paused()).setSplitAbove(scheduling.splitAbove()).build();
+    }
+
+    /** How many operators this node is to carry out, by kind. */
+    synchronized Map<String, Long> pending() {
+        Map<String, Long> pending = zeroes();
+        due.forEach((operator, status) -> pending.merge(operator.kind(), status.getState().equals(PENDING) ? 1L : 0,
+                Long::sum));
+        return pending;
+    }
+
+    /** How many it has carried out since its start, by kind. */
+    synchronized Map<String, Long> completed() {
+        Map<String, Long> all = zeroes();
+        all.putAll(completed);
+        return all;
+    }
+
+    private static Map<String, Long> zeroes() {
+        return Operator.KINDS.stream().collect(Collectors.toMap(kind -> kind, _ -> 0L, Long::sum, TreeMap::new));
     }
 
     @Override

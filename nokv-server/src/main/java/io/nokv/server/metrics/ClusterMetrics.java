@@ -1,28 +1,71 @@
 package io.nokv.server.metrics;
 
-import io.nokv.proto.cluster.v1.Member;
-import io.nokv.proto.cluster.v1.MemberRole;
+import io.nokv.raft.region.Peer;
+import io.nokv.raft.store.RegionStatus;
+import io.nokv.sql.api.Topology.Node;
 import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 
-/** The nodes of a cluster, as one of them sees the others. */
+/** The nodes, regions and operators of a cluster, as one node sees them. */
 public final class ClusterMetrics {
     private ClusterMetrics() {}
 
-    public static String text(List<Member> members) {
+    public static String nodes(List<Node> nodes) {
         Exposition out = new Exposition().metric("nokv_cluster_leader", "gauge",
                 "1 for the node that leads, as this one knows.");
-        members.forEach(m -> out.sample(m.getRole() == MemberRole.MEMBER_ROLE_LEADER ? 1 : 0, "node", node(m)));
+        nodes.forEach(node -> out.sample(node.role().equals("LEADER") ? 1 : 0, "node", id(node)));
         out.metric("nokv_cluster_behind_entries", "gauge",
                 "Committed entries of the log that a node has yet to apply; of nodes that answer.");
-        members.stream().filter(Member::hasEntriesBehind)
-                .forEach(m -> out.sample(m.getEntriesBehind(), "node", node(m)));
+        nodes.stream().filter(node -> node.entriesBehind() != null)
+                .forEach(node -> out.sample(node.entriesBehind(), "node", id(node)));
         out.metric("nokv_cluster_silent_seconds", "gauge", "Since when a node has not been heard.");
-        members.stream().filter(Member::hasSilentMillis)
-                .forEach(m -> out.sample(m.getSilentMillis() / 1e3, "node", node(m)));
+        nodes.stream().filter(node -> node.silentMillis() != null)
+                .forEach(node -> out.sample(node.silentMillis() / 1e3, "node", id(node)));
         return out.toString();
     }
 
-    private static String node(Member member) {
-        return Long.toString(member.getId());
+    private static String id(Node node) {
+        return Long.toString(node.id());
+    }
+
+    /** @param serves whether this node has taken up the leader's duties in a region */
+    public static String regions(List<RegionStatus> replicas, Predicate<RegionStatus> hasLeader, LongPredicate serves) {
+        Exposition out = new Exposition();
+        List<RegionStatus> all = replicas.stream().filter(replica -> replica.region() != null).toList();
+        each(out, all, "nokv_region_has_leader", "gauge", "1 while this node knows a leader of the region.",
+                region -> hasLeader.test(region) ? 1 : 0);
+        each(out, all, "nokv_region_serving", "gauge",
+                "1 while this node leads the region and gives its timestamps and inode numbers.",
+                region -> serves.test(region.regionId()) ? 1 : 0);
+        each(out, all, "nokv_region_term", "gauge", "The Raft term, which grows with each election.",
+                RegionStatus::term);
+        each(out, all, "nokv_region_voters", "gauge", "Replicas that vote.",
+                region -> region.region().peers().stream().filter(peer -> peer.role() != Peer.Role.LEARNER).count());
+        each(out, all, "nokv_region_applied_entries_total", "counter", "How far this replica has applied the log.",
+                RegionStatus::applied);
+        each(out, all, "nokv_region_unapplied_entries", "gauge",
+                "Committed entries that this replica has yet to apply.",
+                region -> Math.max(0, region.committed() - region.applied()));
+        return out.toString();
+    }
+
+    private static void each(Exposition out, List<RegionStatus> regions, String name, String type, String help,
+            ToDoubleFunction<RegionStatus> value) {
+        out.metric(name, type, help);
+        regions.forEach(region -> out.sample(value.applyAsDouble(region), "region", Long.toString(region.regionId())));
+    }
+
+    /** @param pending operators by kind, as {@code completed} */
+    public static String control(long rootRevision, Map<String, Long> pending, Map<String, Long> completed) {
+        Exposition out = new Exposition().counter("nokv_root_events_total",
+                "The revision of the last root event that this node has.", rootRevision);
+        out.metric("nokv_cluster_operators_pending", "gauge", "Operators that this node is to carry out.");
+        pending.forEach((kind, count) -> out.sample(count, "kind", kind));
+        out.metric("nokv_cluster_operators_total", "counter", "Operators that this node has carried out.");
+        completed.forEach((kind, count) -> out.sample(count, "kind", kind));
+        return out.toString();
     }
 }

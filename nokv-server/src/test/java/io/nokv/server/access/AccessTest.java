@@ -158,7 +158,7 @@ class AccessTest {
         assertEquals("reader", sql("reader", "reader's", "SELECT DISTINCT user_name FROM TABLE(USERS())"));
         assertEquals("reader", sql("reader", "reader's", "SELECT CURRENT_USER"));
         assertEquals("1", sql("admin", "admin's", "SELECT count(*) FROM nodes"));
-        for (String view : List.of("nodes", "regions")) {
+        for (String view : List.of("nodes", "regions", "stores", "root_events", "transaction_locks")) {
             SQLException refused = assertThrows(SQLException.class,
                     () -> sql("reader", "reader's", "SELECT count(*) FROM " + view));
             assertEquals("42501", refused.getSQLState());

@@ -8,10 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.proto.cluster.v1.Member;
+import io.nokv.raft.core.Standing;
+import io.nokv.raft.region.KeyRange;
+import io.nokv.raft.region.Peer;
+import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.raft.region.RegionEpoch;
+import io.nokv.raft.store.RegionStatus;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.sql.api.Topology;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -25,6 +31,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -57,8 +64,11 @@ class MonitoringTest {
                     .send(HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + "/metrics")).build(),
                             BodyHandlers.ofString())
                     .body()
-                    + ClusterMetrics
-                            .text(List.of(Member.newBuilder().setId(1).setEntriesBehind(0).setSilentMillis(0).build()));
+                    + ClusterMetrics.nodes(List.of(new Topology.Node(1, null, "LEADER", false, 0L, 0L, null)))
+                    + ClusterMetrics.regions(List.of(new RegionStatus(1,
+                            new RegionDescriptor(1, KeyRange.ALL, RegionEpoch.FIRST, List.of(new Peer(1, 1))), 1,
+                            RegionStatus.State.SERVING, Standing.LEADER, 1, 1, 1, 1, 1, 1, true)), _ -> true, _ -> true)
+                    + ClusterMetrics.control(1, Map.of("change-peers", 0L), Map.of("change-peers", 0L));
         }
     }
 

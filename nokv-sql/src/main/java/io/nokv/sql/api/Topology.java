@@ -23,9 +23,43 @@ public interface Topology {
      */
     record Region(long id, List<String> mounts, Long leader, Long term, List<Long> nodes) {}
 
+    /**
+     * A node as it describes itself; all but the first three are null when it does not answer, or works alone.
+     *
+     * @param regions of which it has a replica
+     * @param leaders how many of them it leads
+     * @param jdbcAddress null also for a dedicated store, as the next
+     * @param problem null when there is none
+     */
+    record Store(long id, int regions, int leaders, String version, Long diskBytes, Long freeBytes, String jdbcAddress,
+            String grpcAddress, String httpAddress, String problem) {}
+
+    /**
+     * An entry of the cluster's history.
+     *
+     * @param detail the subject's attributes, as {@code name=value name=value}
+     */
+    record Event(long revision, long recordedAtMillis, String kind, String action, String subject, String detail) {}
+
+    /**
+     * The part that a region has of a transaction over several regions, while it waits for the outcome.
+     *
+     * @param node that leads the region
+     * @param regions how many have a part
+     */
+    record Lock(long region, long node, long transaction, long version, int regions, int rows) {}
+
     List<Node> nodes();
 
     List<Region> regions();
+
+    List<Store> stores();
+
+    /** Those that are retained, the oldest first. */
+    List<Event> events();
+
+    /** Of the nodes that answer. */
+    List<Lock> locks();
 
     /** Of a server that works alone. @param mounts the names of all */
     static Topology alone(Supplier<List<String>> mounts) {
@@ -38,6 +72,21 @@ public interface Topology {
             @Override
             public List<Region> regions() {
                 return List.of(new Region(1, mounts.get(), 1L, null, List.of(1L)));
+            }
+
+            @Override
+            public List<Store> stores() {
+                return List.of(new Store(1, 1, 1, null, null, null, null, null, null, null));
+            }
+
+            @Override
+            public List<Event> events() {
+                return List.of();
+            }
+
+            @Override
+            public List<Lock> locks() {
+                return List.of();
             }
         };
     }

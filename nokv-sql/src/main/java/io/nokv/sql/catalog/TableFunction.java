@@ -197,6 +197,16 @@ public enum TableFunction {
                     text("nodes", 255, "those that have a replica, as 1,2,3",
                             (_, s) -> ((RegionRow) s).region().nodes().stream().map(String::valueOf)
                                     .collect(Collectors.joining(","))))),
+    /** Source rows: {@link Topology.Store}. */
+    STORES("STORES()", "version, disk, regions and ports of each node, for administrators", false, List.of(),
+            List.of(List.of()), List.of(), ClusterViews.stores()),
+    /** Source rows: {@link Topology.Event}. */
+    ROOT_EVENTS("ROOT_EVENTS()", "the history of a cluster, for administrators", false, List.of(), List.of(List.of()),
+            List.of(), ClusterViews.events()),
+    /** Source rows: {@link Topology.Lock}. */
+    TRANSACTION_LOCKS("TRANSACTION_LOCKS()",
+            "transactions over several regions that wait for their outcome, for administrators", false, List.of(),
+            List.of(List.of()), List.of(), ClusterViews.locks()),
     /** Source rows: {@link Long}. */
     GENERATE_SERIES("GENERATE_SERIES(first, last [, step])", "whole numbers from first to last", false,
             List.of(Parameter.number("first"), Parameter.number("last"), Parameter.number("step")),
@@ -230,7 +240,8 @@ public enum TableFunction {
 
     /** Whether it is read as a table of its name, and cannot be called. */
     public boolean isView() {
-        return this == NODES || this == REGIONS || isOfPostgres();
+        return this == NODES || this == REGIONS || this == STORES || this == ROOT_EVENTS || this == TRANSACTION_LOCKS
+                || isOfPostgres();
     }
 
     /** Whether that table is one of PostgreSQL's catalog. */

@@ -65,6 +65,9 @@ public final class FunctionScans {
                             Source.of(RoleViews.membersOf(x.namespace().users().all())));
                     case NODES -> new Located("", Source.of(x.topology().nodes()));
                     case REGIONS -> new Located("", regions(x.topology().regions()));
+                    case STORES -> new Located("", Source.of(x.topology().stores()));
+                    case ROOT_EVENTS -> new Located("", Source.of(x.topology().events()));
+                    case TRANSACTION_LOCKS -> new Located("", Source.of(x.topology().locks()));
                 };
                 return new Scan(x, located, readers, call.residual);
             }

@@ -184,6 +184,8 @@ final class LeafLowering {
             case SUBTREE -> 100_000;
             case DU, WATCH_SUBTREE -> 64;
             case SNAPSHOT_DIFF -> 1_000;
+            case STORES, TRANSACTION_LOCKS -> 4;
+            case ROOT_EVENTS -> 1_000;
             case USERS, NODES, REGIONS, GENERATE_SERIES, PG_ROLES, PG_USER, PG_AUTH_MEMBERS -> 16;
             case SNAPSHOT_SUBTREE, RETIRE_SNAPSHOT, RESTORE_SUBTREE, CLONE_SUBTREE -> 1;
         };

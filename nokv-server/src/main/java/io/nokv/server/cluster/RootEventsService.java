@@ -1,0 +1,169 @@
+package io.nokv.server.cluster;
+
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Ports;
+import io.nokv.control.root.RootEvent;
+import io.nokv.control.root.RootReader;
+import io.nokv.control.root.RootSubscription;
+import io.nokv.kv.members.MemberList;
+import io.nokv.kv.replica.ReplicaCopy;
+import io.nokv.kv.replica.ReplicaKv;
+import io.nokv.lsm.Engine;
+import io.nokv.proto.cluster.v1.Freshness;
+import io.nokv.proto.cluster.v1.RootAction;
+import io.nokv.proto.cluster.v1.RootEventsGrpc.RootEventsImplBase;
+import io.nokv.proto.cluster.v1.RootKind;
+import io.nokv.proto.cluster.v1.RootPageMode;
+import io.nokv.proto.cluster.v1.WatchRootEventsRequest;
+import io.nokv.proto.cluster.v1.WatchRootEventsResponse;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+
+/** Serves the root log from the replica of this node, also while no node leads. Thread-safe. */
+final class RootEventsService extends RootEventsImplBase {
+    private static final int MAX_SUBSCRIBERS = 64;
+    private static final int PAGE_EVENTS = 500;
+    private static final long POLL_NANOS = 100_000_000L;
+    private static final long KEEP_ALIVE_NANOS = 5_000_000_000L;
+    private static final long LEADER_NANOS = 2_000_000_000L;
+
+    private final ClusterService.Host host;
+    private final Engine engine;
+    private final Ports ports;
+    private final RootReader log;
+    private final Semaphore subscribers = new Semaphore(MAX_SUBSCRIBERS);
+
+    RootEventsService(ClusterService.Host host, Engine engine, Ports ports) {
+        this.host = host;
+        this.engine = engine;
+        this.ports = ports;
+        this.log = new RootReader(range -> ReplicaCopy.localRows(engine, range));
+    }
+
+    /** Of the last event that this replica has. */
+    long revision() {
+        return log.revision();
+    }
+
+    /** All that the tail has. */
+    List<RootEvent> retained() {
+        catchUp();
+        return log.after(0, Integer.MAX_VALUE);
+    }
+
+    /** Whether this replica now has every event that was recorded before the call. */
+    private boolean catchUp() {
+        try {
+            return Patience.until(ports.clock().monotonicNanos() + LEADER_NANOS, ports.clock(), () -> {
+                ReplicaKv rows = host.regions().region(NodeRegions.FIRST).rows();
+                return rows.has(rows.readVersion());
+            });
+        } catch (NokvException e) {
+            // No node leads.
+            return false;
+        }
+    }
+
+    @Override
+    public void watchRootEvents(WatchRootEventsRequest request, StreamObserver<WatchRootEventsResponse> observer) {
+        ServerCallStreamObserver<WatchRootEventsResponse> out =
+                (ServerCallStreamObserver<WatchRootEventsResponse>) observer;
+        if (request.getAfterRevision() < 0 || request.getPageSize() < 0) {
+            out.onError(Status.INVALID_ARGUMENT.withDescription("after_revision or page_size is out of range")
+                    .asRuntimeException());
+        } else if (!subscribers.tryAcquire()) {
+            out.onError(Status.RESOURCE_EXHAUSTED
+                    .withDescription("this node has " + MAX_SUBSCRIBERS + " subscribers of root events already")
+                    .asRuntimeException());
+        } else {
+            // With a handler, sending to a subscriber that has left does not throw.
+            out.setOnCancelHandler(() -> {});
+            ports.scheduler().execute("root-events", () -> {
+                try {
+                    serve(request, out);
+                    out.onCompleted();
+                } catch (StatusRuntimeException e) {
+                    out.onError(e);
+                } catch (NokvException e) {
+                    out.onError(Status.UNAVAILABLE.withDescription(e.getMessage()).asRuntimeException());
+                } finally {
+                    subscribers.release();
+                }
+            });
+        }
+    }
+
+    private void serve(WatchRootEventsRequest request, ServerCallStreamObserver<WatchRootEventsResponse> out) {
+        boolean isCurrent = catchUp();
+        String cluster = MemberList.read(engine).clusterId();
+        if (cluster.isEmpty()) {
+            throw Status.UNAVAILABLE.withDescription("this node has no replica yet").asRuntimeException();
+        }
+        RootSubscription subscription = new RootSubscription(log, start(request, cluster, isCurrent),
+                request.getPageSize() == 0 ? PAGE_EVENTS : Math.min(request.getPageSize(), PAGE_EVENTS));
+        long checkedAt = ports.clock().monotonicNanos();
+        // The end of the log is told after each question to the leader.
+        boolean isEndDue = true;
+        while (!out.isCancelled()) {
+            if (host.isClosing()) {
+                throw Status.UNAVAILABLE.withDescription("this node is shutting down").asRuntimeException();
+            }
+            if (!out.isReady()) {
+                ports.scheduler().pause(POLL_NANOS / 10);
+                continue;
+            }
+            RootSubscription.Page page = subscription.next();
+            if (page.mode() != RootSubscription.Mode.ADVANCE || !page.events().isEmpty()) {
+                out.onNext(response(cluster, page).build());
+            } else if (isEndDue) {
+                out.onNext(response(cluster, page)
+                        .setFreshness(isCurrent ? Freshness.FRESHNESS_STRONG : Freshness.FRESHNESS_BEST_EFFORT)
+                        .build());
+                if (request.getOnce()) {
+                    return;
+                }
+                isEndDue = false;
+            } else if (ports.clock().monotonicNanos() - checkedAt >= KEEP_ALIVE_NANOS) {
+                isCurrent = catchUp();
+                checkedAt = ports.clock().monotonicNanos();
+                isEndDue = true;
+            } else {
+                ports.scheduler().pause(POLL_NANOS);
+            }
+        }
+    }
+
+    private long start(WatchRootEventsRequest request, String cluster, boolean isCurrent) {
+        if (request.getFromOldest()) {
+            List<RootEvent> oldest = log.after(0, 1);
+            return oldest.isEmpty() ? 0 : oldest.getFirst().revision() - 1;
+        }
+        if (!request.hasAfterRevision() || !request.getClusterId().isEmpty() && !request.getClusterId().equals(cluster)) {
+            return RootSubscription.NO_STATE;
+        }
+        long last = log.revision();
+        if (request.getAfterRevision() > last) {
+            throw (isCurrent ? Status.OUT_OF_RANGE : Status.UNAVAILABLE).withDescription("revision "
+                    + request.getAfterRevision() + " is ahead of the last one " + (isCurrent ? "of the cluster" : "here")
+                    + ", " + last).asRuntimeException();
+        }
+        return request.getAfterRevision();
+    }
+
+    private static WatchRootEventsResponse.Builder response(String cluster, RootSubscription.Page page) {
+        WatchRootEventsResponse.Builder response = WatchRootEventsResponse.newBuilder().setClusterId(cluster)
+                .setMode(RootPageMode.valueOf("ROOT_PAGE_MODE_" + page.mode())).setRevision(page.revision())
+                .setMore(page.more());
+        for (RootEvent event : page.events()) {
+            response.addEventsBuilder().setRevision(event.revision()).setRecordedAtMillis(event.recordedAtMillis())
+                    .setKind(RootKind.valueOf("ROOT_KIND_" + event.fact().kind()))
+                    .setAction(RootAction.valueOf("ROOT_ACTION_" + event.action())).setSubject(event.fact().subject())
+                    .putAllAttributes(event.fact().attributes());
+        }
+        return response;
+    }
+}
