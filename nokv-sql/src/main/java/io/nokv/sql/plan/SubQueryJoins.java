@@ -1,6 +1,5 @@
 package io.nokv.sql.plan;
 
-import io.nokv.base.port.FairMutex;
 import io.nokv.sql.expr.OuterValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +21,7 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 
 /**
- * FairMutex the subqueries that are conditions by themselves into joins, where that is the definition: a row passes
+ * Turns the subqueries that are conditions by themselves into joins, where that is the definition: a row passes
  * {@code EXISTS (SELECT ... FROM t WHERE c)} when it has a match in t under c, which is a semi-join on c; without a match
  * it passes NOT EXISTS, an anti-join. {@code x IN (SELECT y ...)} adds {@code x = y} to c. NOT IN is the same only where
  * nothing can be NULL: NULL in the subquery, or on the left of one with rows, lets no row pass.
