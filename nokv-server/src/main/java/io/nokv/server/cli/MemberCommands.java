@@ -38,6 +38,11 @@ final class MemberCommands {
                 .forEach(member -> terminal.out().println("Node " + member.getId() + ": " + member.getNote()));
     }
 
+    /** One row, in the form of the lists. */
+    private static String json(long node, String column, boolean value) {
+        return "[{\"node\":" + node + ",\"" + column + "\":" + value + "}]";
+    }
+
     static String role(Member member) {
         return member.getRole().name().substring("MEMBER_ROLE_".length()).toLowerCase(Locale.ROOT);
     }
@@ -193,6 +198,9 @@ final class MemberCommands {
         @Parameters(paramLabel = "ID", description = "The node, as nokv cluster nodes numbers it.")
         private long id;
 
+        @Option(names = "--json", description = "Prints JSON instead of a sentence.")
+        private boolean json;
+
         Remove(Terminal terminal) {
             super(terminal);
         }
@@ -200,7 +208,7 @@ final class MemberCommands {
         @Override
         public Integer call() {
             ask(node -> node.removeMember(RemoveMemberRequest.newBuilder().setId(id).build()));
-            terminal.out().println("node " + id + " is out of the cluster");
+            terminal.out().println(json ? json(id, "removed", true) : "node " + id + " is out of the cluster");
             return ExitCode.OK;
         }
     }
@@ -214,6 +222,9 @@ final class MemberCommands {
         @Option(names = "--end", description = "It may lead again.")
         private boolean end;
 
+        @Option(names = "--json", description = "Prints JSON instead of a sentence.")
+        private boolean json;
+
         Drain(Terminal terminal) {
             super(terminal);
         }
@@ -221,7 +232,8 @@ final class MemberCommands {
         @Override
         public Integer call() {
             ask(node -> node.drainMember(DrainMemberRequest.newBuilder().setId(id).setDrained(!end).build()));
-            terminal.out().println("node " + id + (end ? " may lead" : " does not lead"));
+            terminal.out()
+                    .println(json ? json(id, "drained", !end) : "node " + id + (end ? " may lead" : " does not lead"));
             return ExitCode.OK;
         }
     }

@@ -109,7 +109,8 @@ class RootEventsTest {
 
     private void membersAreRecordedWithEachWrite() {
         int follower = cluster.leader() % 3 + 1;
-        run("drain", "" + follower).expect(0);
+        assertEquals("[{\"node\":" + follower + ",\"drained\":true}]",
+                run("drain", "" + follower, "--json").expect(0).out().strip());
         run("drain", "" + follower, "--end").expect(0);
         run("operators", "--pause").expect(0);
         int paused = await("SCHEDULING CHANGED cluster \\{paused=true.*");
