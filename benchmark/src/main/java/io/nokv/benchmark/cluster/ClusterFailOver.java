@@ -36,6 +36,9 @@ final class ClusterFailOver implements Callable<Integer> {
     @Option(names = "--settle", defaultValue = "1500", description = "Milliseconds between the moment when all nodes take part again and the next kill (default: ${DEFAULT-VALUE}).")
     private int settleMillis;
 
+    @Option(names = "--own-region", description = "The clients' mount has a region of its own, whose leader is killed; else that of the first and only region is.")
+    private boolean ownRegion;
+
     @Option(names = "--dir", defaultValue = "benchmark/target/cluster-failover", description = "Where the nodes live; emptied first and removed at the end (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
@@ -81,14 +84,15 @@ final class ClusterFailOver implements Callable<Integer> {
         NokvConfig config = ConfigFile.find(place.resolve("node-1/nokv.json"), place);
         Map<Integer, String> members = config.cluster().members();
         try (Nodes nodes = Nodes.of(config, config.cluster().hosts())) {
+            String mount = ownRegion ? splitOff(grpc.getFirst(), members.get(1)) : "default";
             for (int i = 0; i < clients; i++) {
-                makers.add(new GrpcFileMaker("grpc" + i, grpc, i));
-                makers.add(new JdbcFileMaker("jdbc" + i, jdbc));
+                makers.add(new GrpcFileMaker(mount, "grpc" + i, grpc, i));
+                makers.add(new JdbcFileMaker(mount, "jdbc" + i, jdbc));
             }
             makers.forEach(FileMaker::start);
             for (int round = 1; round <= rounds; round++) {
                 Pause.millis(settleMillis);
-                int leader = leader(nodes, members);
+                long leader = ownRegion ? ClusterTransactions.leader(nodes, members.get(1), mount) : leader(nodes, members);
                 makers.forEach(FileMaker::takeWaits);
                 ProcessHandle process = ProcessHandle
                         .of(Long.parseLong(Files.readString(place.resolve("node-" + leader + "/pid")).strip()))
@@ -122,6 +126,13 @@ final class ClusterFailOver implements Callable<Integer> {
         print("longest wait of a client over JDBC", jdbcGaps);
         System.out.printf(Locale.ROOT, "%,d acknowledged changes, %d of them missing%n", acknowledged, lost);
         return lost == 0 ? 0 : 1;
+    }
+
+    /** Makes a mount with a region of its own, and returns its name. */
+    private static String splitOff(String grpcAddress, String nodeAddress) throws IOException, InterruptedException {
+        nokv("mount", "register", "apart", "--addr", grpcAddress);
+        nokv("cluster", "split", "apart", "--addr", nodeAddress);
+        return "apart";
     }
 
     private static int leader(Nodes nodes, Map<Integer, String> members) {

@@ -93,7 +93,7 @@ final class ClusterGrowth implements Callable<Integer> {
         start(0);
         System.out.printf(Locale.ROOT, "the server is ready after %.1f s%n%n", (System.nanoTime() - began) / 1e9);
         for (int i = 0; i < clients; i++) {
-            makers.add(new GrpcFileMaker("growth-" + i, known, i));
+            makers.add(new GrpcFileMaker("default", "growth-" + i, known, i));
         }
         makers.forEach(FileMaker::start);
         rest();

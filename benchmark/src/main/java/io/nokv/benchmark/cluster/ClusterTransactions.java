@@ -135,10 +135,17 @@ final class ClusterTransactions implements Callable<Integer> {
         }
     }
 
-    private static long leader(Nodes nodes, String address, String mount) {
-        return nodes.at(address, CALL_MILLIS).listRegions(ListRegionsRequest.getDefaultInstance()).getRegionsList()
-                .stream().filter(region -> region.getMountsList().contains(mount)).map(Region::getLeaderId).findFirst()
-                .orElse(0L);
+    /** The node that leads the region of a mount; waits while the node at {@code address} knows none. */
+    static long leader(Nodes nodes, String address, String mount) {
+        while (true) {
+            long leader = nodes.at(address, CALL_MILLIS).listRegions(ListRegionsRequest.getDefaultInstance())
+                    .getRegionsList().stream().filter(region -> region.getMountsList().contains(mount))
+                    .map(Region::getLeaderId).findFirst().orElse(0L);
+            if (leader != 0) {
+                return leader;
+            }
+            Pause.millis(100);
+        }
     }
 
     private static void run(int seconds, Pair one, Pair two) throws SQLException {

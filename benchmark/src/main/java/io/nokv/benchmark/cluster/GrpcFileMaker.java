@@ -17,16 +17,17 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /** Over gRPC: asks the next node when one does not answer, under the same request id. */
 final class GrpcFileMaker extends FileMaker {
-    private static final String MOUNT = "default";
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+    private final String mount;
     private final List<String> nodes;
     private int node;
     private NamespaceClient client;
     private long inode;
 
-    GrpcFileMaker(String directory, List<String> nodes, int first) {
+    GrpcFileMaker(String mount, String directory, List<String> nodes, int first) {
         super(directory);
+        this.mount = mount;
         this.nodes = nodes;
         this.node = first;
         this.inode = create(Namespace.ROOT_INODE, directory, NewInode.directory(0755));
@@ -55,7 +56,7 @@ final class GrpcFileMaker extends FileMaker {
     private long create(long parent, String name, NewInode what) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         RequestId id = new RequestId(random.nextLong(), random.nextLong());
-        return ask(namespace -> namespace.apply(new Mutation.Create(MOUNT, parent, FileName.of(name), what), id))
+        return ask(namespace -> namespace.apply(new Mutation.Create(mount, parent, FileName.of(name), what), id))
                 .entry().inode();
     }
 
@@ -71,7 +72,7 @@ final class GrpcFileMaker extends FileMaker {
         FileName after = null;
         do {
             FileName from = after;
-            DirPage page = ask(namespace -> namespace.readDirPlus(MOUNT, inode, from, 1_000, 0));
+            DirPage page = ask(namespace -> namespace.readDirPlus(mount, inode, from, 1_000, 0));
             page.entries().forEach(entry -> names.add(entry.name().escaped()));
             after = page.next();
         } while (after != null);

@@ -15,9 +15,9 @@ final class JdbcFileMaker extends FileMaker {
     private Connection connection;
     private PreparedStatement insert;
 
-    JdbcFileMaker(String directory, List<String> nodes) {
+    JdbcFileMaker(String mount, String directory, List<String> nodes) {
         super(directory);
-        this.url = "jdbc:nokv://" + String.join(",", nodes) + "/default";
+        this.url = "jdbc:nokv://" + String.join(",", nodes) + "/" + mount;
         try (Connection c = DriverManager.getConnection(url);
                 PreparedStatement make = c.prepareStatement(
                         "INSERT INTO entries (parent, name, type) VALUES (INODE_OF('/'), ?, 'DIRECTORY')")) {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /** Runs the namespace workloads against ours and against PostgreSQL, all durable, on one machine in one run. */
 @Command(name = "namespace", mixinStandardHelpOptions = true, sortOptions = false, description = "Namespace workloads: ours embedded, over gRPC, over JDBC, and PostgreSQL; prints one table with ratios.")
 public final class NamespaceBenchmark implements Callable<Integer> {
-    @Option(names = "--targets", split = ",", defaultValue = "postgresql,embedded,grpc,pipeline,jdbc,echo", description = "Which systems, of: ${DEFAULT-VALUE}, cluster: three processes, asked through a pipeline to the one that leads, onenode: the same with a cluster of one, pgjdbc: the server over PostgreSQL's protocol, and inpostgres: as embedded, with the rows in a PostgreSQL database.")
+    @Option(names = "--targets", split = ",", defaultValue = "postgresql,embedded,grpc,pipeline,jdbc,echo", description = "Which systems, of: ${DEFAULT-VALUE}, cluster: three processes, asked through a pipeline to the one that leads, follower: the same through another node, onenode: the same with a cluster of one, pgjdbc: the server over PostgreSQL's protocol, and inpostgres: as embedded, with the rows in a PostgreSQL database.")
     private List<String> targets;
 
     @Option(names = "--clients", split = ",", defaultValue = "1,16", description = "Numbers of clients (default: ${DEFAULT-VALUE}).")

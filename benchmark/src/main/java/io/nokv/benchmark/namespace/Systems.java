@@ -32,6 +32,8 @@ final class Systems implements AutoCloseable {
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private PostgresTarget postgres;
     private int echoPort;
+    /** Where a node of the cluster that does not lead takes namespace calls. */
+    private String follower;
     private Map<String, String> addresses;
 
     private Systems() {}
@@ -85,6 +87,13 @@ final class Systems implements AutoCloseable {
                 String address = cluster(directory.resolve(name), name.equals("cluster") ? 3 : 1);
                 add(new NamespaceTarget(name, name, () -> connect(address, true), true));
             }
+            case "follower" -> {
+                if (follower == null) {
+                    throw new IllegalArgumentException("the target follower needs the target cluster before it");
+                }
+                String address = follower;
+                add(new NamespaceTarget(name, name, () -> connect(address, true), true));
+            }
             case "jdbc" -> add(new JdbcTarget(name,
                     "jdbc:nokv://" + server(directory).get("jdbc") + "/" + mount(directory, name), name));
             case "pgjdbc" -> add(new JdbcTarget(name, "jdbc:postgresql://" + server(directory).get("postgres") + "/"
@@ -131,6 +140,9 @@ final class Systems implements AutoCloseable {
         ChildProcess up = ChildProcess.start(
                 List.of(LAUNCHER, "cluster", "up", "--dir", place, "--nodes", Integer.toString(nodes)), environment,
                 line -> line.startsWith("Connect "));
+        up.heard().stream().map(line -> line.strip().split("\\s+"))
+                .filter(words -> words.length > 5 && words[1].equals("follows")).findFirst()
+                .ifPresent(words -> follower = words[5]);
         for (String line : up.heard()) {
             String[] words = line.strip().split("\\s+");
             if (words.length > 5 && words[1].equals("leads")) {
