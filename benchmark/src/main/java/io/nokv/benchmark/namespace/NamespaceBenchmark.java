@@ -47,12 +47,18 @@ public final class NamespaceBenchmark implements Callable<Integer> {
     @Option(names = "--raw", description = "Writes every cell as a tab-separated line to this file.")
     private Path raw;
 
+    @Option(names = "--before", paramLabel = "TREE", description = "The source tree of another version: its server runs beside this one, for the targets grpc, pipeline and jdbc.")
+    private Path before;
+
     private int scratchNumber;
 
     @Override
     public Integer call() throws Exception {
         Report report = new Report();
         try (Systems systems = Systems.start(targets, directory)) {
+            if (before != null) {
+                systems.addOtherVersion(before, targets, directory);
+            }
             List<Fixture> fixtures = new ArrayList<>();
             for (Target target : systems.targets()) {
                 long from = System.nanoTime();

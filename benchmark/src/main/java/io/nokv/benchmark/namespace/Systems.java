@@ -19,6 +19,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The systems under test of one run, each started once, in processes of their own but for the embedded one. */
@@ -26,6 +27,7 @@ final class Systems implements AutoCloseable {
     /** The launcher of the source tree, which starts the server as its users do; said by the launcher itself. */
     private static final String LAUNCHER = System.getProperty("nokv.launcher");
 
+    private static final String BEFORE = "-before";
     private static final String SERVER_JVM_OPTIONS = "-Xmx2g";
 
     private final List<Target> targets = new ArrayList<>();
@@ -36,11 +38,29 @@ final class Systems implements AutoCloseable {
     private String follower;
     private Map<String, String> addresses;
 
-    private Systems() {}
+    /** Of another version; null: this one's. */
+    private final Path otherLauncher;
+
+    private Systems(Path otherLauncher) {
+        this.otherLauncher = otherLauncher;
+    }
 
     static Systems start(List<String> names, Path directory) throws IOException {
+        return start(null, names, directory);
+    }
+
+    /** Adds the targets of the server once more, with the server of the source tree {@code tree}. */
+    void addOtherVersion(Path tree, List<String> names, Path directory) throws IOException {
+        Systems other = start(tree.toAbsolutePath().resolve("nokv"),
+                names.stream().filter(Set.of("grpc", "pipeline", "jdbc")::contains).map(name -> name + BEFORE).toList(),
+                directory.resolve("before"));
+        open.push(other);
+        targets.addAll(other.targets);
+    }
+
+    private static Systems start(Path otherLauncher, List<String> names, Path directory) throws IOException {
         empty(directory);
-        Systems systems = new Systems();
+        Systems systems = new Systems(otherLauncher);
         try {
             for (String name : names) {
                 systems.add(name, directory);
@@ -53,7 +73,7 @@ final class Systems implements AutoCloseable {
     }
 
     private void add(String name, Path directory) throws IOException {
-        switch (name) {
+        switch (name.replace(BEFORE, "")) {
             case "postgresql" -> {
                 postgres = new PostgresTarget(directory.resolve("postgresql"));
                 add(postgres);
@@ -109,10 +129,15 @@ final class Systems implements AutoCloseable {
                 if (LAUNCHER == null) {
                     throw new IOException("the server is started by the launcher: run ./nokv benchmark namespace");
                 }
-                ChildProcess child = ChildProcess.start(
-                        List.of(LAUNCHER, "server", "--data", directory.resolve("server").toAbsolutePath().toString(),
-                                "--jdbc-port", "0", "--grpc-port", "0", "--http-port", "0", "--postgres-port", "0"),
-                        Map.of("NOKV_JAVA_OPTS", SERVER_JVM_OPTIONS), line -> line.startsWith("ready "));
+                List<String> command = new ArrayList<>(List.of(otherLauncher == null ? LAUNCHER : otherLauncher.toString(),
+                        "server", "--data", directory.resolve("server").toAbsolutePath().toString(), "--jdbc-port", "0",
+                        "--grpc-port", "0", "--http-port", "0"));
+                if (otherLauncher == null) {
+                    // The first release does not know this option.
+                    command.addAll(List.of("--postgres-port", "0"));
+                }
+                ChildProcess child = ChildProcess.start(command, Map.of("NOKV_JAVA_OPTS", SERVER_JVM_OPTIONS),
+                        line -> line.startsWith("ready "));
                 open.push(child);
                 addresses = new HashMap<>();
                 for (String word : child.heard().getLast().split(" ")) {
