@@ -94,8 +94,6 @@ public final class StandaloneServer implements AutoCloseable {
                     + " make an administrator with nokv user create NAME --superuser, name \"adminPasswordFile\" in nokv.json, or allow everything to everybody"
                     + " with --insecure");
         }
-        warmUp();
-
         clients = ClientServers.start(database, config, tls);
 
         InetSocketAddress httpAddress = new InetSocketAddress(host, config.http().port());
@@ -111,6 +109,8 @@ public final class StandaloneServer implements AutoCloseable {
                     "cannot listen for HTTP on " + httpAddress + ": " + e.getMessage(), e);
         }
         notReady = null;
+        // It takes as long as all the rest, and gRPC and HTTP do not need it.
+        Thread.ofPlatform().daemon().name("nokv-sql-warm-up").start(this::warmUp);
     }
 
     /** On a machine that is busy with other things planning may hit its deadline; then the first user pays, no more. */
@@ -118,7 +118,9 @@ public final class StandaloneServer implements AutoCloseable {
         try {
             database.sql().warmUp();
         } catch (SqlFailure e) {
-            LOG.log(Level.WARNING, "SQL warm-up failed, the first query will be slower: " + e.getMessage());
+            if (notReady == null) {
+                LOG.log(Level.WARNING, "SQL warm-up failed, the first query will be slower: " + e.getMessage());
+            }
         }
     }
 

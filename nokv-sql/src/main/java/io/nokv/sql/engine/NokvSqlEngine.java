@@ -17,6 +17,7 @@ import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.plan.SqlPlanner;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -44,6 +45,9 @@ public final class NokvSqlEngine implements SqlEngine {
     private final PlanCache plans;
     private final SharedMemory memory;
     private final int longScan;
+    /** Clients take turns with the warm-up: two threads that initialize Calcite's classes gain nothing and may deadlock. */
+    private final ReentrantLock coldPlanner = new ReentrantLock(true);
+    private volatile boolean warmingUp;
     private volatile boolean closed;
 
     private NokvSqlEngine(LocalNamespace namespace, Ports ports, long memoryBytes, boolean plain, int longScan,
@@ -127,13 +131,27 @@ public final class NokvSqlEngine implements SqlEngine {
 
     @Override
     public void warmUp() {
-        TYPICAL.forEach(sql -> plans.get(sql, () -> false));
+        warmingUp = true;
+        try {
+            TYPICAL.forEach(sql -> planAlone(sql, () -> closed));
+        } finally {
+            warmingUp = false;
+        }
+    }
+
+    private PlannedStatement planAlone(String sql, BooleanSupplier cancelled) {
+        coldPlanner.lock();
+        try {
+            return plans.get(sql, cancelled);
+        } finally {
+            coldPlanner.unlock();
+        }
     }
 
     /** @param cancelled asked while planning, which then fails with 57014 */
     PlannedStatement plan(String sql, BooleanSupplier cancelled) {
         requireOpen();
-        return plans.get(sql, cancelled);
+        return warmingUp ? planAlone(sql, cancelled) : plans.get(sql, cancelled);
     }
 
     Ports ports() {
