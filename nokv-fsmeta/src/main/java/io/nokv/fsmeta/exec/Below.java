@@ -9,28 +9,28 @@ import io.nokv.fsmeta.exec.NamespaceReads.FoundInode;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.watch.Ancestry;
+import java.util.stream.LongStream;
 
-/** Finds out by the I rows of a directory and those above it whether it lies below {@code root}. */
-record Below(Core core, String mount, long root) implements Ancestry {
+/** Finds out by the I rows of a directory and those above it what it lies below. */
+record Below(Core core, String mount) implements Ancestry {
     @Override
-    public Place place(long directory, long version) {
-        if (root == Namespace.ROOT_INODE && !hasTrash()) {
-            return Place.BELOW;
-        }
+    public long[] pathUp(long directory, long version) {
         try {
             NamespaceReads reads = core.mounts.reads(core.runner.viewAt(version), mount);
+            LongStream.Builder path = LongStream.builder().add(directory);
             long at = directory;
-            for (int depth = 0; at != root && !Inodes.isRoot(at); depth++) {
+            for (int depth = 0; !Inodes.isRoot(at); depth++) {
                 FoundInode found = reads.inode(at);
                 if (found == null) {
-                    return Place.NOWHERE;
+                    return new long[0];
                 }
                 if (!(found.record() instanceof InodeRecord.Located located) || depth > Limits.MAX_DEPTH) {
                     throw reads.damaged("directory " + directory + " has no way up to the root");
                 }
                 at = located.parent();
+                path.add(at);
             }
-            return at == root ? Place.BELOW : Place.ELSEWHERE;
+            return path.build().toArray();
         } catch (NokvException e) {
             throw e.code() == FailureCode.VERSION_TOO_OLD
                     ? new NamespaceException(Reason.WATCH_EXPIRED, e.getMessage(), e)
@@ -38,8 +38,26 @@ record Below(Core core, String mount, long root) implements Ancestry {
         }
     }
 
-    private boolean hasTrash() {
-        NamespaceReads reads = core.mounts.reads(core.runner.latest(), mount);
-        return Inodes.ROOTS_OF_TRASH.stream().anyMatch(trash -> reads.directory(trash) != null);
+    /** A watch that resumes hears that its directory was removed since, as all others did. */
+    boolean wasDirectory(long directory, long cursor) {
+        try {
+            core.mounts.reads(core.runner.viewAt(cursor), mount).requireDirectory(directory);
+            return true;
+        } catch (NamespaceException | NokvException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean isAllBelow(long root) {
+        if (root != Namespace.ROOT_INODE) {
+            return false;
+        }
+        try {
+            NamespaceReads reads = core.mounts.reads(core.runner.latest(), mount);
+            return Inodes.ROOTS_OF_TRASH.stream().allMatch(trash -> reads.directory(trash) == null);
+        } catch (NokvException e) {
+            throw NamespaceException.of(e);
+        }
     }
 }

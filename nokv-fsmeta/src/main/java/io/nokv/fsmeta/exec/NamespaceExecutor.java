@@ -398,6 +398,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     /** The tree at {@code version}, which {@code held} keeps. */
     private TreeSide side(String mount, long directory, long version, Deque<TxnRunner.Retention> held) {
+        Permissions.notForIdentities("a comparison, copy or restoration of a tree");
         View view = viewAt(version);
         held.add(core.runner.retain(view.version(), "comparison"));
         return new TreeSide(core.mounts.reads(view, mount), directory);
@@ -634,7 +635,7 @@ public final class NamespaceExecutor implements LocalNamespace {
         if (cursor < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "cursor " + cursor + " is negative");
         }
-        return call(() -> feed.subscribe(watched(mount, directory, cursor), new Below(core, mount, directory), cursor));
+        return call(() -> feed.subscribe(watched(mount, directory, cursor), directory, new Below(core, mount), cursor));
     }
 
     /** The number of the mount, when there is such a directory or was at the cursor. */
@@ -643,20 +644,10 @@ public final class NamespaceExecutor implements LocalNamespace {
             throw readsOnly();
         }
         NamespaceReads reads = core.mounts.reads(core.runner.latest(), mount);
-        if (cursor == 0 || !wasDirectory(mount, directory, cursor)) {
+        if (cursor == 0 || !new Below(core, mount).wasDirectory(directory, cursor)) {
             reads.requireDirectory(directory);
         }
         return reads.mount;
-    }
-
-    /** Whoever resumes hears that the directory was removed since, as everybody else did. */
-    private boolean wasDirectory(String mount, long directory, long cursor) {
-        try {
-            core.mounts.reads(core.runner.viewAt(cursor), mount).requireDirectory(directory);
-            return true;
-        } catch (NamespaceException | NokvException e) {
-            return false;
-        }
     }
 
     // ---- copy ---------------------------------------------------------------------------------------------------

@@ -1,12 +1,10 @@
 package io.nokv.fsmeta.watch;
 
-/** Knows what lies below a directory. It may wait for the store. */
+/** Knows what lies above the directories of one mount. It may wait for the store. */
 public interface Ancestry {
-    /** Where a directory was. */
-    enum Place {
-        BELOW, ELSEWHERE, NOWHERE
-    }
+    /** {@code directory} and its ancestors at {@code version}, nearest first; empty when it did not exist. WATCH_EXPIRED. */
+    long[] pathUp(long directory, long version);
 
-    /** Where {@code directory} was at {@code version}; the watched one itself is {@link Place#BELOW}. */
-    Place place(long directory, long version);
+    /** Whether every directory that the mount ever had is below {@code root}, so that no path has to be read. */
+    boolean isAllBelow(long root);
 }

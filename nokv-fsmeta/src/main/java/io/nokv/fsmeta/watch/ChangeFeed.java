@@ -35,6 +35,7 @@ public final class ChangeFeed implements CommitObserver {
 
     private final TxnRunner store;
     private final Scheduler scheduler;
+    private final SubtreeRouter router;
     private final int mostCommits;
     private final long mostBytes;
     private final ReentrantLock lock = new ReentrantLock();
@@ -67,6 +68,7 @@ public final class ChangeFeed implements CommitObserver {
     public ChangeFeed(TxnRunner store, Scheduler scheduler, int mostCommits, long mostBytes) {
         this.store = store;
         this.scheduler = scheduler;
+        this.router = new SubtreeRouter(this, scheduler);
         this.newest = store.readVersion();
         this.forgotten = newest;
         this.mostCommits = mostCommits;
@@ -220,8 +222,9 @@ public final class ChangeFeed implements CommitObserver {
      * Some commits in their order.
      *
      * @param reached there are no others up to here
+     * @param last whether no later commit was there
      */
-    record Part(List<Commit> commits, long reached) {}
+    record Part(List<Commit> commits, long reached, boolean last) {}
 
     /** Those that {@code wanted} takes, from the store. Waits. */
     private Part read(long position, Predicate<byte[]> wanted) {
@@ -233,7 +236,7 @@ public final class ChangeFeed implements CommitObserver {
             for (int i = 0; changes.next(); i++) {
                 // Regions that were merged may have committed at one version.
                 if ((i >= COMMITS_PER_PART || events >= EVENTS_PER_PART) && changes.version() != reached) {
-                    return new Part(found, reached);
+                    return new Part(found, reached, false);
                 }
                 reached = changes.version();
                 byte[] annotation = changes.annotation();
@@ -250,15 +253,16 @@ public final class ChangeFeed implements CommitObserver {
             }
             throw NamespaceException.of(e);
         }
-        return new Part(found, last);
+        return new Part(found, last, false);
     }
 
     // ---- subtrees ---------------------------------------------------------------------------------------------
 
     /** As {@link #subscribe}, for a directory and all below. */
-    public Namespace.Watch subscribe(long mount, Ancestry ancestry, long cursor) {
+    public Namespace.Watch subscribe(long mount, long directory, Ancestry ancestry, long cursor) {
         long from = begin(cursor);
-        SubtreeSubscription subscription = new SubtreeSubscription(this, scheduler, mount, ancestry, from);
+        SubtreeSubscription subscription = new SubtreeSubscription(this, router, scheduler,
+                new Watched(mount, directory), ancestry, from);
         try {
             if (from < guarded(() -> forgotten)) {
                 read(from, _ -> true);
@@ -280,9 +284,20 @@ public final class ChangeFeed implements CommitObserver {
                 return null;
             }
             List<Commit> some = unseen(position).stream().limit(COMMITS_PER_PART).toList();
-            return new Part(some, some.isEmpty() ? Math.max(position, newest) : some.getLast().version());
+            long reached = some.isEmpty() ? Math.max(position, newest) : some.getLast().version();
+            return new Part(some, reached, reached >= newest);
         });
         return part != null ? part : read(position, _ -> true);
+    }
+
+    /** Whether there is a commit above {@code position}, or the feed is closed. */
+    boolean hasAfter(long position) {
+        return guarded(() -> closed || newest > position);
+    }
+
+    /** All commits above {@code position}; null when memory does not have them. */
+    List<Commit> inMemoryAfter(long position) {
+        return guarded(() -> closed || position < forgotten ? null : List.copyOf(unseen(position)));
     }
 
     /** Completes {@code arrival} with the next commit; false when there is one above {@code position} already. */

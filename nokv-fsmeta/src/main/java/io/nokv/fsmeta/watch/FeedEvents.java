@@ -118,7 +118,7 @@ public final class FeedEvents {
         }
     }
 
-    static List<FeedEvent> decode(byte[] annotation) {
+    public static List<FeedEvent> decode(byte[] annotation) {
         ByteReader in = new ByteReader(annotation);
         header(in);
         int count = in.varint(MOST_EVENTS);

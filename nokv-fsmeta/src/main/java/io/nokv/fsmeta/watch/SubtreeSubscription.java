@@ -6,45 +6,46 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
-import io.nokv.fsmeta.record.Inodes;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * One watcher of a directory and all below. It reads the commits of the mount itself, one part after the other, and picks what is in
- * the subtree: so nothing waits for it but the place where it is, and it cannot overflow. One flow reads it; closing is safe from
- * any.
+ * One watcher of a directory and all below. While it is behind, it reads the commits of the mount itself and picks what is in the subtree,
+ * so it cannot overflow. Once it has caught up, the {@link SubtreeRouter} picks for it. One flow reads it; closing is safe from any.
  */
 final class SubtreeSubscription implements Namespace.Watch {
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final long MOST_MILLIS = Long.MAX_VALUE / 2 / NANOS_PER_MILLI;
-    private static final int MOST_KNOWN = 65_536;
+    /** The pause of a reader that was woken for commits of others, so that it routes a busy database in batches. */
+    private static final long BATCH_NANOS = 2 * NANOS_PER_MILLI;
 
     private final ChangeFeed feed;
+    private final SubtreeRouter router;
     private final Scheduler scheduler;
-    private final long mount;
+    private final ChangeFeed.Watched watched;
     private final Ancestry ancestry;
 
     // Of the reader.
     private final Deque<WatchEvent> unread = new ArrayDeque<>();
     private long position;
+    private final DirectoryPaths paths;
 
-    /** Whether directories are in the subtree, as of {@link #position}. */
-    private final Map<Long, Boolean> known = new HashMap<>();
-
+    /** Null while it reads the commits itself. */
+    private volatile SubtreeRouter.Member member;
     private volatile long cursor;
     private volatile boolean closed;
     private volatile Promise<Void> waiting;
 
-    SubtreeSubscription(ChangeFeed feed, Scheduler scheduler, long mount, Ancestry ancestry, long cursor) {
+    SubtreeSubscription(ChangeFeed feed, SubtreeRouter router, Scheduler scheduler, ChangeFeed.Watched watched,
+            Ancestry ancestry, long cursor) {
         this.feed = feed;
+        this.router = router;
         this.scheduler = scheduler;
-        this.mount = mount;
+        this.watched = watched;
         this.ancestry = ancestry;
+        this.paths = new DirectoryPaths(ancestry);
         this.position = cursor;
         this.cursor = cursor;
     }
@@ -67,14 +68,14 @@ final class SubtreeSubscription implements Namespace.Watch {
                     wake();
                 });
         try {
-            while (event == null) {
+            for (boolean first = true; event == null; first = false) {
                 Promise<Void> arrival = scheduler.promise();
                 waiting = arrival;
                 if (over.get()) {
                     return look();
                 }
-                if (!closed && feed.tellOfNext(position, arrival)) {
-                    arrival.await();
+                if (!closed) {
+                    await(arrival, first);
                 }
                 event = look();
             }
@@ -82,6 +83,20 @@ final class SubtreeSubscription implements Namespace.Watch {
         } finally {
             timer.cancel();
             feed.forget(waiting);
+            if (member != null) {
+                router.endWait(member);
+            }
+        }
+    }
+
+    private void await(Promise<Void> arrival, boolean first) {
+        SubtreeRouter.Wait wait = member == null ? SubtreeRouter.Wait.COMMIT : router.beginWait(member, arrival);
+        if (wait == SubtreeRouter.Wait.COMMIT && !first) {
+            scheduler.pause(BATCH_NANOS);
+        }
+        long seen = member == null ? position : router.position();
+        if (wait == SubtreeRouter.Wait.QUEUE || wait == SubtreeRouter.Wait.COMMIT && feed.tellOfNext(seen, arrival)) {
+            arrival.await();
         }
     }
 
@@ -96,17 +111,15 @@ final class SubtreeSubscription implements Namespace.Watch {
     private WatchEvent look() {
         while (unread.isEmpty()) {
             if (closed) {
+                detach();
                 throw new NamespaceException(Reason.CLOSED, "the watch is closed");
             }
-            ChangeFeed.Part part = feed.after(position);
-            part.commits().forEach(this::pick);
-            boolean atEnd = part.commits().isEmpty() && part.reached() == position;
-            position = part.reached();
+            boolean atEnd = member == null ? readCommits() : takeQueue();
             if (unread.isEmpty()) {
                 cursor = position;
-            }
-            if (atEnd) {
-                return null;
+                if (atEnd) {
+                    return null;
+                }
             }
         }
         WatchEvent event = unread.poll();
@@ -114,31 +127,60 @@ final class SubtreeSubscription implements Namespace.Watch {
         return event;
     }
 
-    private void pick(Commit commit) {
-        List<FeedEvent> events = FeedEvents.decode(commit.annotation());
-        if (known.size() > MOST_KNOWN || events.stream().anyMatch(SubtreeSubscription::movesDirectory)) {
-            known.clear();
+    /** Whether it is at the present. */
+    private boolean takeQueue() {
+        SubtreeRouter.Taken taken = router.take(member, unread);
+        position = taken.position();
+        if (!taken.attached()) {
+            member = null;
         }
-        commit.forEach((at, event) -> {
-            if (at > position && event.mount() == mount && isBelow(event.directory(), commit)) {
+        return taken.attached();
+    }
+
+    /** Whether it is at the present. */
+    private boolean readCommits() {
+        ChangeFeed.Part part = feed.after(position);
+        boolean all = !part.commits().isEmpty() && ancestry.isAllBelow(watched.directory());
+        part.commits().forEach(commit -> pick(commit, all));
+        position = part.reached();
+        if (!part.last()) {
+            return false;
+        }
+        member = router.attach(watched.mount(), watched.directory(), ancestry, position);
+        if (member != null) {
+            paths.clear();
+        }
+        if (closed) {
+            detach();
+        }
+        return true;
+    }
+
+    private void pick(Commit commit, boolean all) {
+        List<FeedEvent> events = FeedEvents.decode(commit.annotation());
+        events.forEach(paths::pass);
+        long at = commit.version() - events.size();
+        for (FeedEvent event : events) {
+            if (++at > position && event.mount() == watched.mount() && (all || isBelow(event.directory(), commit))) {
                 unread.add(event.at(at, commit.version()));
             }
-        });
+        }
     }
 
-    private static boolean movesDirectory(FeedEvent event) {
-        return event.kind() == WatchEvent.Kind.RENAMED_TO && event.directory() != event.otherDirectory()
-                && Inodes.mayBeDirectory(event.inode());
-    }
-
-    /** After the commit; of a directory that went with it, before. */
     private boolean isBelow(long directory, Commit commit) {
-        return known.computeIfAbsent(directory, _ -> {
-            Ancestry.Place after = ancestry.place(directory, commit.version());
-            return (after == Ancestry.Place.NOWHERE
-                    ? ancestry.place(directory, commit.version() - commit.events())
-                    : after) == Ancestry.Place.BELOW;
-        });
+        for (long above : paths.of(directory, commit)) {
+            if (above == watched.directory()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void detach() {
+        SubtreeRouter.Member attached = member;
+        if (attached != null) {
+            router.detach(attached);
+        }
     }
 
     @Override
@@ -146,6 +188,7 @@ final class SubtreeSubscription implements Namespace.Watch {
         if (!closed) {
             closed = true;
             feed.closed();
+            detach();
             wake();
         }
     }

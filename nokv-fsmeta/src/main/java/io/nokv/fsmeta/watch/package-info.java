@@ -9,8 +9,8 @@
  * as many versions as it has events, so cursors grow from event to event, none is there twice, and the version of any answer
  * about the namespace is a cursor, too: of everything that the answer does not show yet.
  *
- * <p>Who watches a subtree ({@link io.nokv.fsmeta.watch.ChangeFeed#subscribe(long, io.nokv.fsmeta.watch.Ancestry, long)}) has no queue: it
- * reads the commits themselves, from the ring or from the store, and picks those of directories that were below the watched one.
+ * <p>A watch of a subtree that is behind reads the commits itself, from the ring or from the store, and picks those of directories that
+ * were below the watched one. For all that have caught up, {@code SubtreeRouter} does that once.
  *
  * <p>What is an event: an entry came, went, moved or got other attributes; an attribute of the directory itself was set;
  * the directory itself was removed. A change of a hard-linked inode is an event of each of its entries, the first 256 by
