@@ -91,11 +91,14 @@ final class ChangeSet {
         }
     }
 
-    /** As {@link #apply}, for clients: nothing comes into directories that were removed. */
+    /** As {@link #apply}, for clients: nothing comes into directories that were removed, nor back from what was removed for good. */
     MutationResult applyOfClient(Mutation mutation, boolean subtree) {
-        long into = directoryOfNewName(mutation);
-        if (into > 0 && !Inodes.isTrash(into) && mutation.mount() != null) {
-            core.trash.requireOutside(on(mutation.mount()), into);
+        requireOutsideTrash(mutation.mount(), directoryOfNewName(mutation));
+        if (mutation instanceof Mutation.Rename r && r.fromParent() > 0 && r.mount() != null) {
+            if (r.mode() == Mutation.RenameMode.EXCHANGE) {
+                requireOutsideTrash(r.mount(), r.fromParent());
+            }
+            core.trash.requireRestorable(on(r.mount()), r.fromParent());
         }
         Identity who = CallContext.current().identity();
         if (who != null) {
@@ -103,6 +106,13 @@ final class ChangeSet {
             return new PermittedChanges(this, on(mutation.mount()), who, subtree).apply(mutation);
         }
         return apply(mutation, subtree);
+    }
+
+    /** NOT_FOUND. Arguments that are invalid are left for the change to refuse. */
+    void requireOutsideTrash(String mount, long directory) {
+        if (directory > 0 && !Inodes.isTrash(directory) && mount != null) {
+            core.trash.requireOutside(on(mount), directory);
+        }
     }
 
     /** 0 when the change makes no name. */

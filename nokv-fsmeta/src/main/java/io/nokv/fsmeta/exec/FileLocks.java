@@ -126,6 +126,9 @@ final class FileLocks {
         if (left.size() < held.size()) {
             put(m, key, left);
             m.unlocked(inode);
+        } else {
+            // The session may be taking a lock at this moment.
+            m.txn.check(key);
         }
     }
 

@@ -1,11 +1,13 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.NamespaceReads.FoundDirectory;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.InodeBody;
+import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
@@ -73,6 +75,18 @@ final class MountChanges {
         Usage committed = exact ? usage.exact(scope, settingsVersion) : usage.bound(scope, settingsVersion);
         return new Usage(ScopeUsage.plus(committed.bytes(), own.bytes()),
                 ScopeUsage.plus(committed.inodes(), own.inodes()));
+    }
+
+    /** Null when there is no such inode. A change of its mode, owner or ACL conflicts with this transaction. */
+    Attributes checkedAttributes(long inode) {
+        NamespaceReads.FoundInode found = reads.inode(inode);
+        if (found == null) {
+            return null;
+        }
+        txn.check(found.record() instanceof InodeRecord.Located at
+                ? Keys.dentry(mount, at.parent(), at.name())
+                : Keys.inode(mount, inode));
+        return reads.getAttr(inode);
     }
 
     /** The time of the change, for all it touches. */

@@ -70,9 +70,10 @@ final class MountSettings {
         }
         Mounts.State present = present(mount, name);
         // Older readers see what was: if that matters, their commit is a conflict.
-        return present.version() <= view.version() ? present : Mounts.state(view, mount, name);
+        return present != null && present.version() <= view.version() ? present : Mounts.state(view, mount, name);
     }
 
+    /** Null while a change of the row commits: readers may see it before the gate has it. */
     private Mounts.State present(long mount, String name) {
         Gate gate = gate(mount);
         while (true) {
@@ -80,7 +81,7 @@ final class MountSettings {
             gate.lock();
             try {
                 if (gate.record != null) {
-                    return new Mounts.State(gate.record, gate.version);
+                    return gate.change == null ? new Mounts.State(gate.record, gate.version) : null;
                 }
                 changes = gate.changes;
             } finally {

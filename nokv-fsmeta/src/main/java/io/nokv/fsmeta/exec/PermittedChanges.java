@@ -12,8 +12,6 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.NamespaceReads.Found;
-import io.nokv.fsmeta.exec.NamespaceReads.FoundInode;
-import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.XattrRecord;
 import java.util.function.Supplier;
@@ -82,21 +80,9 @@ final class PermittedChanges {
         }
     }
 
-    /** Null when there is none. */
-    private Attributes attributes(long inode) {
-        FoundInode found = m.reads.inode(inode);
-        if (found == null) {
-            return null;
-        }
-        m.txn.check(found.record() instanceof InodeRecord.Located at
-                ? Keys.dentry(m.mount, at.parent(), at.name())
-                : Keys.inode(m.mount, inode));
-        return m.reads.getAttr(inode);
-    }
-
     /** Null when it is none: whoever makes the change refuses it. */
     private Attributes searched(long directory) {
-        Attributes found = attributes(directory);
+        Attributes found = m.checkedAttributes(directory);
         if (found == null || found.type() != FileType.DIRECTORY) {
             return null;
         }
@@ -227,7 +213,7 @@ final class PermittedChanges {
     // ---- attributes ---------------------------------------------------------------------------------------------
 
     private MutationResult setAttr(Mutation.SetAttr s) {
-        Attributes before = attributes(s.inode());
+        Attributes before = m.checkedAttributes(s.inode());
         if (before == null) {
             return changes.apply(s);
         }
@@ -281,7 +267,7 @@ final class PermittedChanges {
     // ---- extended attributes ------------------------------------------------------------------------------------
 
     private Attributes changesXattr(long inode, String name) {
-        Attributes of = attributes(inode);
+        Attributes of = m.checkedAttributes(inode);
         if (of == null) {
             return null;
         }
@@ -302,7 +288,7 @@ final class PermittedChanges {
     }
 
     private MutationResult setXattr(Mutation.SetXattr s) {
-        Attributes named = s.name().equals(PosixAcl.DEFAULT) ? attributes(s.inode()) : null;
+        Attributes named = s.name().equals(PosixAcl.DEFAULT) ? m.checkedAttributes(s.inode()) : null;
         if (named != null && named.type() != FileType.DIRECTORY) {
             throw new NamespaceException(Reason.PERMISSION_DENIED,
                     "inode " + s.inode() + " is no directory, so nothing inherits from it");

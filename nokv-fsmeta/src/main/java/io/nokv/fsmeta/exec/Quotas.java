@@ -88,6 +88,10 @@ final class Quotas {
         NamespaceReads reads = core.mounts.reads(txn, name);
         Mounts.State state = core.mounts.admit(txn, reads.mount, name);
         requireScope(reads, scope);
+        if (!QuotaScope.isOwner(scope)) {
+            // A removal that commits meanwhile knows of no quota, and would leave this one behind.
+            txn.check(Keys.inode(reads.mount, scope));
+        }
         byte[] quotaKey = Keys.quota(reads.mount, scope);
         byte[] stored = txn.get(quotaKey);
         QuotaRecord before = stored == null ? null : NamespaceReads.decoded(quotaKey, stored, QuotaRecord::decode);

@@ -30,7 +30,7 @@ import io.nokv.fsmeta.record.LinkNameRecord;
  * REPLACE, over a directory with entries   NOT_EMPTY
  * </pre>
  *
- * A directory that gets another parent checks the I rows of its new ancestors up to the root. Every move of a directory
+ * A directory that gets another parent checks the I rows of its old and new ancestors up to the root. Every move of a directory
  * puts its I row, so of two moves that together would make a cycle one conflicts.
  */
 final class RenamePrimitive {
@@ -171,11 +171,29 @@ final class RenamePrimitive {
         effects.status(moved.inode());
         m.event(WatchEvent.Kind.CHANGED, moved.inode(), null, moved.inode());
         if (moved.parent() != toParent) {
+            checkNotReclaimed(m, moved.parent(), toParent);
             boolean crosses = m.crossesScopes(moved.parent(), toParent);
             if (crosses) {
                 effects.moveUsage(SubtreeUsage.checked(m, moved.inode()), moved.parent(), toParent);
             }
             m.directoryMoved(crosses || AuthorityFence.isCrossed(m, moved.inode(), moved.parent(), toParent));
+        }
+    }
+
+    /**
+     * The reclaimer empties a directory by its number, wherever it is by then. So no directory leaves what was removed for good, and a move
+     * conflicts with the removal of one of its old ancestors.
+     */
+    private static void checkNotReclaimed(MountChanges m, long fromParent, long toParent) {
+        long at = fromParent;
+        for (int depth = 0; !Inodes.isRoot(at); at = m.reads.parentOf(at)) {
+            m.txn.check(Keys.inode(m.mount, at));
+            if (++depth > Limits.MAX_DEPTH) {
+                throw m.reads.damaged("directory " + fromParent + " is in a cycle");
+            }
+        }
+        if (at == Inodes.RECLAIMED && m.reads.rootOf(toParent) != at) {
+            throw TrashKnowledge.removedForGood(m, fromParent);
         }
     }
 

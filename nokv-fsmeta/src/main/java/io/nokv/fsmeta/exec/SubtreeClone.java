@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
@@ -127,6 +128,7 @@ final class SubtreeClone {
             copied += some.size();
         }
         return transactions.run(changes -> {
+            changes.requireOutsideTrash(mount, parent);
             Entry entry = changes.apply(new Mutation.Rename(mount, kept, name, mount, parent, name,
                     Mutation.RenameMode.NO_REPLACE)).entry();
             changes.apply(new Mutation.RemoveDir(mount, Inodes.TRASH, keeper));
@@ -138,6 +140,9 @@ final class SubtreeClone {
     private long begin(ChangeSet changes, FileName keeper) {
         MountChanges m = changes.on(mount);
         m.reads.requireDirectory(parent);
+        changes.requireOutsideTrash(mount, parent);
+        new AuthorityFence(m, CallContext.current().era())
+                .admit(new Mutation.Create(mount, parent, name, NewInode.directory(MODE)));
         if (m.reads.dentry(parent, name) != null) {
             throw CreatePrimitive.exists(m, parent, name);
         }

@@ -106,15 +106,31 @@ final class TrashKnowledge {
 
     /** NOT_FOUND when {@code directory} is in the trash. */
     void requireOutside(MountChanges m, long directory) {
-        boolean committed = !m.changesTrash() && !m.movesDirectories();
-        if (committed ? hasNoTrees(m.reads) : isEmptyNow(m.reads)) {
-            return;
-        }
-        Map<Long, Boolean> known = committed ? places(m.reads) : new HashMap<>();
-        if (m.reads.directory(directory) != null && new WaysUp(m.reads, Inodes::isTrash, known).isBelow(directory)) {
+        if (isInTrash(m, directory)) {
             throw new NamespaceException(Reason.NOT_FOUND,
                     "directory " + directory + " of mount " + m.reads.mountName + " was removed");
         }
+    }
+
+    /** NOT_FOUND when {@code directory} is being reclaimed. */
+    void requireRestorable(MountChanges m, long directory) {
+        if (isInTrash(m, directory) && m.reads.rootOf(directory) == Inodes.RECLAIMED) {
+            throw removedForGood(m, directory);
+        }
+    }
+
+    static NamespaceException removedForGood(MountChanges m, long directory) {
+        return new NamespaceException(Reason.NOT_FOUND,
+                "directory " + directory + " of mount " + m.reads.mountName + " was removed for good");
+    }
+
+    private boolean isInTrash(MountChanges m, long directory) {
+        boolean committed = !m.changesTrash() && !m.movesDirectories();
+        if (committed ? hasNoTrees(m.reads) : isEmptyNow(m.reads)) {
+            return false;
+        }
+        Map<Long, Boolean> known = committed ? places(m.reads) : new HashMap<>();
+        return m.reads.directory(directory) != null && new WaysUp(m.reads, Inodes::isTrash, known).isBelow(directory);
     }
 
     /** Where to remember which directories are in the trash, for reads that see no moves of directories but committed ones. */

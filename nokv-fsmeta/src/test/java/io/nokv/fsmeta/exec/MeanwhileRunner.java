@@ -8,6 +8,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 /** A store in which something chosen happens right before the next commit: two changes meet, every time in the same way. */
 final class MeanwhileRunner extends ForwardingTxnRunner {
     private Runnable meanwhile;
+    private Runnable afterBegin;
 
     MeanwhileRunner(TxnRunner store) {
         super(store);
@@ -18,9 +19,20 @@ final class MeanwhileRunner extends ForwardingTxnRunner {
         meanwhile = action;
     }
 
+    /** What happens once, when the next transaction has got the version that it reads. */
+    void afterNextBegin(Runnable action) {
+        afterBegin = action;
+    }
+
     @Override
     public Txn begin() {
-        return new ForwardingTxn(store.begin()) {
+        Txn begun = store.begin();
+        Runnable first = afterBegin;
+        afterBegin = null;
+        if (first != null) {
+            first.run();
+        }
+        return new ForwardingTxn(begun) {
             @Override
             public CommitOutcome commit() {
                 if (meanwhile != null && !txn.isReadOnly()) {

@@ -4,8 +4,10 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
@@ -43,6 +45,32 @@ class MeetingsTest {
 
     private static Mutation.Rename rename(String from, String to, RenameMode mode) {
         return new Mutation.Rename(MOUNT, ROOT, FileName.of(from), MOUNT, ROOT, FileName.of(to), mode);
+    }
+
+    @Test
+    void aDirectoryThatIsRemovedGetsNoQuota() {
+        long d = fs.mkdir(ROOT, "d");
+        meanwhile.afterNextBegin(() -> fs.rmdir(ROOT, "d"));
+        assertEquals(Reason.NOT_FOUND, refusal(() -> fs.namespace().setQuota(MOUNT, d, 10, 10)));
+        assertEquals(List.of(), fs.reopen().quotas(MOUNT));
+    }
+
+    @Test
+    void aCloseEndsTheLockThatIsTakenMeanwhile() {
+        long f = fs.file(ROOT, "f");
+        long session = fs.namespace().createSession(MOUNT, "", 0).id();
+        fs.apply(new Mutation.Open(MOUNT, f, session));
+        meanwhile.afterNextBegin(() -> fs.namespace().setLock(MOUNT, FileLock.flock(f, session, 1, FileLock.Type.WRITE), 0));
+        fs.apply(new Mutation.Close(MOUNT, f, session));
+        assertNull(fs.namespace().getLock(MOUNT, FileLock.flock(f, session, 2, FileLock.Type.WRITE)));
+    }
+
+    @Test
+    void aFileInheritsTheGroupThatItsDirectoryGetsMeanwhile() {
+        long d = fs.mkdir(ROOT, "d");
+        meanwhile.afterNextBegin(() -> fs.apply(new Mutation.SetAttr(MOUNT, d, 02775, null, 7, null, null, null, null)));
+        assertEquals(7, fs.apply(new Mutation.Create(MOUNT, d, FileName.of("f"), NewInode.file(0644).inheritingGroup()))
+                .entry().attributes().gid());
     }
 
     @Test

@@ -47,9 +47,9 @@ public final class ModelFs {
 
     private static final long MAX_LINKS = 65_000;
 
-    private final TreeMap<Long, ModelNode> nodes = new TreeMap<>();
+    final TreeMap<Long, ModelNode> nodes = new TreeMap<>();
     private final TreeMap<Long, Limit> quotas = new TreeMap<>();
-    private ModelOpenFiles open = new ModelOpenFiles();
+    ModelOpenFiles open = new ModelOpenFiles();
     /** The last number given to a directory that nobody asks for. */
     private long unseen;
     /** What the change under way replaced: nodes as they were, null for those it made. Null when nobody wants to undo it. */
@@ -240,26 +240,14 @@ public final class ModelFs {
      * @param number gives the number of a new inode, asked only when one is made
      */
     public Outcome apply(Mutation mutation, long nowNs, LongSupplier number) {
-        if (trashed().contains(ChangeSet.directoryOfNewName(mutation))) {
+        if (ModelNode.isRemoved(nodes, mutation)) {
             return Outcome.no(Reason.NOT_FOUND);
         }
         TreeMap<Long, Limit> limits = new TreeMap<>(quotas);
         TreeMap<Long, Used> before = quotas.isEmpty() ? null : counted();
         undo = quotas.isEmpty() ? null : new TreeMap<>();
         List<Rehomed> rehomed = new ArrayList<>();
-        Outcome outcome = switch (mutation) {
-            case Mutation.Create c -> create(c, nowNs, number);
-            case Mutation.SetAttr s -> setAttr(s, nowNs);
-            case Mutation.Link l -> link(l, nowNs);
-            case Mutation.Open o -> open(o);
-            case Mutation.Close c -> close(c);
-            case Mutation.Unlink u -> unlink(u, nowNs, rehomed);
-            case Mutation.RemoveDir r -> removeDir(r, nowNs);
-            case Mutation.RemoveSubtree r -> removeSubtree(r, nowNs, number);
-            case Mutation.Rename r -> rename(r, nowNs, rehomed);
-            case Mutation.SetXattr s -> setXattr(s, nowNs);
-            case Mutation.RemoveXattr r -> removeXattr(r, nowNs);
-        };
+        Outcome outcome = change(mutation, nowNs, number, rehomed);
         TreeMap<Long, ModelNode> replaced = undo;
         undo = null;
         counted = outcome.refused == null ? null : before;
@@ -277,6 +265,28 @@ public final class ModelFs {
         quotas.putAll(limits);
         counted = before;
         return Outcome.no(Reason.QUOTA_EXCEEDED);
+    }
+
+    /** As {@link #apply}, whatever quotas and the trash say. */
+    Outcome force(Mutation mutation, long number) {
+        counted = null;
+        return change(mutation, 0, () -> number, new ArrayList<>());
+    }
+
+    private Outcome change(Mutation mutation, long nowNs, LongSupplier number, List<Rehomed> rehomed) {
+        return switch (mutation) {
+            case Mutation.Create c -> create(c, nowNs, number);
+            case Mutation.SetAttr s -> setAttr(s, nowNs);
+            case Mutation.Link l -> link(l, nowNs);
+            case Mutation.Open o -> open(o);
+            case Mutation.Close c -> close(c);
+            case Mutation.Unlink u -> unlink(u, nowNs, rehomed);
+            case Mutation.RemoveDir r -> removeDir(r, nowNs);
+            case Mutation.RemoveSubtree r -> removeSubtree(r, nowNs, number);
+            case Mutation.Rename r -> rename(r, nowNs, rehomed);
+            case Mutation.SetXattr s -> setXattr(s, nowNs);
+            case Mutation.RemoveXattr r -> removeXattr(r, nowNs);
+        };
     }
 
     /** To be called before a node is changed, made or removed. */
@@ -590,7 +600,7 @@ public final class ModelFs {
         return Outcome.of(new MutationResult(0, was, null, false));
     }
 
-    private ModelNode trash(long inode, long nowNs) {
+    ModelNode trash(long inode, long nowNs) {
         return nodes.computeIfAbsent(inode, _ -> {
             ModelNode root = new ModelNode(inode, FileType.DIRECTORY);
             root.createdNs = nowNs;

@@ -8,10 +8,13 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.record.Inodes;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -68,6 +71,25 @@ final class ModelNode {
             path.writeBytes(name.bytes());
         });
         return names.isEmpty() ? new byte[]{'/'} : path.toByteArray();
+    }
+
+    /** The directory and its ancestors, nearest first; empty for what is no directory. */
+    static List<Long> pathUp(Map<Long, ModelNode> nodes, long directory) {
+        List<Long> path = new ArrayList<>();
+        for (ModelNode at = nodes.get(directory); at != null && at.isDirectory();) {
+            path.add(at.inode);
+            at = at.names.isEmpty() ? null : nodes.get(at.names.first().parent());
+        }
+        return path;
+    }
+
+    /** Whether the change would bring something into the trash, or back from what was removed for good. */
+    static boolean isRemoved(Map<Long, ModelNode> nodes, Mutation mutation) {
+        if (pathUp(nodes, ChangeSet.directoryOfNewName(mutation)).stream().anyMatch(Inodes::isTrash)) {
+            return true;
+        }
+        return mutation instanceof Mutation.Rename r && pathUp(nodes, r.fromParent()).stream().anyMatch(
+                at -> at == Inodes.RECLAIMED || at == Inodes.TRASH && r.mode() == Mutation.RenameMode.EXCHANGE);
     }
 
     /** As a create makes it. */
