@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.fsmeta.api.Reason;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -58,6 +59,15 @@ final class ModelOpenFiles {
         if (by.isEmpty()) {
             byInode.remove(inode);
         }
+    }
+
+    /** Inode and session of each. */
+    List<String> list() {
+        return byInode.entrySet().stream().flatMap(e -> e.getValue().stream().map(by -> e.getKey() + " " + by)).toList();
+    }
+
+    boolean isOpen(long inode, long session) {
+        return isOpen(inode) && byInode.get(inode).contains(session);
     }
 
     boolean isOpen(long inode) {

@@ -1,0 +1,211 @@
+package io.nokv.fsmeta.exec;
+
+import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
+import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
+import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.base.port.Entropy;
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.WatchEvent;
+import io.nokv.fsmeta.client.TreeCopy;
+import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.fsmeta.txn.SeededEntropy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.Lock;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Six clients call every primitive of the namespace at once, on a few names in a few directories, while watchers follow; {@link
+ * ModelHistory} then checks every commit and every answer. The seed decides what the clients draw, and the threads how they meet.
+ */
+class ConcurrentModelTest {
+    private static final int CALLS_EACH = 80;
+    private static final int MOST_RUNS = 300;
+    /** Runs are added until each of these has happened. */
+    private static final Set<String> WANTED = Set.of("Create done", "Create PERMISSION_DENIED", "Create FENCED",
+            "Create QUOTA_EXCEEDED", "Rename done", "Link done", "Unlink done", "RemoveDir done", "SetAttr done",
+            "SetAttr OPERATION_NOT_PERMITTED", "SetXattr done", "RemoveXattr done", "Open done", "Close done",
+            "Transact done", "Publish done", "RemoveSubtree done", "RestoreFromTrash done", "EmptyTrash done",
+            "Lookup done", "ReadDirPlus done", "BatchReadDir done", "LookupInode orphan", "ListSubtree done", "Du done",
+            "FindByXattr done", "ListQuotas done", "SetQuota done", "CheckUsage done", "DestroySession done",
+            "RenewSession done", "SetLock done", "SetLock HELD", "GetLock done", "ACQUIRE done", "ACQUIRE FENCED",
+            "HAND_OVER done", "RELEASE done", "SEIZE done", "SnapshotDiff done", "CloneSubtree done",
+            "RestoreSubtree done", "RestoreSubtree alone done");
+
+    @ParameterizedTest
+    @EnumSource(TestStore.class)
+    void historiesOfAllPrimitivesAreLinearizable(TestStore store) throws Exception {
+        Replay.run(getClass(), "historiesOfAllPrimitivesAreLinearizable", entropy -> {
+            Set<String> seen = ConcurrentHashMap.newKeySet();
+            for (int runs = 0; runs < 2 || store == TestStore.KV && !seen.containsAll(WANTED); runs++) {
+                assertTrue(runs < MOST_RUNS, () -> "never seen: " + WANTED.stream().filter(w -> !seen.contains(w)).toList());
+                run(store, entropy, seen);
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource(TestStore.class)
+    @Tag("slow")
+    void historiesOfAllPrimitivesAreLinearizableForLong(TestStore store) throws Exception {
+        Replay.run(getClass(), "historiesOfAllPrimitivesAreLinearizableForLong", entropy -> {
+            int runs = Integer.getInteger("nokv.runs", 100) / (store == TestStore.POSTGRES ? 10 : 1);
+            for (int i = 0; i < runs; i++) {
+                run(store, entropy, ConcurrentHashMap.newKeySet());
+            }
+        });
+    }
+
+    private static void run(TestStore store, Entropy entropy, Set<String> seen) throws Exception {
+        try (NamespaceUnderTest fs = NamespaceUnderTest.open(ports -> new CommitRecorder(store.open(ports)))) {
+            CommitRecorder recorder = (CommitRecorder) fs.runner;
+            ModelClient.Shared shared = new ModelClient.Shared(fs.namespace(), recorder, seen);
+            long seed = entropy.nextLong();
+            List<Watcher> watchers = prepare(new ModelClient(shared, 0, new SeededEntropy(seed - 1)));
+            TreeCopy copy = new TreeCopy(fs.namespace(), MOUNT, ROOT);
+            CountDownLatch working = new CountDownLatch(ModelClient.CLIENTS);
+            Together.run(ModelClient.CLIENTS + watchers.size() + 1, i -> {
+                if (i < ModelClient.CLIENTS) {
+                    work(new ModelClient(shared, i, new SeededEntropy(seed + i)), seed, working);
+                }
+                int watcher = i - ModelClient.CLIENTS;
+                while (watcher >= 0 && working.getCount() > 0) {
+                    if (watcher == watchers.size()) {
+                        copy.follow(20);
+                    } else {
+                        watchers.get(watcher).listen();
+                    }
+                }
+                return null;
+            });
+            recorder.frozen(() -> {
+                shared.history.check();
+                watchers.forEach(watcher -> watcher.compare(shared.history));
+                copy.follow(0);
+                compare(shared.history.at(Long.MAX_VALUE), copy, ROOT);
+            });
+            assertEquals(List.of(), fs.namespace().checkUsage(MOUNT, false, _ -> {}).differences());
+            fs.namespace().close();
+            assertEquals(List.of(), Fsck.findings(recorder.latest(), 10));
+        }
+    }
+
+    /** Makes two directories, and watches them and the root. */
+    private static List<Watcher> prepare(ModelClient client) {
+        List<MutationResult> made = new ModelChanges(client).run("Prepare",
+                List.of(new Mutation.Create(MOUNT, ROOT, FileName.of("n"), NewInode.directory(0777)),
+                        new Mutation.Create(MOUNT, ROOT, FileName.of("o"), NewInode.directory(0777))),
+                CallContext.PLAIN);
+        new ModelServices(client).session();
+        return List.of(new Watcher(client.namespace, ROOT, true), new Watcher(client.namespace, ROOT, false),
+                new Watcher(client.namespace, made.get(0).entry().inode(), true),
+                new Watcher(client.namespace, made.get(1).entry().inode(), true));
+    }
+
+    /** Authorities and quotas refuse much, so some runs have none. */
+    private static void work(ModelClient client, long seed, CountDownLatch working) {
+        try {
+            for (int i = 0; i < CALLS_EACH; i++) {
+                boolean alone = client.oneIn(100);
+                Lock turn = alone ? client.shared.turns.writeLock() : client.shared.turns.readLock();
+                turn.lock();
+                try {
+                    if (alone) {
+                        client.namespace.sync(MOUNT);
+                        new ModelServices(client).restore(true);
+                    } else {
+                        callOne(client, (seed & 1) == 0, (seed & 6) != 0);
+                    }
+                } finally {
+                    turn.unlock();
+                }
+            }
+        } finally {
+            working.countDown();
+        }
+    }
+
+    private static void callOne(ModelClient client, boolean authorities, boolean quotas) {
+        ModelChanges changes = new ModelChanges(client);
+        ModelServices services = new ModelServices(client);
+        if (quotas && client.number == 0 && client.oneIn(6)) {
+            services.administer();
+            return;
+        }
+        switch (client.dice(40)) {
+            case 0, 1, 2 -> changes.transaction();
+            case 3 -> changes.publish();
+            case 4 -> changes.trash();
+            case 5 -> services.session();
+            case 6, 7, 8 -> services.lock();
+            case 9, 10 -> (authorities ? (Runnable) services::authority : (Runnable) changes::one).run();
+            case 11 -> services.snapshot();
+            case 12 -> services.diff();
+            case 13 -> (client.oneIn(3) ? (Runnable) () -> services.restore(false) : (Runnable) services::copy).run();
+            case 14, 15, 16, 17, 18, 19, 20, 21 -> new ModelReads(client).one();
+            default -> changes.one();
+        }
+    }
+
+    private static void compare(ModelState state, TreeCopy copy, long directory) {
+        assertEquals(state.fs.nodes.get(directory).children, copy.entries(directory), "the copy of " + directory);
+        state.fs.list(directory).stream().filter(entry -> entry.attributes().isDirectory())
+                .forEach(entry -> compare(state, copy, entry.inode()));
+    }
+
+    /** Collects the events of a watch, which it opens anew from its cursor now and then. */
+    private static final class Watcher {
+        private final Namespace namespace;
+        private final long directory;
+        private final boolean recursive;
+        private final long begun;
+        private final List<WatchEvent> heard = new ArrayList<>();
+        private Namespace.Watch watch;
+
+        Watcher(Namespace namespace, long directory, boolean recursive) {
+            this.namespace = namespace;
+            this.directory = directory;
+            this.recursive = recursive;
+            this.begun = namespace.readVersion();
+            this.watch = open(begun);
+        }
+
+        private Namespace.Watch open(long cursor) {
+            return recursive
+                    ? namespace.watchSubtree(MOUNT, directory, cursor)
+                    : namespace.watch(MOUNT, directory, cursor, 100_000);
+        }
+
+        void listen() {
+            WatchEvent event = watch.next(20);
+            if (event != null && heard.add(event) && heard.size() % 17 == 0) {
+                // Refused when the directory is gone.
+                refusal(() -> {
+                    Namespace.Watch next = open(watch.cursor());
+                    watch.close();
+                    watch = next;
+                });
+            }
+        }
+
+        void compare(ModelHistory history) {
+            for (WatchEvent event = watch.next(0); event != null; event = watch.next(0)) {
+                heard.add(event);
+            }
+            assertEquals(history.events(directory, recursive, begun), heard, "the watch of " + directory);
+        }
+    }
+}
