@@ -3,8 +3,10 @@ package io.nokv.fsmeta.client;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.grpc.wire.WireContext;
 import io.nokv.fsmeta.grpc.wire.WireErrors;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -39,7 +41,9 @@ final class AnswerReader<R> extends ClientCall.Listener<R> {
      */
     static <Q, R> AnswerReader<R> start(ClientCall<Q, R> call, String what) {
         AnswerReader<R> reader = new AnswerReader<>(call, what);
-        call.start(reader, new Metadata());
+        Metadata headers = new Metadata();
+        WireContext.put(CallContext.current(), headers);
+        call.start(reader, headers);
         call.request(MESSAGES_AHEAD);
         return reader;
     }

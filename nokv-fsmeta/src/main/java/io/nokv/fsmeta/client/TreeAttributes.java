@@ -78,10 +78,25 @@ public final class TreeAttributes {
         entries += page.size();
         List<MayFail> steps = page.stream().map(entry -> change.apply(entry.attributes())).filter(Objects::nonNull)
                 .map(MayFail::new).toList();
-        if (steps.isEmpty()) {
+        if (!steps.isEmpty()) {
+            commit(steps);
+        }
+    }
+
+    /** A page with files that others keep changing may never commit whole: then its halves are tried. */
+    private void commit(List<MayFail> steps) {
+        List<MutationResult> results;
+        try {
+            results = namespace.transact(steps, null);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.CONFLICT && e.reason() != Reason.TOO_LARGE || steps.size() == 1) {
+                throw e;
+            }
+            commit(steps.subList(0, steps.size() / 2));
+            commit(steps.subList(steps.size() / 2, steps.size()));
             return;
         }
-        for (MutationResult result : namespace.transact(steps, null)) {
+        for (MutationResult result : results) {
             if (result.refusal() == null) {
                 changed++;
             } else if (result.refusal().reason() != Reason.NOT_FOUND) {

@@ -5,6 +5,7 @@ import io.grpc.ServerCall;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.grpc.Failures.Failure;
 import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireContext;
 import io.nokv.fsmeta.grpc.wire.WireErrors;
 import java.util.concurrent.Semaphore;
 
@@ -28,9 +29,9 @@ final class AnswerStream<Q, R> extends ServerCall.Listener<Q> implements StreamR
     /** What all calls of one method share. */
     record Method<Q, R>(Rpc<Q, R> rpc, Source<Q, R> source, RpcMetrics.Recorder recorder, Failures failures,
             StreamRegistry streams, CallThreads threads) {
-        ServerCall.Listener<Q> start(ServerCall<Q, R> call) {
+        ServerCall.Listener<Q> start(ServerCall<Q, R> call, Metadata headers) {
             call.request(2);
-            return new AnswerStream<>(this, call);
+            return new AnswerStream<>(this, call, headers);
         }
     }
 
@@ -48,6 +49,7 @@ final class AnswerStream<Q, R> extends ServerCall.Listener<Q> implements StreamR
 
     private final Method<Q, R> method;
     private final ServerCall<Q, R> call;
+    private final Metadata headers;
 
     /** Raised by every change of {@link #call}'s readiness, to wake the thread when it waits for that. */
     private final Semaphore changed = new Semaphore(0);
@@ -55,9 +57,10 @@ final class AnswerStream<Q, R> extends ServerCall.Listener<Q> implements StreamR
     private Q request;
     private int messages;
 
-    private AnswerStream(Method<Q, R> method, ServerCall<Q, R> call) {
+    private AnswerStream(Method<Q, R> method, ServerCall<Q, R> call, Metadata headers) {
         this.method = method;
         this.call = call;
+        this.headers = headers;
     }
 
     @Override
@@ -96,7 +99,11 @@ final class AnswerStream<Q, R> extends ServerCall.Listener<Q> implements StreamR
         Failure failure = null;
         method.streams.add(this);
         try {
-            method.source.answer(request, new ToClient());
+            // Long work is always durable, and reads what is.
+            WireContext.of(headers).withAsyncLeader(0).withMaxStalenessMillis(0).call(() -> {
+                method.source.answer(request, new ToClient());
+                return null;
+            });
         } catch (Gone _) {
             failure = draining ? new Failure(Reason.CLOSED, "the server is shutting down") : null;
         } catch (Throwable t) {

@@ -229,18 +229,18 @@ public final class FsmetaGrpcServer implements AutoCloseable {
         AnswerStream.Method<SnapshotDiffRequest, SnapshotDiffResponse> diff = new AnswerStream.Method<>(
                 Rpc.SNAPSHOT_DIFF, admitted(admission, new SnapshotDiffs(namespace)),
                 metrics.recorder(Rpc.SNAPSHOT_DIFF), failures, streams, threads);
-        service.addMethod(Rpc.SNAPSHOT_DIFF.method(), (call, _) -> diff.start(call));
+        service.addMethod(Rpc.SNAPSHOT_DIFF.method(), diff::start);
         AnswerStream.Method<RestoreSubtreeRequest, RestoreSubtreeResponse> restore = new AnswerStream.Method<>(
                 Rpc.RESTORE_SUBTREE, admitted(admission, new Restorations(namespace)),
                 metrics.recorder(Rpc.RESTORE_SUBTREE), failures, streams, threads);
-        service.addMethod(Rpc.RESTORE_SUBTREE.method(), (call, _) -> restore.start(call));
+        service.addMethod(Rpc.RESTORE_SUBTREE.method(), restore::start);
         AnswerStream.Method<CloneSubtreeRequest, CloneSubtreeResponse> clone = new AnswerStream.Method<>(
                 Rpc.CLONE_SUBTREE, admitted(admission, new Clones(namespace)), metrics.recorder(Rpc.CLONE_SUBTREE),
                 failures, streams, threads);
-        service.addMethod(Rpc.CLONE_SUBTREE.method(), (call, _) -> clone.start(call));
+        service.addMethod(Rpc.CLONE_SUBTREE.method(), clone::start);
         AnswerStream.Method<CheckUsageRequest, CheckUsageResponse> check = new AnswerStream.Method<>(Rpc.CHECK_USAGE,
                 new UsageChecks(namespace), metrics.recorder(Rpc.CHECK_USAGE), failures, streams, threads);
-        service.addMethod(Rpc.CHECK_USAGE.method(), (call, _) -> check.start(call));
+        service.addMethod(Rpc.CHECK_USAGE.method(), check::start);
         service.addMethod(Rpc.COPY_DATABASE.method(),
                 new CopyHandler(namespace, metrics.recorder(Rpc.COPY_DATABASE), failures, streams, threads));
         return service.build();
