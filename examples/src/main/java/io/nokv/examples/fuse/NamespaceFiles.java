@@ -116,14 +116,14 @@ final class NamespaceFiles implements KernelMount.FileSystem {
                 locks.await(r);
                 return false;
             }
-            case Protocol.OPENDIR -> r.answer().put(new byte[16]);
+            case Protocol.OPENDIR -> r.answer().putLong(listing.open()).putLong(0);
             case Protocol.READDIR, Protocol.READDIRPLUS -> {
-                r.skip(8);
+                long handle = r.nextLong();
                 long offset = r.nextLong();
                 int size = r.nextInt();
                 ByteBuffer out = r.answer();
-                listing.put(out.limit(out.position() + size), r.inode(), offset, r.opcode() == Protocol.READDIRPLUS,
-                        VALID_SECONDS);
+                listing.put(out.limit(out.position() + size), r.inode(), handle, offset,
+                        r.opcode() == Protocol.READDIRPLUS, VALID_SECONDS);
             }
             case Protocol.FSYNCDIR -> syncs.sync(inodes.get(r.inode()));
             case Protocol.SYNCFS -> {

@@ -1,14 +1,11 @@
 package io.nokv.examples.fuse;
 
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.time.Instant;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * An inode that the kernel knows: its attributes as they were seen last, with what was written here and not told to the namespace yet, and
@@ -19,8 +16,6 @@ final class Node {
     private static final int SETGID = 02000;
     private static final int GROUP_EXECUTES = 0010;
 
-    /** Names of a directory after which a listing can go on. */
-    private static final int MOST_COOKIES = 1 << 16;
 
     private final long inode;
     private Attributes known;
@@ -39,9 +34,7 @@ final class Node {
     private int heardLosses;
     private FileChannel bytes;
 
-    /** Null until the directory is listed. Its numbers are never used again, so the kernel may come back with one at any time. */
-    private Map<Long, FileName> cookies;
-    private long lastCookie = Listing.FIRST_COOKIE - 1;
+    private long endHandle;
     private long endCookie;
 
     Node(Attributes attributes) {
@@ -242,36 +235,13 @@ final class Node {
 
     // ---- listing ----------------------------------------------------------------------------------------------
 
-    /** A number for the place behind {@code name} in a listing. */
-    synchronized long cookie(FileName name) {
-        if (cookies == null) {
-            cookies = new LinkedHashMap<>() {
-                private static final long serialVersionUID = 1L;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<Long, FileName> eldest) {
-                    return size() > MOST_COOKIES;
-                }
-            };
-        }
-        cookies.put(++lastCookie, name);
-        return lastCookie;
-    }
-
-    synchronized FileName name(long cookie) {
-        FileName name = cookies == null ? null : cookies.get(cookie);
-        if (name == null) {
-            throw new Errno.Refusal(Errno.EINVAL);
-        }
-        return name;
-    }
-
-    /** Behind this one the listing had ended. */
-    synchronized void endsAt(long cookie) {
+    /** The listing that is open as {@code handle} has ended behind {@code cookie}; 0 when it has not. */
+    synchronized void endsAt(long handle, long cookie) {
+        endHandle = handle;
         endCookie = cookie;
     }
 
-    synchronized boolean isEnd(long cookie) {
-        return cookie == endCookie;
+    synchronized boolean isEnd(long handle, long cookie) {
+        return handle == endHandle && cookie == endCookie;
     }
 }

@@ -1,6 +1,7 @@
 package io.nokv.examples.fuse;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -38,10 +39,14 @@ class FuseJobsTest {
         }
     }
 
-    private void same(String tool, String script) throws IOException, InterruptedException {
+    /** Returns what the script printed. */
+    private String same(String tool, String script) throws IOException, InterruptedException {
         assumeTrue(run(scratch, "command -v " + tool).startsWith("0\n"), tool + " is not installed");
         Path local = Files.createDirectories(scratch.resolve("local"));
-        assertEquals(run(local, script + FINGERPRINT), run(namespace.mounted, script + FINGERPRINT));
+        String expected = run(local, script + FINGERPRINT);
+        assertTrue(expected.startsWith("0\n"), expected);
+        assertEquals(expected, run(namespace.mounted, script + FINGERPRINT));
+        return expected;
     }
 
     private String run(Path directory, String script) throws IOException, InterruptedException {
@@ -77,15 +82,21 @@ class FuseJobsTest {
 
     @Test
     void tarRsyncAndRm() throws IOException, InterruptedException {
-        same("rsync", """
+        String printed = same("rsync", """
                 tar cf "$PWD.tar" -C "$SOURCES" .
                 tar xf "$PWD.tar"
                 ln fuse/*.java .
                 rsync -aH fuse s3 copy
                 echo second
                 rsync -aHi fuse s3 copy
+                echo end
+                diff -r s3 copy/s3
                 ls -d copy/*/* s3 | xargs -P 4 -n 1 rm -rf
+                mkdir wide
+                (cd wide; seq 3000 | xargs touch)
+                printf '%s\\n' wide wide wide | xargs -P 3 -n 1 rm -rf
                 """);
+        assertTrue(printed.contains("second\nend\n"), "the second rsync copies nothing: " + printed);
     }
 
     @Test
