@@ -159,7 +159,7 @@ final class Restoration {
     /** Whether the inode is there and had, or has, other names than the one that it lacks. */
     private boolean isLinkable(long original, long inode) {
         FoundInode found = Inodes.mayBeDirectory(inode) ? null : reads.inode(inode);
-        if (found == null) {
+        if (found == null || found.record() instanceof InodeRecord.Located at && at.parent() == Inodes.ORPHANS) {
             return false;
         }
         State state = then.state(original);

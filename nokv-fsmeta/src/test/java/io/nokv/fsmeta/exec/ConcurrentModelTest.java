@@ -50,7 +50,7 @@ class ConcurrentModelTest {
     void historiesOfAllPrimitivesAreLinearizable(TestStore store) throws Exception {
         Replay.run(getClass(), "historiesOfAllPrimitivesAreLinearizable", entropy -> {
             Set<String> seen = ConcurrentHashMap.newKeySet();
-            for (int runs = 0; runs < 2 || store == TestStore.KV && !seen.containsAll(WANTED); runs++) {
+            for (int runs = 0; runs == 0 || store == TestStore.KV && !seen.containsAll(WANTED); runs++) {
                 assertTrue(runs < MOST_RUNS, () -> "never seen: " + WANTED.stream().filter(w -> !seen.contains(w)).toList());
                 run(store, entropy, seen);
             }

@@ -144,6 +144,7 @@ final class ModelClient {
             call.answer = context.call(action);
         } catch (NamespaceException e) {
             call.answer = e.reason();
+            call.message = e.getMessage();
         } finally {
             shared.recorder.call.remove();
         }

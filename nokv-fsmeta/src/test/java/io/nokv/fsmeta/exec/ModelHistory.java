@@ -45,6 +45,8 @@ final class ModelHistory {
         long from;
         long to;
         Object answer;
+        /** Of a refusal. */
+        String message = "";
         /** Of the one commit that it made; 0 when all commits of its thread meanwhile are its own. */
         long version;
         /** Repeats one of its commits; null when it changes nothing. */
@@ -58,7 +60,7 @@ final class ModelHistory {
 
         @Override
         public String toString() {
-            return what + " [" + from + ", " + to + "] -> " + answer;
+            return what + " [" + from + ", " + to + "] -> " + answer + " " + message;
         }
     }
 

@@ -4,12 +4,14 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RestoreResult;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +59,19 @@ class RemovedForGoodTest {
     void aMoveConflictsWithTheRemovalOfWhatItLeaves() {
         meanwhile.afterNextBegin(() -> expire(remove()));
         assertEquals(Reason.NOT_FOUND, refusal(() -> fs.rename(top, "inner", ROOT, "inner")));
+    }
+
+    @Test
+    void anOpenFileWithoutANameIsRecreatedByARestoration() {
+        long f = fs.file(inner, "f");
+        fs.link(f, ROOT, "outside");
+        long version = fs.namespace().readVersion();
+        fs.apply(new Mutation.Open(MOUNT, f, fs.namespace().createSession(MOUNT, "", 0).id()));
+        fs.unlink(inner, "f");
+        fs.unlink(ROOT, "outside");
+        assertEquals(1, fs.namespace().restoreSubtree(MOUNT, top, version, RestoreResult.Missing.RECREATE, _ -> {})
+                .missing());
+        assertNotEquals(f, fs.namespace().lookup(MOUNT, inner, FileName.of("f"), 0).inode());
     }
 
     @Test

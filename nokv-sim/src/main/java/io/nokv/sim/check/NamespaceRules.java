@@ -33,7 +33,13 @@ final class NamespaceRules {
             case Mutation.Rename m -> m.toParent();
             default -> Namespace.ROOT_INODE;
         };
-        return at.node(into) != null && at.node(into).isDirectory() && !at.isWithin(into, Namespace.ROOT_INODE);
+        return isRemoved(at, into) || mutation instanceof Mutation.Rename m && m.mode() == Mutation.RenameMode.EXCHANGE
+                && isRemoved(at, m.fromParent());
+    }
+
+    private static boolean isRemoved(Tree at, long directory) {
+        return at.node(directory) != null && at.node(directory).isDirectory()
+                && !at.isWithin(directory, Namespace.ROOT_INODE);
     }
 
     /** Every reason that applies; empty when the change succeeds. */
