@@ -85,10 +85,11 @@ class FuseJobsTest {
         String printed = same("rsync", """
                 tar cf "$PWD.tar" -C "$SOURCES" .
                 tar xf "$PWD.tar"
-                ln fuse/*.java .
-                rsync -aH fuse s3 copy
+                mkdir copied
+                ln fuse/*.java copied
+                rsync -aH fuse s3 copied copy
                 echo second
-                rsync -aHi fuse s3 copy
+                rsync -aHi fuse s3 copied copy
                 echo end
                 diff -r s3 copy/s3
                 ls -d copy/*/* s3 | xargs -P 4 -n 1 rm -rf
