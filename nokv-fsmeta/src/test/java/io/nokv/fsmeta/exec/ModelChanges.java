@@ -155,13 +155,13 @@ record ModelChanges(ModelClient client) {
             return results;
         });
         if (call.answer instanceof Reason reason) {
-            call.witness = state -> reason == Reason.CONFLICT || isRacedQuota(state, call, reason)
+            call.witness = state -> reason == Reason.CONFLICT || isRacedQuota(state, reason)
                     || refuses(state, context, steps, reason);
             return results;
         }
         if (results.stream().anyMatch(result -> result.refusal() != null)) {
             call.witness = state -> explains(state, context, steps, results) || results.stream()
-                    .anyMatch(result -> result.refusal() != null && isRacedQuota(state, call, result.refusal().reason()));
+                    .anyMatch(result -> result.refusal() != null && isRacedQuota(state, result.refusal().reason()));
         }
         call.effect = (state, commit) -> {
             for (int i = 0; i < steps.size(); i++) {
@@ -182,9 +182,12 @@ record ModelChanges(ModelClient client) {
         return results;
     }
 
-    /** A change is refused by the newest usage, which may be later than the tree that it has read. */
-    private boolean isRacedQuota(ModelState state, ModelHistory.Call call, Reason reason) {
-        return reason == Reason.QUOTA_EXCEEDED && state.hasQuotas() && client.history.during(call).size() > 1;
+    /**
+     * A change is refused by the usage in memory, which is that of no single version while others commit. {@link RandomOperationsTest}
+     * checks these refusals exactly.
+     */
+    private static boolean isRacedQuota(ModelState state, Reason reason) {
+        return reason == Reason.QUOTA_EXCEEDED && state.hasQuotas();
     }
 
     private static Mutation mutationOf(Operation step) {
