@@ -30,7 +30,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** What watches, quotas and large directories cost, each beside the same calls without them, in turns, at a server over gRPC. */
-@Command(name = "features", mixinStandardHelpOptions = true, sortOptions = false, description = "What watches, quotas and large directories cost; the shapes of mdtest.")
+@Command(name = "features", mixinStandardHelpOptions = true, sortOptions = false, description = "What watches, quotas, large directories and trees cost; the shapes of mdtest.")
 public final class Features implements Callable<Integer> {
     static final long ROOT = Namespace.ROOT_INODE;
     private static final int CLIENTS = 16;
@@ -40,7 +40,7 @@ public final class Features implements Callable<Integer> {
     private static final long TURN_NANOS = 300_000_000L;
 
     enum Part {
-        QUOTAS, WATCHES, MDTEST, DIRECTORY
+        QUOTAS, WATCHES, MDTEST, DIRECTORY, TREE
     }
 
     @Option(names = "--parts", split = ",", description = "Only these, of ${COMPLETION-CANDIDATES}.")
@@ -71,8 +71,9 @@ public final class Features implements Callable<Integer> {
                 switch (part) {
                     case QUOTAS -> quotas();
                     case WATCHES -> watches(watcher);
-                    case MDTEST -> Mdtest.run(client, fileSystems);
+                    case MDTEST -> Mdtest.run(client, systems.grpcAddress(directory), directory, fileSystems);
                     case DIRECTORY -> largeDirectory();
+                    case TREE -> new WholeTree(client).run();
                 }
             }
         }
@@ -112,8 +113,10 @@ public final class Features implements Callable<Integer> {
                 return rate(creates);
             }
         }, () -> rate(creates));
-        compareRates("create beside 1,000 idle watches; without", () -> {
-            List<Namespace.Watch> idle = quiet.stream().map(one -> watcher.watch("watched", one, 0, 100)).toList();
+        compareRates("create beside 1,000 idle watches, half of them recursive; without", () -> {
+            List<Namespace.Watch> idle = IntStream.range(0, quiet.size()).mapToObj(i -> i % 2 == 0
+                    ? watcher.watch("watched", quiet.get(i), 0, 100)
+                    : watcher.watchSubtree("watched", quiet.get(i), 0)).toList();
             double rate = rate(creates);
             idle.forEach(Namespace.Watch::close);
             // Closing goes on in the background.
@@ -201,11 +204,17 @@ public final class Features implements Callable<Integer> {
         calls.put("lookup", (parent, size) -> namespace.lookup("default", parent, FileName.of(anyName(size)), 0));
         calls.put("a page of 512",
                 (parent, size) -> namespace.readDirPlus("default", parent, FileName.of(anyName(size - PAGE)), PAGE, 0));
-        calls.put("create", (parent, size) -> namespace
-                .apply(file("default", parent, anyName(size) + "." + numbers.incrementAndGet()), null));
         calls.forEach((what, call) -> compare(
                 String.format(Locale.ROOT, "%s anywhere among %,d entries; among %,d", what, entries, SMALL),
                 () -> call.accept(large, entries), () -> call.accept(small, SMALL)));
+        // Each turn gets a new small directory, which would not stay small.
+        compareRates(String.format(Locale.ROOT, "create anywhere among %,d entries; among %,d", entries, SMALL),
+                () -> rateOfCreates(large, entries),
+                () -> rateOfCreates(filled("small" + numbers.incrementAndGet(), SMALL), SMALL));
+    }
+
+    private double rateOfCreates(long parent, int size) {
+        return rate(() -> namespace.apply(file("default", parent, anyName(size) + "." + numbers.incrementAndGet()), null));
     }
 
     private void compare(String title, Runnable one, Runnable other) {
@@ -215,7 +224,11 @@ public final class Features implements Callable<Integer> {
     private void compareRates(String title, DoubleSupplier one, DoubleSupplier other) {
         List<double[]> turns = new ArrayList<>();
         for (int round = 0; round < 2 * rounds; round++) {
-            turns.add(new double[]{one.getAsDouble(), other.getAsDouble()});
+            double[] turn = new double[2];
+            for (int side : round % 2 == 0 ? List.of(0, 1) : List.of(1, 0)) {
+                turn[side] = (side == 0 ? one : other).getAsDouble();
+            }
+            turns.add(turn);
         }
         System.out.printf(Locale.ROOT, "| %s | %,.0f/s | %,.0f/s | %.2f |%n", title, median(turns, turn -> turn[0]),
                 median(turns, turn -> turn[1]),

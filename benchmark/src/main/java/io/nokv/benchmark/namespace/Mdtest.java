@@ -10,9 +10,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -26,6 +28,7 @@ final class Mdtest {
     private static final int HARD_BYTES = 3_901;
     private static final int ROUNDS = 3;
     private static final String MOUNT = "default";
+    private static final Path EXAMPLE = Path.of("examples/src/main/java/io/nokv/examples/fuse");
 
     private enum Phase {
         CREATE, STAT, REMOVE
@@ -37,10 +40,32 @@ final class Mdtest {
 
     private Mdtest() {}
 
-    static void run(Namespace namespace, List<Path> fileSystems) {
+    /** @param scratch where the two mounts are made, and the local directory beside them */
+    static void run(Namespace namespace, String address, Path scratch, List<Path> fileSystems) throws IOException {
         System.out.println("| a second | easy: create | stat | remove | hard: create | stat | remove |");
         measure("gRPC", name -> directory(namespace, name));
+        namespace.registerMount("mounted");
+        mounted("FUSE over the namespace", "Fuse", scratch, address, "mounted");
+        mounted("FUSE over a local directory", "Passthrough", scratch);
+        measure(Files.getFileStore(scratch).type(), name -> directory(scratch.resolve("local").resolve(name)));
         fileSystems.forEach(root -> measure(root.toString(), name -> directory(root.resolve(name))));
+    }
+
+    /** Runs a program of the FUSE example from its source, as its README does. */
+    private static void mounted(String title, String program, Path scratch, String... further) throws IOException {
+        if (!Files.isWritable(Path.of("/dev/fuse")) || !Files.isDirectory(EXAMPLE)) {
+            System.out.println("| " + title + " | needs /dev/fuse, and the repository as the working directory |");
+            return;
+        }
+        Path point = Files.createDirectories(scratch.resolve(program));
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path"),
+                EXAMPLE.resolve(program + ".java").toString(), point.toString(), point + "-files"));
+        command.addAll(List.of(further));
+        try (ChildProcess _ = ChildProcess.start(command, Map.of(), line -> line.startsWith("mounted on "))) {
+            measure(title, name -> directory(point.resolve(name)));
+        }
     }
 
     private static Directory directory(Namespace namespace, String own) {

@@ -182,6 +182,11 @@ final class Systems implements AutoCloseable {
         return connect(server(directory).get("grpc"), pipelined);
     }
 
+    /** Host and port of the server's gRPC service. */
+    String grpcAddress(Path directory) {
+        return server(directory).get("grpc");
+    }
+
     private static Namespace connect(String hostAndPort, boolean pipelined) {
         String[] address = hostAndPort.split(":");
         return NamespaceClient
