@@ -36,6 +36,8 @@ final class RegionKeeper implements AutoCloseable {
     static final long SILENT_NANOS = 2_000_000_000L;
     /** A leadership is not moved before it has lasted for so many looks. */
     private static final int SETTLED = 6;
+    /** A node that was silent gets no leadership for balance for so many looks: it is catching up, and may fail again. */
+    private static final int RECOVERED = 20;
     private static final int MOST_DONE = 20;
     private static final String PENDING = "pending";
     private static final System.Logger LOG = System.getLogger(RegionKeeper.class.getName());
@@ -48,6 +50,8 @@ final class RegionKeeper implements AutoCloseable {
     private final RangeChanges ranges;
     /** For how many looks this node has led a region. */
     private final Map<Long, Integer> led = new HashMap<>();
+    /** By node: for how many more looks it counts as recovering. */
+    private final Map<Long, Integer> recovering = new HashMap<>();
     private final Map<Long, RegionLoad> loads = new HashMap<>();
     /** Guarded by this, as the next two. */
     private final Map<Operator, OperatorStatus> due = new LinkedHashMap<>();
@@ -104,9 +108,10 @@ final class RegionKeeper implements AutoCloseable {
             eligible = eligible.stream().filter(hasSpace::test).collect(Collectors.toSet());
             operators = new ClusterView(store.storeId(), seen, members, eligible, scheduling).operators();
         }
+        noteSilences(members);
         show(operators, scheduling);
         for (Operator operator : operators) {
-            if (state(operator, scheduling).equals(PENDING)
+            if (state(operator, scheduling).equals(PENDING) && !awaitsRecovery(operator)
                     && carryOut(operator, seen.get(operator.region()).descriptor().header())) {
                 LOG.log(System.Logger.Level.INFO, "operator {0} is done: {1}", operator.id(), operator.what());
                 finished(operator);
@@ -115,6 +120,19 @@ final class RegionKeeper implements AutoCloseable {
                 loads.remove(operator.region());
             }
         }
+    }
+
+    private void noteSilences(MemberList members) {
+        recovering.replaceAll((_, looks) -> looks - 1);
+        recovering.values().removeIf(looks -> looks == 0);
+        members.byId().keySet().stream()
+                .filter(id -> id != store.storeId() && store.silentNanos(id) >= SILENT_NANOS)
+                .forEach(id -> recovering.put(id, RECOVERED));
+    }
+
+    private boolean awaitsRecovery(Operator operator) {
+        return operator instanceof Operator.TransferLeader move && Operator.isOptional(move.kind())
+                && recovering.containsKey(move.to());
     }
 
     private SortedMap<Long, ClusterView.RegionView> regions(Scheduling scheduling) {
