@@ -94,7 +94,8 @@ public final class ReplicatedCounter {
     private static long add(List<Node> nodes, long amount) {
         while (true) {
             for (Node node : nodes) {
-                ProposalOutcome outcome = node.raft.store().propose(REGION.header(), new ByteWriter(8).u64(amount).finish())
+                ProposalOutcome outcome = node.raft.store()
+                        .propose(REGION.header(), new ByteWriter(8).u64(amount).finish())
                         .await();
                 switch (outcome) {
                     case ProposalOutcome.Applied(long _, byte[] sum) -> {

@@ -92,7 +92,9 @@ final class ClusterFailOver implements Callable<Integer> {
             makers.forEach(FileMaker::start);
             for (int round = 1; round <= rounds; round++) {
                 Pause.millis(settleMillis);
-                long leader = ownRegion ? ClusterTransactions.leader(nodes, members.get(1), mount) : leader(nodes, members);
+                long leader = ownRegion
+                        ? ClusterTransactions.leader(nodes, members.get(1), mount)
+                        : leader(nodes, members);
                 makers.forEach(FileMaker::takeWaits);
                 ProcessHandle process = ProcessHandle
                         .of(Long.parseLong(Files.readString(place.resolve("node-" + leader + "/pid")).strip()))

@@ -214,7 +214,8 @@ public final class Features implements Callable<Integer> {
     }
 
     private double rateOfCreates(long parent, int size) {
-        return rate(() -> namespace.apply(file("default", parent, anyName(size) + "." + numbers.incrementAndGet()), null));
+        return rate(
+                () -> namespace.apply(file("default", parent, anyName(size) + "." + numbers.incrementAndGet()), null));
     }
 
     private void compare(String title, Runnable one, Runnable other) {

@@ -59,7 +59,8 @@ final class Mdtest {
         }
         Path point = Files.createDirectories(scratch.resolve(program));
         List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "--enable-native-access=ALL-UNNAMED",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path"),
                 EXAMPLE.resolve(program + ".java").toString(), point.toString(), point + "-files"));
         command.addAll(List.of(further));

@@ -129,7 +129,8 @@ final class Systems implements AutoCloseable {
                 if (LAUNCHER == null) {
                     throw new IOException("the server is started by the launcher: run ./nokv benchmark namespace");
                 }
-                List<String> command = new ArrayList<>(List.of(otherLauncher == null ? LAUNCHER : otherLauncher.toString(),
+                List<String> command = new ArrayList<>(List.of(
+                        otherLauncher == null ? LAUNCHER : otherLauncher.toString(),
                         "server", "--data", directory.resolve("server").toAbsolutePath().toString(), "--jdbc-port", "0",
                         "--grpc-port", "0", "--http-port", "0"));
                 if (otherLauncher == null) {

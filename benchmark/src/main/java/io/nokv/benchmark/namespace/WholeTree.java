@@ -37,8 +37,10 @@ final class WholeTree {
         beside(others);
         sum(top);
         Histogram[] before = beside(others);
-        System.out.printf(Locale.ROOT, "| RemoveSubtree of it | %.1f ms |%n", removal(Features.ROOT, FileName.of("large")));
-        removal(Namespace.TRASH_INODE, namespace.readDir(MOUNT, Namespace.TRASH_INODE, null, 1, 0).items().getFirst().name());
+        System.out.printf(Locale.ROOT, "| RemoveSubtree of it | %.1f ms |%n",
+                removal(Features.ROOT, FileName.of("large")));
+        removal(Namespace.TRASH_INODE,
+                namespace.readDir(MOUNT, Namespace.TRASH_INODE, null, 1, 0).items().getFirst().name());
         long used = usedInodes() - numbers.get();
         Histogram[] during = beside(others);
         long left = usedInodes() - numbers.get();
@@ -57,7 +59,8 @@ final class WholeTree {
     }
 
     private long mkdir(String name) {
-        return namespace.apply(new Mutation.Create(MOUNT, Features.ROOT, FileName.of(name), NewInode.directory(0755)), null)
+        return namespace
+                .apply(new Mutation.Create(MOUNT, Features.ROOT, FileName.of(name), NewInode.directory(0755)), null)
                 .entry().inode();
     }
 
@@ -68,7 +71,8 @@ final class WholeTree {
                 List<Mutation> steps = new ArrayList<>();
                 steps.add(new Mutation.Create(MOUNT, top, FileName.of("d" + directory), NewInode.directory(0755)));
                 for (int file = 0; file < FILES_EACH; file++) {
-                    steps.add(new Mutation.Create(MOUNT, Mutation.resultOf(0), FileName.of("f" + file), NewInode.file(0644)));
+                    steps.add(new Mutation.Create(MOUNT, Mutation.resultOf(0), FileName.of("f" + file),
+                            NewInode.file(0644)));
                 }
                 namespace.transact(steps, null);
             }
@@ -88,7 +92,8 @@ final class WholeTree {
                 throw new IllegalStateException("Du counts " + files + " files");
             }
         }
-        System.out.printf(Locale.ROOT, "| Du of %,d files in %,d directories | median of %d: %.1f ms | the first: %.0f ms |%n",
+        System.out.printf(Locale.ROOT,
+                "| Du of %,d files in %,d directories | median of %d: %.1f ms | the first: %.0f ms |%n",
                 DIRECTORIES * FILES_EACH, DIRECTORIES, SUMS, times.getValueAtPercentile(50) / 1e6, first / 1e6);
     }
 

@@ -36,8 +36,10 @@ final class StoreNode implements AutoCloseable {
             Function<StoreNode, List<ServerServiceDefinition>> services) {
         this.id = id;
         Ports ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, new RealVfs(directory));
-        node = RaftNode.open("engine", EngineOptions.defaults().withLog(new EngineOptions.Log(16 << 20, 8 << 20)), ports);
-        node.listen(id, GrpcNetOptions.of("benchmark").withAddress("127.0.0.1", port), StoreCredentials.none(), addresses,
+        node = RaftNode.open("engine", EngineOptions.defaults().withLog(new EngineOptions.Log(16 << 20, 8 << 20)),
+                ports);
+        node.listen(id, GrpcNetOptions.of("benchmark").withAddress("127.0.0.1", port), StoreCredentials.none(),
+                addresses,
                 services.apply(this).toArray(ServerServiceDefinition[]::new));
         RaftStoreOptions.Topology still = new RaftStoreOptions.Topology(0, 0, options.topology().mergeTicks());
         node.start(options.withTopology(still), applier, ApplyObserver.NONE);

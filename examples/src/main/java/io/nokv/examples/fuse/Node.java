@@ -16,7 +16,6 @@ final class Node {
     private static final int SETGID = 02000;
     private static final int GROUP_EXECUTES = 0010;
 
-
     private final long inode;
     private Attributes known;
 

@@ -73,7 +73,8 @@ class RootLogTest {
 
         void reconnect() {
             checkpoint.clear();
-            subscription = new RootSubscription(reader, state == null ? RootSubscription.NO_STATE : state.revision(), 3);
+            subscription = new RootSubscription(reader, state == null ? RootSubscription.NO_STATE : state.revision(),
+                    3);
         }
 
         RootState caughtUp() {

@@ -51,7 +51,8 @@ class ConcurrentModelTest {
         Replay.run(getClass(), "historiesOfAllPrimitivesAreLinearizable", entropy -> {
             Set<String> seen = ConcurrentHashMap.newKeySet();
             for (int runs = 0; runs == 0 || store == TestStore.KV && !seen.containsAll(WANTED); runs++) {
-                assertTrue(runs < MOST_RUNS, () -> "never seen: " + WANTED.stream().filter(w -> !seen.contains(w)).toList());
+                assertTrue(runs < MOST_RUNS,
+                        () -> "never seen: " + WANTED.stream().filter(w -> !seen.contains(w)).toList());
                 run(store, entropy, seen);
             }
         });

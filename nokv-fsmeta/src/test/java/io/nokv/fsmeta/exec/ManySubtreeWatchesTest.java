@@ -91,7 +91,8 @@ class ManySubtreeWatchesTest {
         for (int from = 0; from < names.size(); from += 100) {
             List<FileName> some = names.subList(from, from + 100);
             fs.namespace().transact(some.stream()
-                    .map(name -> new Mutation.Create(MOUNT, tops.getFirst(), name, NewInode.file(0644))).toList(), null);
+                    .map(name -> new Mutation.Create(MOUNT, tops.getFirst(), name, NewInode.file(0644))).toList(),
+                    null);
             some.forEach(name -> assertEquals(name, fast.next(0).name()));
         }
         names.forEach(name -> assertEquals(name, slow.next(0).name()));

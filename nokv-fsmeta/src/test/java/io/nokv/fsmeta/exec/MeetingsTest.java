@@ -60,7 +60,8 @@ class MeetingsTest {
         long f = fs.file(ROOT, "f");
         long session = fs.namespace().createSession(MOUNT, "", 0).id();
         fs.apply(new Mutation.Open(MOUNT, f, session));
-        meanwhile.afterNextBegin(() -> fs.namespace().setLock(MOUNT, FileLock.flock(f, session, 1, FileLock.Type.WRITE), 0));
+        meanwhile.afterNextBegin(
+                () -> fs.namespace().setLock(MOUNT, FileLock.flock(f, session, 1, FileLock.Type.WRITE), 0));
         fs.apply(new Mutation.Close(MOUNT, f, session));
         assertNull(fs.namespace().getLock(MOUNT, FileLock.flock(f, session, 2, FileLock.Type.WRITE)));
     }
@@ -68,7 +69,8 @@ class MeetingsTest {
     @Test
     void aFileInheritsTheGroupThatItsDirectoryGetsMeanwhile() {
         long d = fs.mkdir(ROOT, "d");
-        meanwhile.afterNextBegin(() -> fs.apply(new Mutation.SetAttr(MOUNT, d, 02775, null, 7, null, null, null, null)));
+        meanwhile
+                .afterNextBegin(() -> fs.apply(new Mutation.SetAttr(MOUNT, d, 02775, null, 7, null, null, null, null)));
         assertEquals(7, fs.apply(new Mutation.Create(MOUNT, d, FileName.of("f"), NewInode.file(0644).inheritingGroup()))
                 .entry().attributes().gid());
     }

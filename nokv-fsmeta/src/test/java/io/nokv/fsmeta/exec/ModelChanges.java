@@ -27,8 +27,10 @@ import java.util.stream.Stream;
 /** Random mutations and transactions of a {@link ModelClient}, with and without an identity, an era and the wait for the disk. */
 record ModelChanges(ModelClient client) {
     /** Gives user 2 all rights, and the group none. */
-    private static final byte[] ACL = new PosixAcl(List.of(new PosixAcl.Item(0x01, 7, -1), new PosixAcl.Item(0x02, 7, 2),
-            new PosixAcl.Item(0x04, 0, -1), new PosixAcl.Item(0x10, 7, -1), new PosixAcl.Item(0x20, 5, -1))).encode();
+    private static final byte[] ACL = new PosixAcl(
+            List.of(new PosixAcl.Item(0x01, 7, -1), new PosixAcl.Item(0x02, 7, 2),
+                    new PosixAcl.Item(0x04, 0, -1), new PosixAcl.Item(0x10, 7, -1), new PosixAcl.Item(0x20, 5, -1)))
+            .encode();
     /** For directories that only the model makes, when it tries a transaction. */
     private static final long SPARE_GROUP = 1L << 30;
 
@@ -86,7 +88,8 @@ record ModelChanges(ModelClient client) {
     }
 
     private int mode(boolean directory) {
-        return client.any(directory ? List.of(0777, 0777, 01777, 02777, 02775, 0770, 0700) : List.of(0666, 0664, 0600), 0);
+        return client.any(directory ? List.of(0777, 0777, 01777, 02777, 02775, 0770, 0700) : List.of(0666, 0664, 0600),
+                0);
     }
 
     private Mutation mutation(Identity who) {
@@ -204,7 +207,8 @@ record ModelChanges(ModelClient client) {
         // A change that is under way when its directory is removed goes with it.
         boolean overtaken = ModelNode.isRemoved(state.fs.nodes, mutation);
         assertTrue(!overtaken || client.history.during(call).stream()
-                .anyMatch(earlier -> !ModelNode.isRemoved(earlier.fs.nodes, mutation)), () -> "in the trash: " + mutation);
+                .anyMatch(earlier -> !ModelNode.isRemoved(earlier.fs.nodes, mutation)),
+                () -> "in the trash: " + mutation);
         ModelFs.Outcome outcome = state.apply(context.identity(), mutation, result.entry().inode(), overtaken);
         assertNull(outcome.refused(), mutation::toString);
         assertEquals(text(outcome.result()), text(result), mutation::toString);

@@ -63,7 +63,8 @@ final class ModelOpenFiles {
 
     /** Inode and session of each. */
     List<String> list() {
-        return byInode.entrySet().stream().flatMap(e -> e.getValue().stream().map(by -> e.getKey() + " " + by)).toList();
+        return byInode.entrySet().stream().flatMap(e -> e.getValue().stream().map(by -> e.getKey() + " " + by))
+                .toList();
     }
 
     boolean isOpen(long inode, long session) {

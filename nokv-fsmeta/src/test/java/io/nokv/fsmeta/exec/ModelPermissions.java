@@ -108,7 +108,8 @@ record ModelPermissions(ModelFs fs, Identity who) {
         if (mutation instanceof Mutation.Create c) {
             NewInode n = c.inode();
             return new Mutation.Create(MOUNT, c.parent(), c.name(),
-                    new NewInode(n.type(), n.mode() & ~who.umask(), who.uid(), who.gid(), n.size(), 0, null, null, true));
+                    new NewInode(n.type(), n.mode() & ~who.umask(), who.uid(), who.gid(), n.size(), 0, null, null,
+                            true));
         }
         if (mutation instanceof Mutation.SetAttr s && s.mode() != null && fs.nodes.containsKey(s.inode())) {
             ModelNode node = fs.nodes.get(s.inode());

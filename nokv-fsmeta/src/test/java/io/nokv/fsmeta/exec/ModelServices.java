@@ -131,7 +131,8 @@ record ModelServices(ModelClient client) {
             }
             assertNull(state.authorityRefusal(directory, action, owner, era));
             boolean anew = now == null || action == SubtreeAuthority.Action.SEIZE;
-            SubtreeAuthority next = new SubtreeAuthority(directory, anew ? "" : now.owner(), anew ? 0 : now.era(), owner);
+            SubtreeAuthority next = new SubtreeAuthority(directory, anew ? "" : now.owner(), anew ? 0 : now.era(),
+                    owner);
             state.authorities.compute(directory, (_, _) -> action == SubtreeAuthority.Action.RELEASE ? null : next);
             stopped.put(commit.version(), next);
         };
@@ -221,7 +222,8 @@ record ModelServices(ModelClient client) {
         FileName name = ModelClient.copyName(client.number);
         long era = client.era();
         ModelHistory.Call call = client.call("CloneSubtree", from + " to " + parent, CallContext.PLAIN.withEra(era),
-                () -> client.namespace.cloneSubtree(MOUNT, from.rootInode(), from.readVersion(), parent, name, _ -> {}));
+                () -> client.namespace.cloneSubtree(MOUNT, from.rootInode(), from.readVersion(), parent, name,
+                        _ -> {}));
         Mutation create = new Mutation.Create(MOUNT, parent, name, NewInode.directory(0));
         call.effect = (state, commit) -> {
             client.history.follow(state, commit, era);

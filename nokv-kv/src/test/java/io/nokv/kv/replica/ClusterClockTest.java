@@ -76,7 +76,8 @@ class ClusterClockTest {
     @Test
     void aRegionThatWasSplitOffIsWaitedFor() {
         AtomicInteger asked = new AtomicInteger();
-        ClusterClock clock = clock((_, relay) -> relay ? List.of() : asked.incrementAndGet() < 3 ? at(5, 7, 20) : at(7, 0, 30));
+        ClusterClock clock = clock(
+                (_, relay) -> relay ? List.of() : asked.incrementAndGet() < 3 ? at(5, 7, 20) : at(7, 0, 30));
         assertEquals(30, clock.sync(Long.MAX_VALUE).value());
         assertEquals(30, horizon.newest().value());
     }

@@ -70,7 +70,8 @@ public final class RaftNode implements AutoCloseable {
         Invariant.check(net != null && transfer == null, "a store starts once, after it listens");
         transfer = NetSnapshotTransfer.open(storeId, net, ports, SnapshotTransferOptions.of(SNAPSHOTS));
         store = RaftStore.open(
-                new RaftStoreSetup(storeId, engine, logs, net, ports, options, applier, observer, transfer, this::newIds));
+                new RaftStoreSetup(storeId, engine, logs, net, ports, options, applier, observer, transfer,
+                        this::newIds));
         return store;
     }
 

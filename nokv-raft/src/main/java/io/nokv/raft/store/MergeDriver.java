@@ -213,7 +213,8 @@ final class MergeDriver {
     void refuse(Control.Refuse request) {
         RegionRecord now = region.record();
         if (region.isLeader() && now.frozen() == null && now.region().epoch().equals(request.epoch())) {
-            region.requestHandler().propose(new Command.Refuse(request.epoch(), request.sourceId()), store.scheduler().promise());
+            region.requestHandler().propose(new Command.Refuse(request.epoch(), request.sourceId()),
+                    store.scheduler().promise());
         }
     }
 

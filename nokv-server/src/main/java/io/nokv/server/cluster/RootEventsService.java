@@ -70,8 +70,7 @@ final class RootEventsService extends RootEventsImplBase {
 
     @Override
     public void watchRootEvents(WatchRootEventsRequest request, StreamObserver<WatchRootEventsResponse> observer) {
-        ServerCallStreamObserver<WatchRootEventsResponse> out =
-                (ServerCallStreamObserver<WatchRootEventsResponse>) observer;
+        ServerCallStreamObserver<WatchRootEventsResponse> out = (ServerCallStreamObserver<WatchRootEventsResponse>) observer;
         if (request.getAfterRevision() < 0 || request.getPageSize() < 0) {
             out.onError(Status.INVALID_ARGUMENT.withDescription("after_revision or page_size is out of range")
                     .asRuntimeException());
@@ -142,13 +141,15 @@ final class RootEventsService extends RootEventsImplBase {
             List<RootEvent> oldest = log.after(0, 1);
             return oldest.isEmpty() ? 0 : oldest.getFirst().revision() - 1;
         }
-        if (!request.hasAfterRevision() || !request.getClusterId().isEmpty() && !request.getClusterId().equals(cluster)) {
+        if (!request.hasAfterRevision()
+                || !request.getClusterId().isEmpty() && !request.getClusterId().equals(cluster)) {
             return RootSubscription.NO_STATE;
         }
         long last = log.revision();
         if (request.getAfterRevision() > last) {
             throw (isCurrent ? Status.OUT_OF_RANGE : Status.UNAVAILABLE).withDescription("revision "
-                    + request.getAfterRevision() + " is ahead of the last one " + (isCurrent ? "of the cluster" : "here")
+                    + request.getAfterRevision() + " is ahead of the last one "
+                    + (isCurrent ? "of the cluster" : "here")
                     + ", " + last).asRuntimeException();
         }
         return request.getAfterRevision();

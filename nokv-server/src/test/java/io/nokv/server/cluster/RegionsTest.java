@@ -195,9 +195,12 @@ class RegionsTest {
     private void versionsFollowAcknowledgements() throws SQLException {
         int earlier = (int) regionOf("a").getLeaderId();
         int later = (int) regionOf("b").getLeaderId();
-        try (NamespaceClient one = NamespaceClient.connect(NamespaceClientOptions.of(cluster.node(earlier).grpcAddress(), 1));
-                NamespaceClient other = NamespaceClient.connect(NamespaceClientOptions.of(cluster.node(later).grpcAddress(), 1));
-                Connection sql = DriverManager.getConnection("jdbc:nokv://" + cluster.node(later).jdbcAddress() + "/b")) {
+        try (NamespaceClient one = NamespaceClient
+                .connect(NamespaceClientOptions.of(cluster.node(earlier).grpcAddress(), 1));
+                NamespaceClient other = NamespaceClient
+                        .connect(NamespaceClientOptions.of(cluster.node(later).grpcAddress(), 1));
+                Connection sql = DriverManager
+                        .getConnection("jdbc:nokv://" + cluster.node(later).jdbcAddress() + "/b")) {
             cluster.clock(earlier).step(AHEAD_MILLIS);
             long first = unlink(one, "a", "after");
             long second = unlink(other, "b", "after");

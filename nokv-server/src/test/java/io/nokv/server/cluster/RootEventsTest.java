@@ -224,7 +224,8 @@ class RootEventsTest {
     }
 
     private Connection connect(String properties) throws SQLException {
-        return DriverManager.getConnection("jdbc:nokv://" + cluster.node(gateway).jdbcAddress() + "/default" + properties);
+        return DriverManager
+                .getConnection("jdbc:nokv://" + cluster.node(gateway).jdbcAddress() + "/default" + properties);
     }
 
     private static List<String> column(Connection connection, String query) {
@@ -263,7 +264,8 @@ class RootEventsTest {
 
     /** Scans, counts and walks need no other node, and the history says that it may be incomplete. */
     private void aNodeWithoutALeaderAnswersFromItsReplica() throws SQLException {
-        try (Connection writer = connect(""); Statement insert = writer.createStatement();
+        try (Connection writer = connect("");
+                Statement insert = writer.createStatement();
                 Connection connection = connect("?maxStalenessMillis=600000")) {
             insert.execute("INSERT INTO entries (parent, name, type) VALUES (INODE_OF('/'), 'd', 'DIRECTORY')");
             insert.execute("INSERT INTO entries (parent, name, size) VALUES (INODE_OF('/d'), 'f', 5)");
