@@ -51,7 +51,8 @@ final class StormCluster implements AutoCloseable {
     private static final byte[] ZEROS = new byte[64 << 10];
 
     private final Path directory;
-    private final HeldPorts ports = new HeldPorts(3 * NODES);
+    /** For HTTP and PostgreSQL, too: a node that opens its database again needs the ports that it had. */
+    private final HeldPorts ports = new HeldPorts(5 * NODES);
     private final List<Integer> nodePorts;
     private final List<Integer> grpcPorts;
     private final List<Integer> jdbcPorts;
@@ -97,10 +98,11 @@ final class StormCluster implements AutoCloseable {
         links[node] = new Relay();
         Files.writeString(config(node),
                 """
-                        {"data": "%s", "jdbc": {"port": %d}, "http": {"port": 0}, "grpc": {"port": %d},
+                        {"data": "%s", "jdbc": {"port": %d}, "http": {"port": %d}, "postgres": {"port": %d}, "grpc": {"port": %d},
                          "cluster": {"replaceAfterMillis": 2000, "node": %d, "members": {"1": "127.0.0.1:%d", "2": "127.0.0.1:%d", "3": "127.0.0.1:%d"}}}
                         """
-                        .formatted(data(node), jdbcPorts.get(node), grpcPorts.get(node), node + 1, nodePorts.get(0),
+                        .formatted(data(node), jdbcPorts.get(node), ports.get(3 * NODES + node),
+                                ports.get(4 * NODES + node), grpcPorts.get(node), node + 1, nodePorts.get(0),
                                 nodePorts.get(1), nodePorts.get(2)));
     }
 
