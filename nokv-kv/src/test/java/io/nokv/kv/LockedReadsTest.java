@@ -122,6 +122,15 @@ class LockedReadsTest {
     }
 
     @Test
+    void aConflictInOneRegionLeavesNoLockInAnother() {
+        Timestamp read = world.kv.readVersion();
+        world.commit(put("z", "newer"));
+        assertInstanceOf(CommitAnswer.Refused.class,
+                world.kv.commit(read, List.of(put("a", "mine"), put("b", "mine"), put("z", "mine")), null));
+        assertEquals(0, world.kv.lockCount());
+    }
+
+    @Test
     void locksSurviveARestartAndAreFoundAgain() {
         Timestamp start = prewrite(startTs(), "a", "a", "z");
         commitPrimary("a", start, startTs());
