@@ -131,9 +131,18 @@ public interface NamespaceView extends AutoCloseable {
     /** Where an entry is. */
     record EntryKey(long parent, FileName name) {}
 
-    /** Entry bounds; {@code fromName}/{@code toName} null mean the start of that parent. {@code toParent} 0: no end. Upper bounds are exclusive. */
-    record EntryRange(long fromParent, FileName fromName, long toParent, FileName toName) {
+    /**
+     * Entry bounds; {@code fromName}/{@code toName} null mean the start of that parent. {@code toParent} 0: no end. Upper bounds are exclusive.
+     *
+     * @param wantedFrom with {@code wantedTo}: a scan may leave out the names of each directory that are not between these; null: no bound
+     */
+    record EntryRange(long fromParent, FileName fromName, long toParent, FileName toName, FileName wantedFrom,
+            FileName wantedTo) {
         public static final EntryRange ALL = new EntryRange(0, null, 0, null);
+
+        public EntryRange(long fromParent, FileName fromName, long toParent, FileName toName) {
+            this(fromParent, fromName, toParent, toName, null, null);
+        }
 
         /** All entries of one directory. */
         public static EntryRange of(long parent) {

@@ -28,7 +28,7 @@ import java.util.Set;
 final class BlockScan implements Rows<EntryBlock> {
     private static final int FIRST_BLOCK = 16;
     private static final Set<Field> TIMES = EnumSet.of(Field.ATIME, Field.MTIME, Field.CTIME, Field.CREATED);
-    private static final Set<Field> COMMON = EnumSet.of(Field.PARENT, Field.INODE, Field.TYPE, Field.SIZE);
+    private static final Set<Field> OWNERS = EnumSet.of(Field.MODE, Field.UID, Field.GID);
     /** What a directory's name does not have with it. */
     private static final Set<Field> OF_DIRECTORIES = EnumSet.of(Field.LINK_COUNT, Field.MTIME, Field.CTIME,
             Field.VERSION);
@@ -37,18 +37,30 @@ final class BlockScan implements Rows<EntryBlock> {
     private final MountScan scan;
     private final ScanMemory.Spare spare;
     private final Set<Field> wanted;
+    /** As {@link EntryRange#wantedFrom}. */
+    private final byte[] wantedFrom;
+    private final byte[] wantedTo;
+    /** How many wanted names the scan has met in a row: it takes no more at once, as their end may be near. */
+    private int streak;
     private ScanMemory memory;
     private EntryBlock block;
-    /** Columns of the block that nearly all scans read; one that it does not have leads nowhere. */
+    /** Columns of the block; one that it does not have leads nowhere. */
     private long[] parents;
     private long[] inodes;
     private long[] types;
     private long[] sizes;
-    private final Field[] others;
-    /** Of {@link #others}. */
-    private final long[][] columns;
+    private long[] modes;
+    private long[] uids;
+    private long[] gids;
+    private long[] links;
+    private long[] atimes;
+    private long[] mtimes;
+    private long[] ctimes;
+    private long[] births;
+    private long[] versions;
     /** Whether anything is asked for that is not in the keys. */
     private final boolean values;
+    private final boolean owners;
     private final boolean times;
     private final boolean attributes;
     private final boolean ofDirectories;
@@ -66,9 +78,13 @@ final class BlockScan implements Rows<EntryBlock> {
         this.wanted = fields;
         this.reads = reads;
         this.scan = EntryScan.dentries(reads, range);
-        this.others = fields.stream().filter(field -> !COMMON.contains(field)).toArray(Field[]::new);
-        this.columns = new long[others.length][];
+        this.wantedFrom = range.wantedFrom() == null ? null : range.wantedFrom().bytes();
+        this.wantedTo = range.wantedTo() == null ? null : range.wantedTo().bytes();
+        if (wantedFrom != null) {
+            scan.landAt(wantedFrom);
+        }
         this.values = fields.size() > 1 || !fields.contains(Field.PARENT);
+        this.owners = fields.stream().anyMatch(OWNERS::contains);
         this.times = fields.stream().anyMatch(TIMES::contains);
         this.attributes = EntryBlock.needsAttributes(fields);
         this.ofDirectories = fields.stream().anyMatch(OF_DIRECTORIES::contains);
@@ -83,9 +99,15 @@ final class BlockScan implements Rows<EntryBlock> {
         inodes = column(Field.INODE);
         types = column(Field.TYPE);
         sizes = column(Field.SIZE);
-        for (int f = 0; f < others.length; f++) {
-            columns[f] = block.numbers(others[f]);
-        }
+        modes = column(Field.MODE);
+        uids = column(Field.UID);
+        gids = column(Field.GID);
+        links = column(Field.LINK_COUNT);
+        atimes = column(Field.ATIME);
+        mtimes = column(Field.MTIME);
+        ctimes = column(Field.CTIME);
+        births = column(Field.CREATED);
+        versions = column(Field.VERSION);
     }
 
     private long[] column(Field field) {
@@ -124,7 +146,13 @@ final class BlockScan implements Rows<EntryBlock> {
             scan.lendValue(value);
             block.add(name.array(), name.from(), name.to());
             read(block.count() - 1, parent, scan.version());
-            rows.clear(size - block.count());
+            if (wantedFrom == null && wantedTo == null) {
+                rows.clear(size - block.count());
+            } else if (skipsUnwanted()) {
+                continue;
+            } else {
+                rows.clear(Math.min(size - block.count(), streak));
+            }
             scan.take(rows);
             int first = block.count();
             block.addAll(rows);
@@ -143,13 +171,31 @@ final class BlockScan implements Rows<EntryBlock> {
         }
     }
 
+    /** Has the scan skip to the next names that are wanted, unless the present one is. */
+    private boolean skipsUnwanted() {
+        if (wantedFrom != null && compareName(wantedFrom) < 0) {
+            scan.skipToLanding();
+        } else if (wantedTo != null && compareName(wantedTo) >= 0) {
+            scan.skipGroup();
+        } else {
+            streak = Math.min(2 * streak + 1, Limits.BATCH);
+            return false;
+        }
+        streak = 0;
+        return true;
+    }
+
+    private int compareName(byte[] other) {
+        return Arrays.compareUnsigned(name.array(), name.from(), name.to(), other, 0, other.length);
+    }
+
     /** Reads the numbers of the i-th entry from {@link #value}. */
     private void read(int i, long parent, long version) {
         parents[i] = parent;
         if (!values) {
             return;
         }
-        if ((times || !dentry.readWords(value, parent, attributes)) && !dentry.read(value, parent, times)) {
+        if (!dentry.readWords(value, parent, attributes, times) && !dentry.read(value, parent, times)) {
             dentry.take(decoded(i, parent));
         }
         if (dentry.isRemote() ? attributes : ofDirectories && dentry.isDirectory()) {
@@ -159,8 +205,20 @@ final class BlockScan implements Rows<EntryBlock> {
         inodes[i] = dentry.inode();
         types[i] = dentry.type();
         sizes[i] = dentry.size();
-        for (int f = 0; f < others.length; f++) {
-            columns[f][i] = number(others[f], parent, version);
+        if (owners) {
+            modes[i] = dentry.mode();
+            uids[i] = dentry.uid();
+            gids[i] = dentry.gid();
+        }
+        if (times) {
+            atimes[i] = dentry.atimeNs();
+            mtimes[i] = dentry.mtimeNs();
+            ctimes[i] = dentry.ctimeNs();
+            births[i] = dentry.createdNs();
+        }
+        if (ofDirectories) {
+            links[i] = 1;
+            versions[i] = version;
         }
     }
 
@@ -171,24 +229,6 @@ final class BlockScan implements Rows<EntryBlock> {
     private DentryRecord decoded(int i, long parent) {
         return NamespaceReads.decoded(Keys.dentry(reads.mount, parent, name(i)), value.copy(),
                 v -> DentryRecord.decode(v, parent));
-    }
-
-    private long number(Field field, long parent, long version) {
-        return switch (field) {
-            case PARENT -> parent;
-            case INODE -> dentry.inode();
-            case TYPE -> dentry.type();
-            case SIZE -> dentry.size();
-            case MODE -> dentry.mode();
-            case UID -> dentry.uid();
-            case GID -> dentry.gid();
-            case LINK_COUNT -> 1;
-            case ATIME -> dentry.atimeNs();
-            case MTIME -> dentry.mtimeNs();
-            case CTIME -> dentry.ctimeNs();
-            case CREATED -> dentry.createdNs();
-            case VERSION -> version;
-        };
     }
 
     @Override

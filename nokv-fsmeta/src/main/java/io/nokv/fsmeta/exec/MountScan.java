@@ -18,6 +18,7 @@ import java.util.function.LongPredicate;
 final class MountScan implements AutoCloseable {
     private static final int STEPS_BEFORE_JUMP = 8;
     private static final int JUMPS_AT_ONCE = 16;
+    private static final int LANDINGS_AT_ONCE = 16;
     /** Magic and layout version. */
     private static final int PREFIX_BYTES = 5;
 
@@ -35,6 +36,9 @@ final class MountScan implements AutoCloseable {
     private int letter;
     private boolean passes;
     private int jumps;
+    /** Where jumps go in a group, behind the letter of the kind. */
+    private byte[] landing = Bytes.EMPTY;
+    private int landings;
 
     /** @param end exclusive, or null for the end of the mount */
     MountScan(View view, long mount, RowKind kind, byte[] from, byte[] end) {
@@ -88,6 +92,21 @@ final class MountScan implements AutoCloseable {
         }
     }
 
+    /** Lets the scan leave out the rows of each group whose keys, behind the letter of the kind, are below {@code rest}. */
+    void landAt(byte[] rest) {
+        landing = rest;
+    }
+
+    /** The next step goes to the {@linkplain #landAt landing} of the present group, which lies ahead. */
+    void skipToLanding() {
+        jumpTo(Bytes.concat(head, landing));
+    }
+
+    /** The next step leaves the present group. */
+    void skipGroup() {
+        jump(Math.addExact(group, 1));
+    }
+
     /** Whether no further row of the kind can come before the end. */
     private boolean isOver() {
         return letter > kind.letter()
@@ -109,7 +128,13 @@ final class MountScan implements AutoCloseable {
     }
 
     private void jump(long to) {
-        byte[] from = Keys.kindPrefix(mount, to, kind);
+        // Now and then at the start, so that the caller gets a row also where no group has one behind the landing.
+        boolean atStart = landing.length == 0 || ++landings % LANDINGS_AT_ONCE == 0;
+        byte[] start = Keys.kindPrefix(mount, to, kind);
+        jumpTo(atStart ? start : Bytes.concat(start, landing));
+    }
+
+    private void jumpTo(byte[] from) {
         if (Bytes.ORDER.compare(from, end) < 0 && rows.skipTo(from)) {
             return;
         }

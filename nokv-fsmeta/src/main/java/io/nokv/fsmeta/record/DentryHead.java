@@ -71,11 +71,12 @@ public final class DentryHead {
     }
 
     /**
-     * As {@link #read}, without times: several times as fast, for most dentries, and false for the others.
+     * As {@link #read}: several times as fast, for most dentries, and false for the others.
      *
      * @param attributes whether mode, owner and size are wanted
+     * @param times only with {@code attributes}
      */
-    public boolean readWords(Slice value, long parent, boolean attributes) {
+    public boolean readWords(Slice value, long parent, boolean attributes, boolean times) {
         byte[] array = value.array();
         int from = value.from();
         int to = value.to();
@@ -116,7 +117,18 @@ public final class DentryHead {
             size = VarintWord.value(word, length);
             next += length;
         }
-        return next <= to && type > 0 && type <= HIGHEST_TYPE;
+        if (next > to || type <= 0 || type > HIGHEST_TYPE) {
+            return false;
+        }
+        if (!times) {
+            return true;
+        }
+        bytes = array;
+        at = next;
+        end = to;
+        broken = false;
+        readTimes();
+        return !broken;
     }
 
     private void body(boolean times) {
@@ -126,12 +138,16 @@ public final class DentryHead {
         gid = varint();
         size = varint();
         if (times) {
-            createdNs = signedVarint();
-            atimeNs = createdNs + signedVarint();
-            boolean directory = type == FileType.DIRECTORY.code();
-            mtimeNs = directory ? 0 : createdNs + signedVarint();
-            ctimeNs = directory ? 0 : mtimeNs + signedVarint();
+            readTimes();
         }
+    }
+
+    private void readTimes() {
+        createdNs = signedVarint();
+        atimeNs = createdNs + signedVarint();
+        boolean directory = type == FileType.DIRECTORY.code();
+        mtimeNs = directory ? 0 : createdNs + signedVarint();
+        ctimeNs = directory ? 0 : mtimeNs + signedVarint();
     }
 
     private long signedVarint() {

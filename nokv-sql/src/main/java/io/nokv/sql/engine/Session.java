@@ -21,6 +21,7 @@ import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.expr.ParameterValues;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ControlStatement;
@@ -154,7 +155,7 @@ final class Session implements SqlSession {
         }
         try (NamespaceView view = namespace.view(0);
                 Execution execution = new Execution(namespace, view, engine.ports(), terms(timeoutMillis),
-                        new Object[0], 0)) {
+                        new Object[0], OuterSlots.NONE)) {
             running.put(statementId, execution);
             try {
                 IndexChanges.apply(statement, namespace, options.mount(), engine.ports().scheduler(),

@@ -36,7 +36,7 @@ public final class Accumulators {
         }
 
         /** Adds what another one of the same function gathered; only where a call says that it is mergeable. */
-        default void merge(Accumulator other) {
+        default void merge(Accumulator other, MemoryBudget budget) {
             throw new AssertionError("not mergeable");
         }
 
@@ -49,7 +49,7 @@ public final class Accumulators {
             private long count;
 
             @Override
-            public void merge(Accumulator other) {
+            public void merge(Accumulator other, MemoryBudget budget) {
                 count += (Long) other.result();
             }
 
@@ -90,10 +90,10 @@ public final class Accumulators {
 
             /** With {@code whenEmpty} 0 nothing is added to nothing. */
             @Override
-            public void merge(Accumulator part) {
+            public void merge(Accumulator part, MemoryBudget budget) {
                 Object sum = part.result();
                 if (sum != null) {
-                    addOne(sum, null);
+                    addOne(sum, budget);
                 }
             }
 
@@ -166,9 +166,9 @@ public final class Accumulators {
             private Object best;
 
             @Override
-            public void merge(Accumulator other) {
+            public void merge(Accumulator other, MemoryBudget budget) {
                 if (other.result() != null) {
-                    addOne(other.result(), null);
+                    addOne(other.result(), budget);
                 }
             }
 
@@ -333,20 +333,26 @@ public final class Accumulators {
     }
 
     static Accumulator distinct(Accumulator inner) {
-        Set<RowKey> seen = new HashSet<>();
-        return new Accumulator() {
-            @Override
-            public void add(Object[] arguments, MemoryBudget budget) {
-                if (seen.add(new RowKey(arguments))) {
-                    budget.charge(MemoryBudget.weight(arguments) + 64);
-                    inner.add(arguments, budget);
-                }
-            }
+        return new Distinct(inner, new HashSet<>());
+    }
 
-            @Override
-            public Object result() {
-                return inner.result();
+    private record Distinct(Accumulator inner, Set<RowKey> seen) implements Accumulator {
+        @Override
+        public void add(Object[] arguments, MemoryBudget budget) {
+            if (seen.add(new RowKey(arguments))) {
+                budget.charge(MemoryBudget.weight(arguments) + 64);
+                inner.add(arguments, budget);
             }
-        };
+        }
+
+        @Override
+        public void merge(Accumulator other, MemoryBudget budget) {
+            ((Distinct) other).seen.forEach(key -> add(key.values, budget));
+        }
+
+        @Override
+        public Object result() {
+            return inner.result();
+        }
     }
 }

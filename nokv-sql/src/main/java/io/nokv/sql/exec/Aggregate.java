@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 public final class Aggregate implements Operator {
     /** Bits: a part of a scan has fewer groups than that. */
     private static final int PLACES_OF_PART = 40;
+    private static final int MOST_REMEMBERED_VALUES = 16_384;
 
     private final Operator input;
     private final int[] group;
@@ -69,8 +71,8 @@ public final class Aggregate implements Operator {
     }
 
     private static boolean isPlain(Call call, List<EntryColumn> columns) {
-        return !call.distinct && call.filter < 0 && call.order == null && call.perSet == null
-                && (call.arguments.length == 0
+        return call.filter < 0 && call.order == null && call.perSet == null
+                && (call.arguments.length == 0 && !call.distinct
                         || call.arguments.length == 1 && columns.get(call.arguments[0]) != null);
     }
 
@@ -136,10 +138,10 @@ public final class Aggregate implements Operator {
         }
 
         /** Adds what a group of the same key gathered. */
-        void merge(Group other) {
+        void merge(Group other, MemoryBudget budget) {
             for (int i = 0; i < states.length; i++) {
                 if (states[i] != null) {
-                    states[i].merge(other.states[i]);
+                    states[i].merge(other.states[i], budget);
                 }
             }
         }
@@ -196,22 +198,20 @@ public final class Aggregate implements Operator {
 
     private List<Group> collect(Execution x) {
         Gathered gathered = new Gathered();
-        List<Division<Gathered>> rest = new ArrayList<>(0);
-        try (Cursor cursor = input.open(x)) {
-            if (mergeable && x.isDivisible()) {
-                cursor.whenLong(parts -> rest.add(new Division<>(x, parts, new Gathered(), this::gather)));
+        Optional<Gathered> others = Optional.empty();
+        if (mergeable) {
+            others = Division.gather(input, x, gathered, Gathered::new, this::gather);
+        } else {
+            try (Cursor cursor = input.open(x)) {
+                gather(0, cursor, x, gathered);
             }
-            gather(0, cursor, x, gathered);
-            List<Gathered> others = rest.stream().map(division -> division.finish(gathered)).toList();
-            gathered.settle(x);
-            others.forEach(each -> merge(each, gathered, x));
-        } finally {
-            rest.forEach(Division::close);
         }
+        gathered.settle(x);
+        others.ifPresent(each -> merge(each, gathered, x));
         List<Group> all = new ArrayList<>();
         for (GroupTable<Group> table : gathered.tables) {
             List<Group> groups = new ArrayList<>(table.groups());
-            if (!rest.isEmpty()) {
+            if (others.isPresent()) {
                 groups.sort(Comparator.comparingLong(each -> each.place));
             }
             all.addAll(groups);
@@ -224,6 +224,8 @@ public final class Aggregate implements Operator {
         /** By grouping set. */
         private final List<GroupTable<Group>> tables = new ArrayList<>();
         private final EntryGroups numbering = groupColumns == null ? null : new EntryGroups(groupColumns);
+        /** By call with DISTINCT: groups with a value that the call has had. */
+        private final EntryGroups[] had = new EntryGroups[calls.size()];
         /** By group, the entries that came side by side. */
         private long[] entries = {};
         /** Of the next new group: groups come in the order of their first rows. */
@@ -320,6 +322,10 @@ public final class Aggregate implements Operator {
                 if (argument == null) {
                     continue;
                 }
+                if (calls.get(c).distinct) {
+                    addNewValues(rows, groups, c, into, x);
+                    continue;
+                }
                 argument.read(rows, cells);
                 boolean isBigint = argument.isBigint();
                 for (int i = 0; i < count; i++) {
@@ -330,6 +336,24 @@ public final class Aggregate implements Operator {
                         state.addOne(argument.value(rows.block(), cells[i]), x.budget());
                     }
                 }
+            }
+        }
+    }
+
+    /** Makes objects only of the values that a call with DISTINCT has not had lately in their group. */
+    private void addNewValues(EntryRows rows, int[] groups, int call, Gathered into, Execution x) {
+        if (into.had[call] == null || into.had[call].count() > MOST_REMEMBERED_VALUES) {
+            EntryColumn[] columns = Arrays.copyOf(groupColumns, group.length + 1);
+            columns[group.length] = argumentColumns[call];
+            into.had[call] = new EntryGroups(columns);
+        }
+        int before = into.had[call].count();
+        int[] numbers = new int[rows.count()];
+        List<Object> values = new ArrayList<>();
+        into.had[call].find(rows, numbers, found -> values.add(found[group.length]));
+        for (int i = 0, added = 0; added < values.size(); i++) {
+            if (numbers[i] == before + added) {
+                into.tables.getFirst().groups().get(groups[i]).states[call].addOne(values.get(added++), x.budget());
             }
         }
     }
@@ -346,7 +370,7 @@ public final class Aggregate implements Operator {
                     same.place = each.place;
                 }
                 same.place = Math.min(same.place, each.place);
-                same.merge(each);
+                same.merge(each, x.budget());
             }
         }
     }

@@ -1,8 +1,11 @@
 package io.nokv.sql.exec;
 
 import io.nokv.base.port.Promise;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * The rest of a long scan on two threads: another one begins with its parts at once, the statement's own joins in when it is
@@ -26,8 +29,29 @@ final class Division<T> implements AutoCloseable {
     private final Promise<Void> helped;
     private boolean finished;
 
-    /** @param others where the other thread gathers */
-    Division(Execution x, List<Operator> parts, T others, Work<T> work) {
+    /**
+     * Gives all rows of {@code input} to {@code work}, on two threads when it proves long and the execution allows that.
+     *
+     * @param own where this thread gathers
+     * @param another makes the place where the other thread gathers
+     * @return what the other thread gathered, if there was one
+     */
+    static <T> Optional<T> gather(Operator input, Execution x, T own, Supplier<T> another, Work<T> work) {
+        List<Division<T>> rest = new ArrayList<>(0);
+        try (Cursor cursor = input.open(x)) {
+            try {
+                if (x.isDivisible()) {
+                    cursor.whenLong(parts -> rest.add(new Division<>(x, parts, another.get(), work)));
+                }
+                work.gather(0, cursor, x, own);
+                return rest.isEmpty() ? Optional.empty() : Optional.of(rest.getFirst().finish(own));
+            } finally {
+                rest.forEach(Division::close);
+            }
+        }
+    }
+
+    private Division(Execution x, List<Operator> parts, T others, Work<T> work) {
         this.x = x;
         this.parts = parts;
         this.others = others;
@@ -67,7 +91,7 @@ final class Division<T> implements AutoCloseable {
     }
 
     /** Joins in until all is done. What the other thread gathered; throws what the first part that failed did. */
-    T finish(T own) {
+    private T finish(T own) {
         Failure here = takeParts(x, own);
         helped.await();
         finished = true;
@@ -87,8 +111,7 @@ final class Division<T> implements AutoCloseable {
     public void close() {
         if (!finished) {
             next.set(parts.size());
-            x.cancelParts();
-            helped.await();
+            x.cancelParts(helped::await);
         }
     }
 }

@@ -18,7 +18,7 @@ public abstract class EntryColumn {
     /** Whether cells are numbers. */
     abstract boolean isNumber();
 
-    /** Whether the value is the cell as a BIGINT. */
+    /** Whether the value is the cell itself: a BIGINT, or the milliseconds of a TIMESTAMP. */
     boolean isBigint() {
         return false;
     }
@@ -107,7 +107,7 @@ public abstract class EntryColumn {
         }
     }
 
-    private static final class Bigint extends Numbers {
+    private static class Bigint extends Numbers {
         Bigint(Field field) {
             super(field);
         }
@@ -145,7 +145,7 @@ public abstract class EntryColumn {
         }
     }
 
-    private static final class Millis extends Numbers {
+    private static final class Millis extends Bigint {
         Millis(Field field) {
             super(field);
         }
@@ -156,11 +156,6 @@ public abstract class EntryColumn {
             for (int i = 0; i < rows.count(); i++) {
                 cells[i] = Math.floorDiv(cells[i], NANOS_PER_MILLI);
             }
-        }
-
-        @Override
-        Object value(EntryBlock block, long cell) {
-            return cell;
         }
     }
 

@@ -27,6 +27,7 @@ final class EntrySource implements Source {
     private final String mount;
     private final List<KeyRanges.Longs> parents;
     private final List<KeyRanges.Names> names;
+    private final KeyRanges.Names wanted;
     private final BlockReader reader;
     private final List<Condition> conditions;
     private final Set<Field> needed;
@@ -47,15 +48,17 @@ final class EntrySource implements Source {
     private boolean left;
 
     /**
+     * @param wanted of each directory; a scan may leave other names out
      * @param reader for the columns that the readers of {@link #row} are for
      * @param conditions of scans: entries that are looked up by name are not asked
      */
     EntrySource(NamespaceView view, String mount, List<KeyRanges.Longs> parents, List<KeyRanges.Names> names,
-            BlockReader reader, List<Condition> conditions) {
+            KeyRanges.Names wanted, BlockReader reader, List<Condition> conditions) {
         this.view = view;
         this.mount = mount;
         this.parents = parents;
         this.names = names;
+        this.wanted = wanted;
         this.reader = reader;
         this.conditions = conditions;
         this.needed = EnumSet.copyOf(reader.needed());
@@ -167,6 +170,11 @@ final class EntrySource implements Source {
         return ranges;
     }
 
+    /** The same scan of directories that were {@linkplain #handOver handed over}. */
+    EntrySource over(NamespaceView other, KeyRanges.Longs range) {
+        return new EntrySource(other, mount, List.of(range), names, wanted, reader, conditions);
+    }
+
     /** Goes to the next block. */
     private void take() {
         block = scan.next();
@@ -189,7 +197,7 @@ final class EntrySource implements Source {
         KeyRanges.Names name = names.get(nameAt);
         long afterParent = range.to() == Long.MAX_VALUE ? 0 : range.to() + 1;
         scan = view.scanBlocks(mount, new EntryRange(range.from(), name.from(),
-                name.to() == null ? afterParent : range.to(), name.to()), needed);
+                name.to() == null ? afterParent : range.to(), name.to(), wanted.from(), wanted.to()), needed);
         take();
         if (++nameAt == names.size()) {
             nameAt = 0;

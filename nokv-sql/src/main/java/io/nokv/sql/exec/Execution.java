@@ -51,6 +51,7 @@ public final class Execution implements Frame, AutoCloseable {
     private final Object[] parameters;
     private final Object[][] outerRows;
     private final SubQueryMemo[] memos;
+    private final boolean hasSubQueries;
     private final Map<Integer, List<Object[]>> workTables = new TreeMap<>();
     private final MemoryBudget budget;
     private final long nowMillis;
@@ -71,15 +72,16 @@ public final class Execution implements Frame, AutoCloseable {
 
     /** @param view what the statement reads; not closed here */
     public Execution(LocalNamespace namespace, NamespaceView view, Ports ports, Terms terms, Object[] parameters,
-            int outerSlots) {
+            OuterSlots outerSlots) {
         this.namespace = namespace;
         this.view = view;
         this.clock = ports.clock();
         this.scheduler = ports.scheduler();
         this.terms = terms;
         this.parameters = parameters;
-        this.outerRows = new Object[outerSlots][];
-        this.memos = new SubQueryMemo[outerSlots];
+        this.outerRows = new Object[outerSlots.count()][];
+        this.memos = new SubQueryMemo[outerSlots.count()];
+        this.hasSubQueries = outerSlots.ofSubQueries();
         this.budget = new MemoryBudget(MemoryBudget.DEFAULT_BYTES, terms.memory());
         this.nowMillis = ports.clock().wallMillis();
         this.deadlineNanos = terms.timeoutNanos() == 0 ? 0 : clock.monotonicNanos() + terms.timeoutNanos();
@@ -93,8 +95,9 @@ public final class Execution implements Frame, AutoCloseable {
         this.scheduler = whole.scheduler;
         this.terms = whole.terms;
         this.parameters = whole.parameters;
-        this.outerRows = new Object[0][];
+        this.outerRows = new Object[whole.outerRows.length][];
         this.memos = new SubQueryMemo[0];
+        this.hasSubQueries = false;
         this.budget = new MemoryBudget(MemoryBudget.DEFAULT_BYTES, terms.memory());
         this.nowMillis = whole.nowMillis;
         this.deadlineNanos = whole.deadlineNanos;
@@ -103,7 +106,7 @@ public final class Execution implements Frame, AutoCloseable {
 
     /** Whether another thread can do a part: not within a transaction, whose changes one thread sees, nor with subqueries. */
     boolean isDivisible() {
-        return whole == null && outerRows.length == 0 && !(view instanceof NamespaceTxn);
+        return whole == null && !hasSubQueries && !(view instanceof NamespaceTxn);
     }
 
     /** The same statement for another thread, which closes it: at the same version, with memory of its own. */
@@ -126,18 +129,19 @@ public final class Execution implements Frame, AutoCloseable {
     /** From any thread: the statement fails at its next step. */
     public void cancel() {
         cancelled = true;
-        partsCancelled = true;
     }
 
-    /** What other threads do for this statement is not needed. */
-    void cancelParts() {
+    /** Cancels what other threads do for this statement until {@code awaitEnd} returns; the statement itself can go on. */
+    void cancelParts(Runnable awaitEnd) {
         partsCancelled = true;
+        awaitEnd.run();
+        partsCancelled = false;
     }
 
     /** Called for every row read, compared or computed: 57014 once cancelled or too late. Lets others have their turn. */
     @Override
     public void tick() {
-        if (cancelled || whole != null && whole.partsCancelled) {
+        if (cancelled || whole != null && (whole.cancelled || whole.partsCancelled)) {
             throw SqlState.CANCELLED.failure("the statement was cancelled");
         }
         if ((ticks++ & TICKS_PER_CHECK_POINT - 1) == 0) {

@@ -167,6 +167,17 @@ final class KeyRanges {
         return merged;
     }
 
+    /** One range that has all of {@code sorted}. */
+    static Names around(List<Names> sorted) {
+        if (sorted.isEmpty()) {
+            return Names.ALL;
+        }
+        Names first = sorted.getFirst();
+        return first.point == null
+                ? new Names(first.from, sorted.getLast().to, null)
+                : new Names(first.point, NameBounds.above(sorted.getLast().point.bytes()), null);
+    }
+
     private static int compareStarts(FileName a, FileName b) {
         return a == null ? b == null ? 0 : -1 : b == null ? 1 : a.compareTo(b);
     }

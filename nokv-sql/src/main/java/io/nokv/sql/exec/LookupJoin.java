@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Joins each left row with the rows of a table whose whole key it names, 256 left rows per round: one batch of lookups
@@ -60,7 +61,11 @@ public final class LookupJoin implements Operator {
 
     @Override
     public Cursor open(Execution x) {
-        Cursor input = left.open(x);
+        return over(left, x);
+    }
+
+    private Cursor over(Operator outer, Execution x) {
+        Cursor input = outer.open(x);
         NamespaceView view = x.tables(asOf);
         return new Cursor() {
             private final ArrayDeque<Object[]> ready = new ArrayDeque<>();
@@ -73,6 +78,15 @@ public final class LookupJoin implements Operator {
                     round();
                 }
                 return ready.poll();
+            }
+
+            @Override
+            public void whenLong(Consumer<List<Operator>> rest) {
+                // Another thread could take a time that is not over yet for a later version.
+                if (asOf == null) {
+                    input.whenLong(parts -> rest
+                            .accept(parts.stream().<Operator>map(part -> in -> over(part, in)).toList()));
+                }
             }
 
             private void round() {

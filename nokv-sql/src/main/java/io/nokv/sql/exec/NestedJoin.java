@@ -1,6 +1,8 @@
 package io.nokv.sql.exec;
 
 import io.nokv.sql.expr.Expr;
+import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Runs the right side once per left row, which it sees as an outer row: lateral functions, correlated subqueries and
@@ -69,6 +71,13 @@ public final class NestedJoin implements Operator {
                         return leftRow;
                     }
                 }
+            }
+
+            @Override
+            public void whenLong(Consumer<List<Operator>> rest) {
+                outer.whenLong(parts -> rest.accept(parts.stream()
+                        .<Operator>map(part -> new NestedJoin(part, right, slot, rightFields, kind, condition))
+                        .toList()));
             }
 
             private Object[] nextInner() {

@@ -1,7 +1,6 @@
 package io.nokv.sql.exec;
 
 import io.nokv.sql.expr.Expr;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -66,14 +65,7 @@ public final class Sort implements Operator {
     }
 
     private Iterator<Object[]> all(Execution x) {
-        List<Object[]> rows = new ArrayList<>();
-        try (Cursor cursor = input.open(x)) {
-            for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
-                x.tick();
-                x.budget().charge(MemoryBudget.weight(row));
-                rows.add(row);
-            }
-        }
+        List<Object[]> rows = AllRows.of(input, x, (row, holder) -> holder.budget().charge(MemoryBudget.weight(row)));
         rows.sort(x.ticking(order));
         return rows.iterator();
     }
@@ -81,21 +73,9 @@ public final class Sort implements Operator {
     /** The first rows by the order, in order; of equal ones those that came first. */
     private Iterator<Object[]> top(Execution x, int count) {
         Best best = new Best(count);
-        List<Division<Best>> rest = new ArrayList<>(0);
-        try (Cursor cursor = input.open(x)) {
-            if (x.isDivisible()) {
-                cursor.whenLong(parts -> rest.add(new Division<>(x, parts, new Best(count), this::gather)));
-            }
-            gather(0, cursor, x, best);
-            for (Division<Best> division : rest) {
-                for (Numbered each : division.finish(best).worstFirst) {
-                    best.add(each, x.budget());
-                }
-            }
-            return best.sorted().iterator();
-        } finally {
-            rest.forEach(Division::close);
-        }
+        Division.gather(input, x, best, () -> new Best(count), this::gather)
+                .ifPresent(others -> others.worstFirst.forEach(each -> best.add(each, x.budget())));
+        return best.sorted().iterator();
     }
 
     private void gather(int part, Cursor cursor, Execution x, Best best) {

@@ -37,6 +37,7 @@ public final class TableScan implements Operator {
     private final NamespaceTable table;
     private final Way way;
     private final KeyBounds bounds;
+    private final KeyBounds wanted;
     private final TableColumn.Reader[] readers;
     private final List<Condition> conditions;
     private final Expr residual;
@@ -49,16 +50,19 @@ public final class TableScan implements Operator {
 
     /**
      * @param bounds of the columns that {@code way} says
+     * @param wanted of the names in each directory, when {@code bounds} has none: a scan may skip the others
      * @param columns of the rows, as indexes into the table's columns
      * @param conditions of entries, when no names bound them
      * @param residual over the rows; null: none
      * @param asOf a time; null: the statement's version
      */
-    public TableScan(NamespaceTable table, Way way, KeyBounds bounds, int[] columns, List<Condition> conditions,
+    public TableScan(NamespaceTable table, Way way, KeyBounds bounds, KeyBounds wanted, int[] columns,
+            List<Condition> conditions,
             Expr residual, Expr asOf) {
         this.table = table;
         this.way = way;
         this.bounds = bounds;
+        this.wanted = wanted;
         this.readers = RowReader.readers(table.columns(), columns);
         this.conditions = conditions;
         this.residual = residual;
@@ -78,6 +82,7 @@ public final class TableScan implements Operator {
         this.table = NamespaceTable.ENTRIES;
         this.way = Way.KEY;
         this.bounds = bounds;
+        this.wanted = KeyBounds.ALL;
         this.readers = CountSource.COLUMNS;
         this.conditions = List.of();
         this.residual = null;
@@ -134,7 +139,8 @@ public final class TableScan implements Operator {
         return switch (table) {
             case MOUNTS -> throw new AssertionError(table);
             case DENTRIES, ENTRIES -> new EntrySource(view, mount, KeyRanges.longs(bounds, 1, null, x),
-                    KeyRanges.names(bounds, 2, null, x), blocks, conditions);
+                    KeyRanges.names(bounds, NAME, null, x), KeyRanges.around(KeyRanges.names(wanted, NAME, null, x)),
+                    blocks, conditions);
             case INODES -> new InodeSource(view, mount, KeyRanges.longs(bounds, 1, null, x));
             case XATTRS -> XattrSource.byInode(view, mount, KeyRanges.longs(bounds, 1, null, x));
             case INDEXES -> SmallTables.indexes(view, mount);
@@ -240,8 +246,7 @@ public final class TableScan implements Operator {
             long version = entries.version();
             List<Operator> parts = entries.handOver(PARTS).stream().map(range -> (Operator) part -> {
                 NamespaceView view = part.tablesAt(version);
-                return new Scan(part, List.of(ofMount).iterator(), each -> new EntrySource(view, each, List.of(range),
-                        List.of(KeyRanges.Names.ALL), blocks, conditions));
+                return new Scan(part, List.of(ofMount).iterator(), _ -> entries.over(view, range));
             }).toList();
             if (!parts.isEmpty()) {
                 rest.accept(parts);

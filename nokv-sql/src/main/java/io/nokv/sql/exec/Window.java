@@ -78,12 +78,9 @@ public final class Window implements Operator {
     private List<Row> compute(Execution x) {
         int added = groups.stream().mapToInt(g -> g.calls.size()).sum();
         List<Row> rows = new ArrayList<>();
-        try (Cursor cursor = input.open(x)) {
-            for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
-                x.tick();
-                x.budget().charge(2 * MemoryBudget.weight(row) + 20L * added);
-                rows.add(new Row(row, row.length + added));
-            }
+        for (Object[] row : AllRows.of(input, x,
+                (row, holder) -> holder.budget().charge(2 * MemoryBudget.weight(row) + 20L * added))) {
+            rows.add(new Row(row, row.length + added));
         }
         int at = rows.isEmpty() ? 0 : rows.getFirst().input.length;
         for (Group group : groups) {

@@ -111,7 +111,7 @@ final class AggregateLowering {
         }
         boolean takesNulls = call.getAggregation().getKind() == SqlKind.SINGLE_VALUE;
         return new Aggregate.Call(function(call), arguments, call.isDistinct(), call.filterArg, takesNulls, order,
-                null, !call.isDistinct() && order == null && isMergeable(call));
+                null, order == null && isMergeable(call));
     }
 
     /** Sums of approximate numbers depend on the order in which they are added. */

@@ -85,6 +85,11 @@ final class HashKeys {
                 new ExprCompiler(field -> field - width).compileAll(right), computed);
     }
 
+    /** The conditions that are keys, when these are equal columns; else none. */
+    List<RexNode> ofColumns() {
+        return computed ? List.of() : conditions.stream().filter(condition -> !rest.contains(condition)).toList();
+    }
+
     /** What is asked of each pair of rows that have found each other. */
     List<RexNode> checked() {
         return computed ? conditions : rest;

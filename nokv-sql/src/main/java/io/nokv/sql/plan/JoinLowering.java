@@ -223,18 +223,40 @@ final class JoinLowering {
 
     private Choice choose(PlanNode left, RelNode right, PlanNode alone, JoinKind kind,
             List<RexNode> conditions) {
-        Choice hash = hash(left, alone, kind, conditions);
+        HashKeys keys = HashKeys.of(conditions, left.fields(), lowering.isPlain());
         LeafQuery query = kind == JoinKind.FULL || lowering.isPlain() ? null : LeafQuery.of(right);
         if (query == null || !(query.leaf() instanceof LeafQuery.TableLeaf leaf)) {
-            return hash;
+            return hash(left, alone, kind, keys, null);
         }
         Choice lookup = lookup(left, query, leaf, kind, conditions);
+        Choice hash = hash(left, alone, kind, keys, lookup == null ? null : byHashKeys(left, query, leaf, keys));
         return lookup != null && lookup.cost < hash.cost ? lookup : hash;
     }
 
+    /** What a hash join can turn to when it runs, and its access for EXPLAIN. */
+    private record HashLookup(HashJoin.Lookup lookup, String shown) {}
+
+    /** Null unless the access decides all keys: then different keys read different rows, and all lookups together no more than a scan. */
+    private HashLookup byHashKeys(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, HashKeys keys) {
+        KeyAccess access = access(left, query, leaf, keys.ofColumns());
+        if (access == null
+                || !RelOptUtil.InputFinder.bits(access.residual(), null).get(0, left.fields()).isEmpty()) {
+            return null;
+        }
+        int slot = lowering.newJoinSlot();
+        return new HashLookup(new HashJoin.Lookup(inner(left, query, leaf, keys.ofColumns(), slot).operator(), slot),
+                " or key[" + access.text() + "]");
+    }
+
+    private static ExprText text(PlanNode left, LeafQuery.TableLeaf leaf) {
+        List<String> names = new ArrayList<>();
+        left.type().getFieldNames().forEach(name -> names.add("left." + name));
+        names.addAll(leaf.rowType().getFieldNames());
+        return ExprText.of(names);
+    }
+
     /** Null when the left rows name no part of the key that the right side's own conditions do not name. */
-    private Choice lookup(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, JoinKind kind,
-            List<RexNode> conditions) {
+    private KeyAccess access(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, List<RexNode> conditions) {
         int width = left.fields();
         List<RexNode> all = new ArrayList<>();
         for (RexNode condition : query.conditions()) {
@@ -243,22 +265,25 @@ final class JoinLowering {
         for (RexNode condition : conditions) {
             all.add(intoLeaf(condition, width, query));
         }
-        List<String> names = new ArrayList<>();
-        left.type().getFieldNames().forEach(name -> names.add("left." + name));
-        names.addAll(leaf.rowType().getFieldNames());
-        ExprText text = ExprText.of(names);
-        KeyAccess access = lowering.leaves().anyAccess(leaf.table(), all, width, text);
+        KeyAccess access = lowering.leaves().anyAccess(leaf.table(), all, width, text(left, leaf));
         KeyAccess own = lowering.leaves().anyAccess(leaf.table(), query.conditions(), 0,
                 ExprText.of(leaf.rowType().getFieldNames()));
-        if (access.points() <= own.points()) {
+        return access.points() <= own.points() ? null : access;
+    }
+
+    /** Null without an {@link #access}. */
+    private Choice lookup(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, JoinKind kind,
+            List<RexNode> conditions) {
+        KeyAccess access = access(left, query, leaf, conditions);
+        if (access == null) {
             return null;
         }
         boolean wholeKey = access.points() == leaf.table().keyColumns() && LookupJoin.supports(leaf.table());
         double fanOut = Math.max(wholeKey ? 1 : access.rows(), 1);
         double cost = left.rows() * (wholeKey ? LOOKUP_COST : PREFIX_COST + access.rows());
         PlanNode node = wholeKey
-                ? byKey(left, query, leaf, kind, access, text)
-                : byPrefix(left, query, leaf, kind, conditions, access, text);
+                ? byKey(left, query, leaf, kind, access, text(left, leaf))
+                : byPrefix(left, query, leaf, kind, conditions);
         double rows = kind.showsRight() ? left.rows() * fanOut : left.rows();
         return new Choice(new PlanNode(node.name(), node.detail(), node.inputs(), node.type(), Math.max(1, rows),
                 left.ordering(), node.operator()), cost);
@@ -351,9 +376,18 @@ final class JoinLowering {
 
     /** The right side is opened per left row, with the left fields as an outer row. */
     private PlanNode byPrefix(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, JoinKind kind,
-            List<RexNode> conditions, KeyAccess access, ExprText text) {
+            List<RexNode> conditions) {
+        int slot = lowering.newJoinSlot();
+        PlanNode inner = inner(left, query, leaf, conditions, slot);
+        NestedJoin join = new NestedJoin(left.operator(), inner.operator(), slot, inner.fields(), kind, null);
+        return new PlanNode("IndexJoin", kind.name().toLowerCase(java.util.Locale.ROOT), List.of(left, inner),
+                concat(left.type(), inner.type(), kind), left.rows(), left.ordering(), join);
+    }
+
+    /** The right rows that meet {@code conditions} with the left row in {@code slot}. */
+    private PlanNode inner(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, List<RexNode> conditions,
+            int slot) {
         int width = left.fields();
-        int slot = lowering.newSlot();
         List<RexNode> own = new ArrayList<>(query.conditions());
         for (RexNode condition : conditions) {
             own.add(intoLeaf(condition, width, query).accept(new RexShuttle() {
@@ -366,21 +400,19 @@ final class JoinLowering {
                 }
             }));
         }
-        PlanNode inner = lowering.leaves()
-                .lower(new LeafQuery(leaf, own, query.projects(), query.needed(), query.type()));
-        NestedJoin join = new NestedJoin(left.operator(), inner.operator(), slot, inner.fields(), kind, null);
-        return new PlanNode("IndexJoin", kind.name().toLowerCase(java.util.Locale.ROOT), List.of(left, inner),
-                concat(left.type(), inner.type(), kind), left.rows(), left.ordering(), join);
+        return lowering.leaves().lower(new LeafQuery(leaf, own, query.projects(), query.needed(), query.type()));
     }
 
-    private Choice hash(PlanNode left, PlanNode right, JoinKind kind, List<RexNode> conditions) {
-        HashKeys keys = HashKeys.of(conditions, left.fields(), lowering.isPlain());
+    /** @param lookup null: none */
+    private Choice hash(PlanNode left, PlanNode right, JoinKind kind, HashKeys keys, HashLookup lookup) {
         List<String> names = new ArrayList<>(left.type().getFieldNames());
         names.addAll(right.type().getFieldNames());
-        HashJoin join = new HashJoin(left.operator(), right.operator(), keys.compiled(), left.fields(), right.fields(),
+        HashJoin join = new HashJoin(left.operator(), right.operator(), lookup == null ? null : lookup.lookup,
+                keys.compiled(), left.fields(), right.fields(),
                 kind,
                 keys.checked().isEmpty() ? null : LeafLowering.conjunction(keys.checked(), ExprCompiler.plain()));
-        String detail = kind.name().toLowerCase(java.util.Locale.ROOT) + keys.shown(ExprText.of(names));
+        String detail = kind.name().toLowerCase(java.util.Locale.ROOT) + keys.shown(ExprText.of(names))
+                + (lookup == null ? "" : lookup.shown);
         boolean equal = !keys.isEmpty();
         double rows = !kind.showsRight()
                 ? left.rows()

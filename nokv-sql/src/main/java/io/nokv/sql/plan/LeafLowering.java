@@ -88,11 +88,13 @@ final class LeafLowering {
         int[] columns = columns(query, access.residual());
         List<BlockConditions.Condition> early = new ArrayList<>();
         List<RexNode> late = new ArrayList<>();
+        boolean scansEntries = !plain && table.hasEntries() && access.way() == TableScan.Way.KEY
+                && access.parts() <= PARENT + 1;
+        KeyAccess names = scansEntries ? directoryAccess(access.residual(), text) : null;
         for (RexNode condition : access.residual()) {
-            BlockConditions.Condition found = plain || !table.hasEntries() || access.way() != TableScan.Way.KEY
-                    || access.parts() > PARENT + 1
-                            ? null
-                            : new BlockConditionFinder(leaf.rowType().getFieldNames()).find(condition);
+            BlockConditions.Condition found = scansEntries
+                    ? new BlockConditionFinder(leaf.rowType().getFieldNames()).find(condition)
+                    : null;
             if (found == null) {
                 late.add(condition);
             } else {
@@ -105,23 +107,27 @@ final class LeafLowering {
         int[] ofRows = masked(columns, read.intersect(query.projects() == null && query.needed() == null
                 ? read
                 : columnsOfRows(query, late)));
-        Operator scan = new TableScan(table, access.way(), access.bounds(), ofRows, early, residual, asOf);
+        Operator scan = new TableScan(table, access.way(), access.bounds(),
+                names == null ? KeyBounds.ALL : names.bounds(), ofRows, early, residual, asOf);
         ImmutableBitSet constants = access.single();
         RowOrdering ordering = access.way() == TableScan.Way.KEY
                 ? new RowOrdering(IntStream.range(0, table.keyColumns()).boxed().toList(), constants).project(columns)
                 : RowOrdering.NONE;
         double rows = Math.max(1, access.rows() * (access.residual().isEmpty() ? 1 : 0.25));
         PlanNode node = new PlanNode(accessName(table, access),
-                detail(table.tableName(), leaf, access, read.toArray(), text),
+                detail(table.tableName(), leaf, access, names == null ? "" : names.text(), read.toArray(), text),
                 List.of(), shape(leaf.rowType(), columns), rows, ordering, scan);
         return projected(node, query, columns, text);
     }
 
-    private static String detail(String name, LeafQuery.TableLeaf leaf, KeyAccess access, int[] columns,
+    private static String detail(String name, LeafQuery.TableLeaf leaf, KeyAccess access, String names, int[] columns,
             ExprText text) {
         StringBuilder out = new StringBuilder(name);
         if (!access.text().isEmpty()) {
             out.append(" key[").append(access.text()).append(']');
+        }
+        if (!names.isEmpty()) {
+            out.append(" in each directory[").append(names).append(']');
         }
         out.append(" columns(").append(String.join(", ",
                 IntStream.of(columns).mapToObj(i -> leaf.rowType().getFieldNames().get(i)).toList())).append(')');

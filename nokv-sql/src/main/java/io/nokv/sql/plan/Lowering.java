@@ -6,6 +6,7 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.JoinKind;
 import io.nokv.sql.exec.NestedJoin;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.RecursiveUnion;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
@@ -55,6 +56,7 @@ final class Lowering {
     /** By the names of the recursive queries that are being lowered. */
     private final Map<String, Integer> workTables = new HashMap<>();
     private int slots;
+    private int joinSlots;
 
     /**
      * @param optimiser for subqueries
@@ -79,13 +81,18 @@ final class Lowering {
         return leaves;
     }
 
-    /** How many outer rows an execution must have room for. */
-    int slots() {
-        return slots;
+    OuterSlots slots() {
+        return new OuterSlots(slots, slots > joinSlots);
     }
 
-    /** Room for an outer row. */
+    /** Room for the outer row of a subquery. */
     int newSlot() {
+        return slots++;
+    }
+
+    /** Room for the left row of a join. */
+    int newJoinSlot() {
+        joinSlots++;
         return slots++;
     }
 

@@ -2,6 +2,7 @@ package io.nokv.sql.plan;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.mount.ChangedMount;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ControlStatement;
@@ -12,7 +13,6 @@ import java.util.List;
  *
  * @param columns of the rows; empty unless it is a query or a change with RETURNING
  * @param operator null for control statements; for a change the query of what to change
- * @param outerSlots how many outer rows an execution needs room for
  * @param change null unless it is one
  * @param changedMount where the change changes rows; null: that is not known before it runs
  * @param returning the query of one changed row by its key, which its last parameters are; null: the change returns nothing
@@ -20,5 +20,5 @@ import java.util.List;
  * @param brief see {@link io.nokv.sql.api.PreparedSql#isBrief}
  */
 public record PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
-        int outerSlots, Change change, ChangedMount changedMount, Operator returning, ControlStatement control,
+        OuterSlots outerSlots, Change change, ChangedMount changedMount, Operator returning, ControlStatement control,
         boolean brief) {}

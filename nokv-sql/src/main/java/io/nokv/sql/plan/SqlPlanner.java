@@ -6,6 +6,7 @@ import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.mount.ChangedMount;
 import io.nokv.sql.mount.MountScope;
 import io.nokv.sql.parse.Change;
@@ -76,7 +77,8 @@ public final class SqlPlanner {
             StatementText text = StatementText.of(sql);
             ControlStatement control = ControlStatement.of(text);
             if (control != null) {
-                return new PlannedStatement(sql, List.of(), List.of(), null, 0, null, null, null, control, false);
+                return new PlannedStatement(sql, List.of(), List.of(), null, OuterSlots.NONE, null, null, null, control,
+                        false);
             }
             OneStatement statement = new OneStatement(sql, cancelled);
             PlannedStatement planned = LargeStack.call(() -> plan(text, statement));

@@ -49,15 +49,34 @@ final class DividedScansTest {
     private String statement() {
         String from = " FROM " + pick("entries", "entries", "dentries e JOIN inodes USING (mount, inode)")
                 + pick("", "", " WHERE size > 500", " WHERE name LIKE '%7'", " WHERE type = 'DIRECTORY'",
-                        " WHERE parent > 100000000", " WHERE 100 / (size - 7) >= 0");
+                        " WHERE parent > 100000000", " WHERE 100 / (size - 7) >= 0", " WHERE name LIKE 'f3%'");
+        if (random.nextInt(3) == 0) {
+            return joinOrSort(from);
+        }
         if (random.nextInt(3) == 0) {
             return "SELECT name, size" + from + " ORDER BY " + pick("size", "size DESC", "type, name DESC") + " LIMIT "
                     + random.nextInt(30);
         }
         String group = pick("", "type", "name", "uid, type", "size / 100", "split_part(name, '1', 1)");
         return "SELECT " + (group.isEmpty() ? "" : group + ", ") + pick("count(*)", "sum(size), count(uid)",
-                "min(name), max(size)", "avg(size)", "count(DISTINCT size)", "max(mtime), sum(mode)") + from
+                "min(name), max(size)", "avg(size)", "count(DISTINCT size)", "count(DISTINCT name), sum(DISTINCT uid)",
+                "max(mtime), sum(mode)") + from
                 + (group.isEmpty() ? "" : " GROUP BY " + pick(group, "ROLLUP(" + group + ")"));
+    }
+
+    private String joinOrSort(String from) {
+        String left = "(SELECT parent, name, size FROM entries"
+                + pick("", " WHERE size > 1900", " WHERE name = 'f11'", " WHERE size < 0") + ") a";
+        String on = pick("b.inode = a.parent", "b.parent = a.parent", "b.parent = a.parent AND b.name = a.name",
+                "b.parent = a.parent AND b.size = a.size", "b.inode = a.parent AND b.size < a.size", "b.name = a.name");
+        return switch (random.nextInt(5)) {
+            case 0 -> "SELECT name, mtime" + from + " ORDER BY " + pick("size", "mtime DESC LIMIT 5");
+            case 1 -> "SELECT name, rank() OVER (PARTITION BY uid ORDER BY size DESC)" + from;
+            case 2 -> "SELECT count(*), sum(size) FROM " + left + " WHERE " + pick("", "NOT ")
+                    + "EXISTS (SELECT 1 FROM entries b WHERE " + on + ")";
+            default -> "SELECT b.name, count(*), max(a.name) FROM " + left + pick(" ", " ", " LEFT ", " FULL ")
+                    + "JOIN entries b ON " + on + " GROUP BY b.name";
+        };
     }
 
     private static List<List<Object>> rows(SqlUnderTest sql, SqlSession session, String statement) {

@@ -43,7 +43,8 @@ final class EntryColumnsTest {
                 + further;
         if (random.nextInt(3) == 0) {
             return "SELECT " + pick("name, size, uid, type", "size, mtime, uid", "split_part(name, '.', 1), size, uid")
-                    + from + " ORDER BY " + pick("size", "size DESC", "uid, size DESC", "size DESC, uid") + " LIMIT "
+                    + from + " ORDER BY " + pick("size", "size DESC", "uid, size DESC", "mtime DESC", "size DESC, uid")
+                    + " LIMIT "
                     + random.nextInt(20) + " OFFSET " + random.nextInt(3);
         }
         String group = pick("", "type", "name", "name_bytes", "mode", "uid, type", "mtime", "name, size",
@@ -51,7 +52,8 @@ final class EntryColumnsTest {
                 "split_part(name, '" + pick("5", "\\", "a", "..", "") + "', 1)", "split_part(name, '.', -1), size");
         return "SELECT " + (group.isEmpty() ? "" : group + ", ")
                 + pick("count(*)", "sum(size), count(uid)", "min(name), max(size)", "min(size), max(type), max(mode)",
-                        "avg(size)", "sum(mode), max(mtime)", "count(*) FILTER (WHERE size > 2)", "count(name_bytes)")
+                        "avg(size)", "sum(mode), max(mtime)", "count(*) FILTER (WHERE size > 2)", "count(name_bytes)",
+                        "count(DISTINCT size), count(DISTINCT name)", "count(*), string_agg(DISTINCT type, ',')")
                 + from + (group.isEmpty() ? "" : " GROUP BY " + group);
     }
 
