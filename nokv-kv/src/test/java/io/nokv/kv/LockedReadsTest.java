@@ -14,6 +14,7 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowScan;
 import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.percolator.CheckTxnStatus;
 import io.nokv.kv.percolator.Commit;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.percolator.Prewrite;
@@ -73,6 +74,21 @@ class LockedReadsTest {
         assertEquals("old", get(reader, "z"), "the secondary is still locked, the primary committed above");
         assertEquals("new", world.get("z"), "a later reader commits the secondary");
         assertEquals(0, world.kv.lockCount());
+    }
+
+    @Test
+    void aCommitThatAReaderHasPushedTakesALaterTimestamp() {
+        Timestamp read = world.kv.readVersion();
+        // The clock stands still, so the start of the next transaction is known: the one before it is for the try in one phase.
+        Timestamp start = startTs().next().next();
+        prewrite(start, "a", "a");
+        Timestamp reader = new Timestamp(start.value() + 1_000);
+        done(world.kv.store().checkStatus(world.region("a"),
+                new CheckTxnStatus.Request(key("a"), start, reader, false)));
+
+        assertTrue(World.committed(world.kv.commit(read, List.of(put("a", "new"), put("z", "new")), null))
+                .isAfter(reader));
+        assertEquals(List.of("a=new", "z=new"), rows(world.latest(), false));
     }
 
     @Test
