@@ -1,9 +1,12 @@
 package io.nokv.raft.core;
 
 import io.nokv.base.error.Invariant;
+import java.util.Arrays;
 
 /** Takes the log from the leader; campaigns when it hears none. */
 final class Follower implements Role {
+    private static final int TICKS_BETWEEN_CAMPAIGNS = 3;
+
     private final Core core;
     private int elapsedTicks;
     private int electionTicks;
@@ -29,6 +32,17 @@ final class Follower implements Role {
         if (anew) {
             electionTicks = core.drawElectionTicks();
         }
+    }
+
+    /**
+     * The connection to the leader broke, as when its process ends. The voters then campaign in the order of their numbers, from the shortest
+     * election timeout on: earlier than by chance, and not at the same time.
+     */
+    void leaderUnreachable() {
+        long before = Arrays.stream(core.membership().voters().toArray())
+                .filter(voter -> voter < core.id && voter != core.leader()).count();
+        int shortest = core.options.electionTicks();
+        electionTicks = shortest + (int) Math.min(1 + TICKS_BETWEEN_CAMPAIGNS * before, shortest - 1);
     }
 
     @Override

@@ -127,10 +127,12 @@ public final class Replica {
         core.applied(index);
     }
 
-    /** Appends to {@code id} do not get through at the moment. */
+    /** Messages to {@code id} do not get through at the moment. */
     public void unreachable(long id) {
         if (core.role() instanceof Leader leader) {
             leader.unreachable(id);
+        } else if (core.role() instanceof Follower follower && id == core.leader()) {
+            follower.leaderUnreachable();
         }
     }
 

@@ -359,6 +359,22 @@ class ReplicaTest {
     }
 
     @Test
+    void followersThatLoseTheConnectionToTheLeaderCampaignEarlyAndInTurn() {
+        List<Integer> waited = new ArrayList<>();
+        for (long id : List.of(1, 3, 4)) {
+            TestNode node = new TestNode(id, Membership.of(1, 2, 3, 4), OPTIONS).startLate();
+            node.receive(new Message.Append(2, id, 1, 0, 0, List.of(), 0));
+            node.replica.unreachable(2);
+            int ticks = 0;
+            for (; node.status().standing() == Standing.FOLLOWER; ticks++) {
+                node.tick(1);
+            }
+            waited.add(ticks);
+        }
+        assertEquals(List.of(11, 14, 17), waited);
+    }
+
+    @Test
     void aChangeWaitsForTheLeadersFirstEntryAndForTheChangeBefore() {
         TestNode node = node(OPTIONS);
         node.campaign();
