@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
@@ -17,6 +18,8 @@ final class WholeTree {
     private static final String MOUNT = "tree";
     private static final int DIRECTORIES = 1_000;
     private static final int FILES_EACH = 1_000;
+    private static final int TRAINING_DIRECTORIES = 50;
+    private static final int PHASES_BEFORE = 3;
     private static final int SUMS = 500;
     private static final int CLIENTS = 4;
     private static final long PHASE_NANOS = 10_000_000_000L;
@@ -32,26 +35,38 @@ final class WholeTree {
         namespace.registerMount(MOUNT);
         long top = mkdir("large");
         long others = mkdir("others");
-        fill(top);
-        beside(others);
-        beside(others);
+        fill(top, DIRECTORIES);
+        // The virtual machine compiles the calls of the others, and reclaiming, before anything is measured.
+        fill(mkdir("training"), TRAINING_DIRECTORIES);
+        removal(Features.ROOT, FileName.of("training"));
+        emptyTrash();
+        do {
+            beside(others);
+        } while (usedInodes() - numbers.get() > DIRECTORIES * (FILES_EACH + 2L));
         sum(top);
-        Histogram[] before = beside(others);
+        // The best of some: compactions of what was filled in may still run.
+        List<Histogram[]> before = Stream.generate(() -> beside(others)).limit(PHASES_BEFORE).toList();
         System.out.printf(Locale.ROOT, "| RemoveSubtree of it | %.1f ms |%n",
                 removal(Features.ROOT, FileName.of("large")));
-        removal(Namespace.TRASH_INODE,
-                namespace.readDir(MOUNT, Namespace.TRASH_INODE, null, 1, 0).items().getFirst().name());
+        emptyTrash();
         long used = usedInodes() - numbers.get();
         Histogram[] during = beside(others);
         long left = usedInodes() - numbers.get();
-        for (int call = 0; call < before.length; call++) {
+        for (int call = 0; call < during.length; call++) {
             double with = during[call].getValueAtPercentile(99) / 1e6;
-            double without = before[call].getValueAtPercentile(99) / 1e6;
+            int kind = call;
+            double without = before.stream().mapToLong(phase -> phase[kind].getValueAtPercentile(99)).min()
+                    .orElseThrow() / 1e6;
             System.out.printf(Locale.ROOT, "| p99 of %s while it is reclaimed; before | %.2f ms | %.2f ms | %.2f |%n",
                     call == 0 ? "creates" : "lookups", with, without, with / without);
         }
         System.out.printf(Locale.ROOT, "| reclaimed meanwhile | %,.0f entries/s | %,d left |%n",
                 (used - left) * 1e9 / PHASE_NANOS, left);
+    }
+
+    private void emptyTrash() {
+        removal(Namespace.TRASH_INODE,
+                namespace.readDir(MOUNT, Namespace.TRASH_INODE, null, 1, 0).items().getFirst().name());
     }
 
     private long usedInodes() {
@@ -64,10 +79,10 @@ final class WholeTree {
                 .entry().inode();
     }
 
-    private void fill(long top) {
+    private void fill(long top, int directories) {
         AtomicInteger next = new AtomicInteger();
         Features.together(3, _ -> {
-            for (int directory = next.getAndIncrement(); directory < DIRECTORIES; directory = next.getAndIncrement()) {
+            for (int directory = next.getAndIncrement(); directory < directories; directory = next.getAndIncrement()) {
                 List<Mutation> steps = new ArrayList<>();
                 steps.add(new Mutation.Create(MOUNT, top, FileName.of("d" + directory), NewInode.directory(0755)));
                 for (int file = 0; file < FILES_EACH; file++) {

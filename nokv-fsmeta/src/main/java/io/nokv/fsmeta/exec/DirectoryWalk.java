@@ -3,8 +3,11 @@ package io.nokv.fsmeta.exec;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.exec.NamespaceReads.Found;
 import io.nokv.fsmeta.record.DirectoryState;
+import io.nokv.fsmeta.record.Keys;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 
 /** The directories of a subtree, each with its counters. Memory grows with depth. */
 final class DirectoryWalk {
@@ -21,7 +24,7 @@ final class DirectoryWalk {
         final long directory;
         long subdirectoriesLeft;
         FileName after;
-        final Deque<Long> found = new ArrayDeque<>();
+        final Deque<Visited> found = new ArrayDeque<>();
         boolean more = true;
 
         Level(long directory, long subdirectories) {
@@ -43,7 +46,7 @@ final class DirectoryWalk {
     DirectoryWalk(NamespaceReads reads, long root, int maxDepth) {
         this.reads = reads;
         this.maxDepth = maxDepth;
-        this.root = enter(root);
+        this.root = enter(new Visited(root, reads.requireDirectory(root).state()));
     }
 
     /** Visits {@code root} and every directory below. NOT_FOUND, NOT_A_DIRECTORY for {@code root}. */
@@ -66,7 +69,7 @@ final class DirectoryWalk {
             if (level.found.isEmpty() && level.subdirectoriesLeft > 0 && level.more) {
                 list(level);
             }
-            Long next = level.found.poll();
+            Visited next = level.found.poll();
             if (next == null) {
                 if (level.subdirectoriesLeft == 0 || !level.more) {
                     levels.pop();
@@ -74,29 +77,39 @@ final class DirectoryWalk {
                 continue;
             }
             if (levels.size() > Limits.MAX_DEPTH) {
-                throw reads.damaged("directory " + next + " is in a cycle");
+                throw reads.damaged("directory " + next.inode + " is in a cycle");
             }
             return enter(next);
         }
         return null;
     }
 
-    private Visited enter(long directory) {
-        DirectoryState state = reads.requireDirectory(directory).state();
+    private Visited enter(Visited directory) {
         boolean last = maxDepth != 0 && levels.size() + 1 >= maxDepth;
-        levels.push(new Level(directory, last ? 0 : state.subdirectories()));
-        return new Visited(directory, state);
+        levels.push(new Level(directory.inode, last ? 0 : directory.state.subdirectories()));
+        return directory;
     }
 
     private void list(Level level) {
         DirectoryListing.Page page = DirectoryListing.read(reads, level.directory, level.after, Limits.BATCH);
         level.more = page.more();
+        List<Long> directories = new ArrayList<>();
+        List<byte[]> keys = new ArrayList<>();
         for (Found found : page.dentries()) {
             level.after = found.name();
             if (found.isDirectory()) {
-                level.found.add(found.inode());
-                level.subdirectoriesLeft--;
+                directories.add(found.inode());
+                keys.add(Keys.directory(reads.mount, found.inode()));
             }
         }
+        List<byte[]> rows = keys.isEmpty() ? List.of() : reads.view.multiGet(keys);
+        for (int i = 0; i < keys.size(); i++) {
+            if (rows.get(i) == null) {
+                throw reads.notADirectory(directories.get(i));
+            }
+            level.found.add(new Visited(directories.get(i),
+                    NamespaceReads.decoded(keys.get(i), rows.get(i), DirectoryState::decode)));
+        }
+        level.subdirectoriesLeft -= keys.size();
     }
 }

@@ -23,9 +23,9 @@ import java.util.function.Supplier;
  * the namespace next goes on. Thread-safe.
  */
 final class Reclaimer {
-    private static final int STEPS = 256;
+    private static final int STEPS = 64;
     /** Pauses are so much longer than the work between them. */
-    private static final int REST = 2;
+    private static final int REST = 3;
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NEVER = Long.MAX_VALUE;
     private static final long MOST_MILLIS = 3_600_000;
@@ -171,7 +171,6 @@ final class Reclaimer {
             changes[0] = new ChangeSet(core, txn).reclaiming();
             for (Mutation step : steps) {
                 changes[0].apply(step);
-                core.ports.scheduler().makeWay();
             }
             return null;
         }, _ -> changes[0].commit());
