@@ -25,13 +25,13 @@ import java.util.List;
  */
 final class PathWalk {
     private final NamespaceReads reads;
-    private final String shown;
+    private final byte[] path;
     private final Deque<byte[]> rest = new ArrayDeque<>();
     private int symlinks;
 
     private PathWalk(NamespaceReads reads, byte[] path) {
         this.reads = reads;
-        this.shown = Bytes.show(path.length <= 100 ? path : Arrays.copyOf(path, 100));
+        this.path = path;
     }
 
     static Entry lookup(NamespaceReads reads, byte[] path, boolean followLast) {
@@ -51,6 +51,7 @@ final class PathWalk {
     }
 
     private NamespaceException refuse(Reason reason, String why) {
+        String shown = Bytes.show(path.length <= 100 ? path : Arrays.copyOf(path, 100));
         return new NamespaceException(reason, why + ": " + shown + " in mount " + reads.mountName);
     }
 

@@ -15,6 +15,8 @@ import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.LinkNameRecord;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
  * Rename. A parent or the source missing: NOT_FOUND; a parent of another type: NOT_A_DIRECTORY; then, in this order:
@@ -56,7 +58,7 @@ final class RenamePrimitive {
             return nothing(m, r, from, to);
         }
         if (from.isDirectory() && r.fromParent() != r.toParent()) {
-            checkNotBelow(m, from.inode(), r.toParent());
+            checkMove(m, from, r.toParent());
         }
         Effects effects = new Effects(m);
         if (r.mode() == RenameMode.EXCHANGE) {
@@ -93,7 +95,7 @@ final class RenamePrimitive {
 
     private static MutationResult exchange(MountChanges m, Effects effects, Found from, Found to) {
         if (to.isDirectory() && from.parent() != to.parent()) {
-            checkNotBelow(m, to.inode(), from.parent());
+            checkMove(m, to, from.parent());
         }
         move(m, effects, from, to.parent(), to.name(), false);
         move(m, effects, to, from.parent(), from.name(), false);
@@ -171,7 +173,6 @@ final class RenamePrimitive {
         effects.status(moved.inode());
         m.event(WatchEvent.Kind.CHANGED, moved.inode(), null, moved.inode());
         if (moved.parent() != toParent) {
-            checkNotReclaimed(m, moved.parent(), toParent);
             boolean crosses = m.crossesScopes(moved.parent(), toParent);
             if (crosses) {
                 effects.moveUsage(SubtreeUsage.checked(m, moved.inode()), moved.parent(), toParent);
@@ -180,20 +181,30 @@ final class RenamePrimitive {
         }
     }
 
+    /** Of a directory that gets another parent. */
+    private static void checkMove(MountChanges m, Found directory, long toParent) {
+        checkNotReclaimed(m, directory.parent(), checkNotBelow(m, directory.inode(), toParent));
+    }
+
     /**
      * The reclaimer empties a directory by its number, wherever it is by then. So no directory leaves what was removed for good, and a move
      * conflicts with the removal of one of its old ancestors.
+     *
+     * @param newAncestors are checked already, their root included
      */
-    private static void checkNotReclaimed(MountChanges m, long fromParent, long toParent) {
-        long at = fromParent;
-        for (int depth = 0; !Inodes.isRoot(at); at = m.reads.parentOf(at)) {
+    private static void checkNotReclaimed(MountChanges m, long fromParent, Set<Long> newAncestors) {
+        int depth = 0;
+        for (long at = fromParent; !newAncestors.contains(at); at = m.reads.parentOf(at)) {
+            if (at == Inodes.RECLAIMED) {
+                throw TrashKnowledge.removedForGood(m, fromParent);
+            }
+            if (Inodes.isRoot(at)) {
+                return;
+            }
             m.txn.check(Keys.inode(m.mount, at));
             if (++depth > Limits.MAX_DEPTH) {
                 throw m.reads.damaged("directory " + fromParent + " is in a cycle");
             }
-        }
-        if (at == Inodes.RECLAIMED && m.reads.rootOf(toParent) != at) {
-            throw TrashKnowledge.removedForGood(m, fromParent);
         }
     }
 
@@ -211,10 +222,17 @@ final class RenamePrimitive {
         Removal.changedAtOtherNames(m, inode, toParent, toName);
     }
 
-    /** INTO_ITSELF when {@code directory} is {@code newParent} or above it; every row that says so is checked at commit. */
-    private static void checkNotBelow(MountChanges m, long directory, long newParent) {
+    /**
+     * INTO_ITSELF when {@code directory} is {@code newParent} or above it; every row that says so is checked at commit.
+     *
+     * @return {@code newParent} and all above it
+     */
+    private static Set<Long> checkNotBelow(MountChanges m, long directory, long newParent) {
+        Set<Long> ancestors = new HashSet<>();
         int depth = 0;
-        for (long at = newParent; !Inodes.isRoot(at); at = m.reads.parentOf(at)) {
+        long at = newParent;
+        for (; !Inodes.isRoot(at); at = m.reads.parentOf(at)) {
+            ancestors.add(at);
             if (at == directory) {
                 throw new NamespaceException(Reason.INTO_ITSELF, "directory " + directory + " of mount "
                         + m.reads.mountName + " would come below itself, in directory " + newParent);
@@ -224,5 +242,7 @@ final class RenamePrimitive {
                 throw m.reads.damaged("directory " + newParent + " is in a cycle");
             }
         }
+        ancestors.add(at);
+        return ancestors;
     }
 }

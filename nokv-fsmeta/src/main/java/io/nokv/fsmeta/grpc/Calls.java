@@ -33,6 +33,8 @@ final class Calls {
     private static final int MAX_PATH_IN_PLACE = 256;
     /** What a call reads while others wait for its end; some hundred microseconds. */
     private static final int MAX_ITEMS_AMONG_OTHERS = 512;
+    /** Entries of a directory lie together: so many of them cost as much. */
+    private static final int MAX_PAGE_AMONG_OTHERS = 1_024;
     /** About how many reads cost as much as a change. */
     private static final int CHANGES_LIKE_READS = 16;
     /** Answers with more have their memory counted. */
@@ -76,7 +78,8 @@ final class Calls {
          */
         boolean takesLong(Q request) {
             int weight = rpc == Rpc.TRANSACT ? CHANGES_LIKE_READS : 1;
-            return rpc == Rpc.DU || items(request) * weight > MAX_ITEMS_AMONG_OTHERS;
+            int most = request instanceof ReadDirRequest ? MAX_PAGE_AMONG_OTHERS : MAX_ITEMS_AMONG_OTHERS;
+            return rpc == Rpc.DU || items(request) * weight > most;
         }
 
         private static int items(Object request) {

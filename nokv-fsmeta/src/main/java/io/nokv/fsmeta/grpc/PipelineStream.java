@@ -314,7 +314,9 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
         do {
             while (!closed && !(replies.isEmpty() && largeReplies.isEmpty()) && call.isReady()) {
                 sendOne();
-                sendLarge();
+                if (!largeReplies.isEmpty()) {
+                    sendLarge();
+                }
             }
             closeIfDone();
             seen = turns.addAndGet(-seen);
@@ -340,11 +342,19 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
     }
 
     private void sendLarge() {
-        LargeReply large = call.isReady() ? largeReplies.poll() : null;
-        if (large != null) {
-            call.sendMessage(PipelineResponse.newBuilder().addReplies(large.reply()).build());
-            large.charge().release();
-            unanswered.decrementAndGet();
+        PipelineResponse.Builder message = PipelineResponse.newBuilder();
+        List<AnswerMemory.Charge> charges = new ArrayList<>();
+        int bytes = 0;
+        LargeReply large;
+        while (bytes < BYTES_PER_MESSAGE && call.isReady() && (large = largeReplies.poll()) != null) {
+            message.addReplies(large.reply());
+            bytes += large.reply().getSerializedSize();
+            charges.add(large.charge());
+        }
+        if (!charges.isEmpty()) {
+            call.sendMessage(message.build());
+            charges.forEach(AnswerMemory.Charge::release);
+            unanswered.addAndGet(-charges.size());
             readOn();
         }
     }
