@@ -8,6 +8,7 @@ import io.nokv.benchmark.namespace.Beside;
 import io.nokv.benchmark.namespace.Features;
 import io.nokv.benchmark.namespace.NamespaceBenchmark;
 import io.nokv.benchmark.raft.RaftBenchmark;
+import io.nokv.benchmark.sql.ImportBenchmark;
 import io.nokv.benchmark.sql.SqlBenchmark;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Command;
 @Command(name = "benchmark", mixinStandardHelpOptions = true, subcommands = {NamespaceBenchmark.class,
         Beside.class, Features.class,
         BulkFetch.class, ClusterBenchmark.class,
-        EngineBenchmark.class, JmhBenchmark.class,
+        EngineBenchmark.class, ImportBenchmark.class, JmhBenchmark.class,
         RaftBenchmark.class,
         SqlBenchmark.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
 public final class Main {

@@ -1,7 +1,9 @@
 package io.nokv.benchmark.namespace;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What every target holds before the measurement: a tree of {@link #TOP}^3 leaf directories four levels deep with
@@ -18,8 +20,11 @@ final class Fixture {
     private final List<String> leafPaths = new ArrayList<>();
     private final long[] listed = new long[LISTED.length];
     private final long scratch;
+    private final int removable;
+    private final Map<Integer, Movable> movables = new HashMap<>();
 
-    private Fixture(Session session) {
+    private Fixture(Session session, int removable) {
+        this.removable = removable;
         long tree = session.mkdir(session.root(), "tree");
         for (int a = 0; a < TOP; a++) {
             long da = session.mkdir(tree, "a" + a);
@@ -40,9 +45,9 @@ final class Fixture {
         scratch = session.mkdir(session.root(), "scratch");
     }
 
-    static Fixture load(Target target) {
+    static Fixture load(Target target, int removable) {
         try (Session session = target.open()) {
-            return new Fixture(session);
+            return new Fixture(session, removable);
         }
     }
 
@@ -69,6 +74,36 @@ final class Fixture {
 
     long listed(int index) {
         return listed[index];
+    }
+
+    /** A directory with 10,000 files, and two parents between which one client moves it. */
+    static final class Movable {
+        private long from;
+        private long to;
+
+        void move(Session session) {
+            session.rename(from, "d", to, "d");
+            long left = from;
+            from = to;
+            to = left;
+        }
+    }
+
+    /** That of a client; made when it is first asked for. */
+    Movable movable(Session session, int client) {
+        return movables.computeIfAbsent(client, _ -> {
+            Movable tree = new Movable();
+            long own = session.mkdir(scratch, "movable" + client);
+            tree.from = session.mkdir(own, "a");
+            tree.to = session.mkdir(own, "b");
+            session.createMany(session.mkdir(tree.from, "d"), names(10_000));
+            return tree;
+        });
+    }
+
+    /** How many files a client gets to remove. */
+    int removable() {
+        return removable;
     }
 
     long scratch() {

@@ -1,20 +1,22 @@
 package io.nokv.benchmark.namespace;
 
-import java.sql.Connection;
-import java.sql.DriverManager;
+import java.sql.Driver;
 import java.sql.SQLException;
+import java.util.Properties;
 
 /** Our database over JDBC. */
 final class JdbcTarget implements Target {
     private final String name;
     private final String url;
     private final String mount;
+    private final Driver driver;
 
     /** @param url of a database where {@code mount} is registered */
-    JdbcTarget(String name, String url, String mount) {
+    JdbcTarget(String name, String url, String mount, Driver driver) {
         this.name = name;
         this.url = url;
         this.mount = mount;
+        this.driver = driver;
     }
 
     @Override
@@ -25,8 +27,7 @@ final class JdbcTarget implements Target {
     @Override
     public Session open() {
         try {
-            Connection connection = DriverManager.getConnection(url);
-            return new JdbcSession(connection, mount);
+            return new JdbcSession(driver.connect(url, new Properties()), mount);
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +37,9 @@ public final class NamespaceBenchmark implements Callable<Integer> {
     @Option(names = "--rounds", defaultValue = "1", description = "How often each cell is measured, all targets in turn; the median by rate is reported (default: ${DEFAULT-VALUE}).")
     private int rounds;
 
+    @Option(names = "--removable", defaultValue = "15000", description = "Files that each client gets before a cell of UNLINK, which ends when they are gone (default: ${DEFAULT-VALUE}).")
+    private int removable;
+
     @Option(names = "--seed", defaultValue = "1", description = "Of the clients' random choices (default: ${DEFAULT-VALUE}).")
     private long seed;
 
@@ -62,7 +64,7 @@ public final class NamespaceBenchmark implements Callable<Integer> {
             List<Fixture> fixtures = new ArrayList<>();
             for (Target target : systems.targets()) {
                 long from = System.nanoTime();
-                fixtures.add(Fixture.load(target));
+                fixtures.add(Fixture.load(target, removable));
                 System.err.printf("%s: loaded in %.1f s%n", target.name(), (System.nanoTime() - from) / 1e9);
             }
             systems.settle();
@@ -93,10 +95,7 @@ public final class NamespaceBenchmark implements Callable<Integer> {
                 note(cells, echo(workload, systems.echoPort(), clients, warmUp, seconds));
             }
         }
-        for (List<Cell> ofTarget : cells.values()) {
-            ofTarget.sort(Comparator.comparingDouble(Cell::perSecond));
-            report.add(ofTarget.get(ofTarget.size() / 2));
-        }
+        cells.forEach((target, ofTarget) -> report.add(ofTarget, cells.get(target + Systems.BEFORE)));
     }
 
     private void train(Systems systems, List<Fixture> fixtures) throws IOException {
@@ -138,7 +137,7 @@ public final class NamespaceBenchmark implements Callable<Integer> {
             for (int i = 0; i < clients; i++) {
                 loops.add(workload.client(sessions.get(i), fixture, scratch, i, random.split()));
             }
-            return Cell.measure(workload.title, target.name(), loops, workload.limit(), warmUp, seconds);
+            return Cell.measure(workload.title, target.name(), loops, workload.limit(fixture), warmUp, seconds);
         } finally {
             sessions.forEach(Session::close);
         }

@@ -1,20 +1,36 @@
 package io.nokv.benchmark.namespace;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Cells as one Markdown table: operations per second, p99 in milliseconds, and the ratio to PostgreSQL of the same run. */
 final class Report {
     private static final String PEER = "postgresql";
 
     private final List<Cell> cells = new ArrayList<>();
+    /** The median of the rounds' ratios. */
+    private final Map<Cell, Double> overBefore = new LinkedHashMap<>();
 
-    void add(Cell cell) {
+    /**
+     * Takes the median by rate.
+     *
+     * @param before the same rounds of another version, or null
+     */
+    void add(List<Cell> rounds, List<Cell> before) {
+        int middle = rounds.size() / 2;
+        Cell cell = rounds.stream().sorted(Comparator.comparingDouble(Cell::perSecond)).toList().get(middle);
         cells.add(cell);
+        if (before != null) {
+            overBefore.put(cell, IntStream.range(0, rounds.size())
+                    .mapToDouble(i -> rounds.get(i).perSecond() / before.get(i).perSecond()).sorted()
+                    .toArray()[middle]);
+        }
     }
 
     String markdown() {
@@ -37,6 +53,9 @@ final class Report {
                 if (cell != null) {
                     out.append(String.format(Locale.ROOT, "%,.0f/s p99 %.2f ms", cell.perSecond(),
                             cell.p99Micros() / 1e3));
+                    if (overBefore.containsKey(cell)) {
+                        out.append(String.format(Locale.ROOT, " %.2f of before", overBefore.get(cell)));
+                    }
                     if (peer != null && cell != peer) {
                         out.append(String.format(Locale.ROOT, " **%.2fx**", cell.perSecond() / peer.perSecond()));
                     }

@@ -4,14 +4,18 @@ import io.nokv.benchmark.PostgresServer;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.jdbc.NokvDriver;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.PostgresStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Driver;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,6 +23,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -27,7 +32,7 @@ final class Systems implements AutoCloseable {
     /** The launcher of the source tree, which starts the server as its users do; said by the launcher itself. */
     private static final String LAUNCHER = System.getProperty("nokv.launcher");
 
-    private static final String BEFORE = "-before";
+    static final String BEFORE = "-before";
     private static final String SERVER_JVM_OPTIONS = "-Xmx2g";
 
     private final List<Target> targets = new ArrayList<>();
@@ -115,10 +120,26 @@ final class Systems implements AutoCloseable {
                 add(new NamespaceTarget(name, name, () -> connect(address, true), true));
             }
             case "jdbc" -> add(new JdbcTarget(name,
-                    "jdbc:nokv://" + server(directory).get("jdbc") + "/" + mount(directory, name), name));
+                    "jdbc:nokv://" + server(directory).get("jdbc") + "/" + mount(directory, name), name, driver()));
             case "pgjdbc" -> add(new JdbcTarget(name, "jdbc:postgresql://" + server(directory).get("postgres") + "/"
-                    + mount(directory, name) + "?user=benchmark", name));
+                    + mount(directory, name) + "?user=benchmark", name, new org.postgresql.Driver()));
             default -> throw new IllegalArgumentException("no target named " + name);
+        }
+    }
+
+    /** That of the server's version: an older server does not know all that a newer driver says. */
+    private Driver driver() throws IOException {
+        if (otherLauncher == null) {
+            return new NokvDriver();
+        }
+        Path built = otherLauncher.resolveSibling("nokv-jdbc/target");
+        try (Stream<Path> files = Files.list(built)) {
+            Path jar = files.filter(file -> file.toString().endsWith("-all.jar")).findFirst()
+                    .orElseThrow(() -> new IOException("no driver in " + built + ": run ./nokv driver in that tree"));
+            URLClassLoader loader = new URLClassLoader(new URL[]{jar.toUri().toURL()},
+                    ClassLoader.getPlatformClassLoader());
+            open.addLast(loader);
+            return ServiceLoader.load(Driver.class, loader).findFirst().orElseThrow();
         }
     }
 

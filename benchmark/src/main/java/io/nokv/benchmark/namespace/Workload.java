@@ -85,21 +85,8 @@ enum Workload {
     RENAME_DIR("rename of a directory with 10,000 below", true) {
         @Override
         Client client(Session s, Fixture f, long scratch, int id, SplittableRandom random) {
-            long from = s.mkdir(scratch, "df" + id);
-            long to = s.mkdir(scratch, "dt" + id);
-            long moved = s.mkdir(from, "d");
-            java.util.List<String> names = new java.util.ArrayList<>();
-            for (int i = 0; i < 10_000; i++) {
-                names.add(Fixture.file(i));
-            }
-            s.createMany(moved, names);
-            return n -> {
-                if (n % 2 == 0) {
-                    s.rename(from, "d", to, "e");
-                } else {
-                    s.rename(to, "e", from, "d");
-                }
-            };
+            Fixture.Movable tree = f.movable(s, id);
+            return _ -> tree.move(s);
         }
     },
     LINK("link", true) {
@@ -116,7 +103,7 @@ enum Workload {
         Client client(Session s, Fixture f, long scratch, int id, SplittableRandom random) {
             long own = s.mkdir(scratch, "u" + id);
             java.util.List<String> names = new java.util.ArrayList<>();
-            for (int i = 0; i < UNLINK_FILES; i++) {
+            for (int i = 0; i < f.removable(); i++) {
                 names.add(Fixture.file(i));
             }
             s.createMany(own, names);
@@ -142,9 +129,6 @@ enum Workload {
         }
     };
 
-    /** More than one client can remove in the measured time. */
-    static final int UNLINK_FILES = 15_000;
-
     /** One client's loop body. */
     interface Client {
         /** @param n counts this client's operations from 0 */
@@ -167,8 +151,8 @@ enum Workload {
     abstract Client client(Session session, Fixture fixture, long scratch, int id, SplittableRandom random);
 
     /** The most operations one client may do; Long.MAX_VALUE when it never runs out. */
-    long limit() {
-        return this == UNLINK ? UNLINK_FILES : Long.MAX_VALUE;
+    long limit(Fixture fixture) {
+        return this == UNLINK ? fixture.removable() : Long.MAX_VALUE;
     }
 
     private static void must(boolean holds) {

@@ -20,15 +20,15 @@ record PostgresFiles(PostgresServer server, Connection connection) implements Au
     /** Ours, as the peers get them. */
     static final String ROWS = "SELECT inode, parent, size, uid, gid, mtime::varchar, mode, type, name, path FROM TABLE(SUBTREE('/'))";
     static final int COLUMNS = 10;
-    private static final Map<String, String> SETTINGS = Map.of("shared_buffers", "2GB", "work_mem", "256MB",
+    static final Map<String, String> SETTINGS = Map.of("shared_buffers", "2GB", "work_mem", "256MB",
             "effective_cache_size", "8GB", "random_page_cost", "1.1", "max_parallel_workers_per_gather", "2",
             "max_wal_size", "4GB", "jit", "off", "timezone", "UTC");
-    private static final String SCHEMA = """
+    static final String SCHEMA = """
             CREATE TYPE kind AS ENUM ('FILE', 'DIRECTORY', 'SYMLINK', 'FIFO', 'SOCKET', 'CHAR_DEVICE', 'BLOCK_DEVICE');
             CREATE TABLE entries (inode bigint, parent bigint, size bigint, uid bigint, gid bigint, mtime timestamp(3),
                 mode int, type kind, name text COLLATE "C", path text COLLATE "C");
             """;
-    private static final String INDEXES = """
+    static final String INDEXES = """
             ALTER TABLE entries ADD PRIMARY KEY (parent, name);
             CREATE INDEX ON entries (inode);
             CREATE UNIQUE INDEX ON entries (path) INCLUDE (size);
