@@ -63,6 +63,7 @@ final class Bank {
     private final Map<Running, Long> waiting = new LinkedHashMap<>();
     private int numbers;
     private long realTime;
+    private long newestAcknowledged;
     private int audits;
     private boolean stopped;
 
@@ -177,6 +178,7 @@ final class Bank {
 
     private void end(Running txn, End end, long version) {
         txn.over = true;
+        newestAcknowledged = Math.max(newestAcknowledged, version);
         ends.merge(end, 1, Integer::sum);
         if (txn.readVersion != 0) {
             history.add(new History.Txn(txn.id, txn.through, txn.readVersion, txn.reads, txn.writes, txn.latest, end,
@@ -353,6 +355,10 @@ final class Bank {
 
     Map<End, Integer> ends() {
         return ends;
+    }
+
+    long newestAcknowledged() {
+        return newestAcknowledged;
     }
 
     int audits() {

@@ -318,7 +318,14 @@ final class RegionsNode implements StoreUser {
     }
 
     Timestamp syncClock() {
-        return sync.get();
+        long acknowledged = story.newestAcknowledged();
+        Timestamp synced = sync.get();
+        // A node that does not sync at all is left for the history to find.
+        if (!synced.equals(Timestamp.ZERO) && synced.value() < acknowledged) {
+            throw new AssertionError("the clock of the cluster is broken: it says " + synced.value()
+                    + " after a commit at " + acknowledged + " was acknowledged");
+        }
+        return synced;
     }
 
     private List<RangeVersion> versions() {

@@ -126,6 +126,11 @@ final class RegionsStory {
         return node;
     }
 
+    /** The greatest version that a client was told of a commit. */
+    long newestAcknowledged() {
+        return bank.newestAcknowledged();
+    }
+
     PlantedBug bug() {
         return bug;
     }
