@@ -46,8 +46,8 @@ final class ArrayParametersTest {
 
     @Test
     void twoArraysDoNotMultiply() {
-        finds(List.of("PrefixScan entries key[mount = current_catalog and parent = any(?1)] columns(name)"
-                + " filter(name = any(?2))"),
+        finds(List.of("PrefixScan entries key[mount = current_catalog and parent = any(?1)]"
+                + " in each directory[name = any(?2)] columns(name) filter(name = any(?2))"),
                 List.of("file1"), "SELECT name FROM entries WHERE parent = ANY(?) AND name = ANY(?)",
                 "{33554432}", "{file1}");
     }
