@@ -273,6 +273,7 @@ final class HostedRegion implements LogSource {
         hibernation.end();
         announce(false);
         requests.end("the replica left the store", new RegionRefusal.RegionNotFound(id));
+        requests.endFollowing();
     }
 
     private void announce(boolean leads) {
@@ -492,6 +493,10 @@ final class HostedRegion implements LogSource {
 
     /** See {@link RaftStore#awaitApplied}. */
     void awaitApplied(long index, Promise<Boolean> reached) {
+        if (opensFrom == Integer.MAX_VALUE) {
+            reached.complete(false);
+            return;
+        }
         requests.follow(index, reached);
         loop.touch(this);
     }

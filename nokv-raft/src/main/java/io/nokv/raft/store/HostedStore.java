@@ -423,7 +423,9 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
     public Promise<Boolean> awaitApplied(long regionId, long index) {
         Promise<Boolean> reached = promise();
         HostedRegion region = regions.get(regionId);
-        if (region != null) {
+        if (region == null) {
+            reached.complete(false);
+        } else {
             region.loop.post(() -> region.awaitApplied(index, reached));
         }
         return reached;

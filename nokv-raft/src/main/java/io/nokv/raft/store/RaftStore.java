@@ -66,8 +66,8 @@ public interface RaftStore extends AutoCloseable {
     Promise<ReadOutcome> read(RegionHeader header, ReadMode mode);
 
     /**
-     * Settled with true when the engine of this store has what the log of the region says up to {@code index}, whoever leads it. That may never be:
-     * whoever waits no longer settles it with false.
+     * Settled with true when the engine of this store has what the log of the region says up to {@code index}, whoever leads it; with false when the
+     * region is not here or leaves, as in a merge. Neither may ever be: whoever waits no longer settles it with false.
      */
     Promise<Boolean> awaitApplied(long regionId, long index);
 

@@ -161,6 +161,12 @@ final class Requests {
         }
     }
 
+    /** The state machine is gone, and reaches no further index. */
+    void endFollowing() {
+        following.forEach(each -> each.reached.complete(false));
+        following.clear();
+    }
+
     /** The replica is gone: nobody here will hear. */
     void end(String why, RegionRefusal reads) {
         while (!proposals.isEmpty()) {

@@ -48,4 +48,21 @@ class FollowedRegionTest {
             assertEquals(List.of(), one.alarms());
         }
     }
+
+    @Test
+    void nobodyWaitsForAReplicaThatHasLeft() {
+        try (OneStore one = new OneStore()) {
+            one.live(life -> {
+                OneStore.put(life.engine(), RegionRecord.of(REGION));
+                HostedStore store = life.store();
+                store.start();
+                Promise<Boolean> before = store.awaitApplied(REGION.id(), FIRST + 1);
+                one.tell(2, new Control.Stale(REGION.id(), 71, true, REGION));
+                Promise<Boolean> after = store.awaitApplied(REGION.id(), FIRST + 1);
+                assertTrue(before.isDone() && after.isDone());
+                assertFalse(before.await() || after.await());
+            });
+            assertEquals(List.of(), one.alarms());
+        }
+    }
 }
