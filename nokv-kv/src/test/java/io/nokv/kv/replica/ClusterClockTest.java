@@ -16,7 +16,9 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.kv.replica.ClusterClock.RangeVersion;
 import io.nokv.raft.region.KeyRange;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.AfterEach;
@@ -80,6 +82,41 @@ class ClusterClockTest {
                 (_, relay) -> relay ? List.of() : asked.incrementAndGet() < 3 ? at(5, 7, 20) : at(7, 0, 30));
         assertEquals(30, clock.sync(Long.MAX_VALUE).value());
         assertEquals(30, horizon.newest().value());
+    }
+
+    @Test
+    void aLeaderThatDoesNotAnswerIsAskedAgain() {
+        AtomicInteger asked = new AtomicInteger();
+        ClusterClock clock = clock((_, relay) -> relay || asked.incrementAndGet() < 3 ? List.of() : at(5, 0, 30));
+        assertEquals(30, clock.sync(Long.MAX_VALUE).value());
+    }
+
+    @Test
+    void aLateCallerDoesNotTakeTheAnswersOfTheRoundInFlight() throws Exception {
+        CompletableFuture<Void> asked = new CompletableFuture<>();
+        CompletableFuture<Void> delivered = new CompletableFuture<>();
+        ClusterClock clock = clock((_, relay) -> {
+            if (relay) {
+                return List.of();
+            }
+            if (!asked.complete(null)) {
+                return at(5, 0, 30);
+            }
+            delivered.join();
+            return at(5, 0, 20);
+        });
+        FutureTask<Timestamp> early = new FutureTask<>(() -> clock.sync(Long.MAX_VALUE));
+        Thread.ofPlatform().start(early);
+        asked.join();
+        // The leader has said 20 and commits at 30 while its answer is on the way.
+        FutureTask<Timestamp> late = new FutureTask<>(() -> clock.sync(Long.MAX_VALUE));
+        Thread waiting = Thread.ofPlatform().start(late);
+        while (waiting.getState() != Thread.State.WAITING && !late.isDone()) {
+            Thread.yield();
+        }
+        delivered.complete(null);
+        assertTrue(early.get().value() >= 20);
+        assertEquals(30, late.get().value());
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.nokv.sim.regions;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
-import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.SharedCommit;
@@ -13,7 +12,6 @@ import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.layout.PartRecord;
 import io.nokv.kv.layout.SharedTxn;
 import io.nokv.kv.layout.WriteRecord;
-import io.nokv.kv.replica.ClusterClock.RangeVersion;
 import io.nokv.kv.replica.ReplicaKv;
 import io.nokv.kv.shared.Stores;
 import io.nokv.kv.shared.Stores.Status;
@@ -21,7 +19,6 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.WriteBatch.Op;
-import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.Applier;
 import io.nokv.raft.store.ApplyReader;
@@ -32,7 +29,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -124,34 +120,6 @@ enum PlantedBug {
             return () -> Timestamp.ZERO;
         }
     },
-    /** A transaction takes the answers to questions that were sent before it began. */
-    SYNC_JOINS_THE_ROUND_IN_FLIGHT {
-        @Override
-        Supplier<Timestamp> sync(Supplier<Timestamp> right, Scheduler scheduler) {
-            AtomicReference<Promise<Timestamp>> inFlight = new AtomicReference<>();
-            return () -> {
-                if (inFlight.get() != null) {
-                    return inFlight.get().await();
-                }
-                Promise<Timestamp> round = scheduler.promise();
-                inFlight.set(round);
-                try {
-                    round.complete(right.get());
-                } catch (NokvException e) {
-                    round.fail(e);
-                }
-                inFlight.set(null);
-                return round.await();
-            };
-        }
-    },
-    /** A leader that does not answer is taken to have committed nothing. */
-    SILENT_LEADERS_ARE_SKIPPED {
-        @Override
-        List<RangeVersion> unansweredVersions() {
-            return List.of(new RangeVersion(KeyRange.ALL, Timestamp.ZERO));
-        }
-    },
     /** A region that was cut off does not go on above the versions at which its rows were read before. */
     CUTS_FORGET_TIMESTAMPS {
         @Override
@@ -207,11 +175,6 @@ enum PlantedBug {
     /** What a node does before a transaction begins. */
     Supplier<Timestamp> sync(Supplier<Timestamp> right, Scheduler scheduler) {
         return right;
-    }
-
-    /** What counts as the versions of a node that does not answer. */
-    List<RangeVersion> unansweredVersions() {
-        return List.of();
     }
 
     /** How long a part waits for its coordinator. */

@@ -368,7 +368,7 @@ final class RegionsNode implements StoreUser {
         public List<RangeVersion> ask(long other, boolean relay) {
             List<RangeVersion> answer = story.wire().ask(RegionsNode.this, story.node(other),
                     of -> relay ? List.of(new RangeVersion(KeyRange.ALL, of.clock.relay())) : of.versions());
-            return answer == null ? story.bug().unansweredVersions() : answer;
+            return answer == null ? List.of() : answer;
         }
     }
 

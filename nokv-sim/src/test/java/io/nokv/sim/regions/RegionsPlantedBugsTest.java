@@ -24,8 +24,7 @@ class RegionsPlantedBugsTest {
     /** What takes a node that is lost at the wrong moment. */
     @ParameterizedTest
     @EnumSource(names = {"UNHEARD_IS_ABORTED", "NOBODY_ASKS_THE_OTHERS", "SILENCE_IS_CONSENT",
-            "CUTS_FORGET_TIMESTAMPS", "MERGES_FORGET_TIMESTAMPS", "LEADERS_FORGET_THE_SAFE_POINT",
-            "SYNC_JOINS_THE_ROUND_IN_FLIGHT", "SILENT_LEADERS_ARE_SKIPPED"})
+            "CUTS_FORGET_TIMESTAMPS", "MERGES_FORGET_TIMESTAMPS", "LEADERS_FORGET_THE_SAFE_POINT"})
     @Tag("slow")
     void isFoundInTheEnd(PlantedBug bug) {
         look(bug, "isFoundInTheEnd");
