@@ -6,21 +6,27 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
-import io.nokv.base.system.WaitFree;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.base.system.WaitFree;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.base.vfs.VfsFile;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.lsm.vfs.RealVfs;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -87,6 +93,21 @@ class EngineBasicsTest {
             });
             assertArrayEquals(b("1"), engine.get(Family.DEFAULT, b("old"), null));
             onLoop(() -> assertArrayEquals(b("1"), engine.get(Family.DEFAULT, b("old"), null)));
+        }
+    }
+
+    @Test
+    void aThreadThatNeverWaitsReadsFromThePageCache() throws InterruptedException, IOException {
+        assumeTrue(Set.of("ext4", "xfs", "btrfs").contains(Files.getFileStore(directory).type()),
+                "this file system may have no reads that do not wait");
+        try (VfsFile file = new RealVfs(directory).open("f", Vfs.Mode.CREATE_NEW)) {
+            file.write(0, ByteBuffer.wrap(b("cached")));
+            onLoop(() -> {
+                ByteBuffer read = ByteBuffer.allocate(5);
+                assertEquals(5, file.read(1, read));
+                assertArrayEquals(b("ached"), read.array());
+                assertThrows(WaitFree.WouldWait.class, () -> file.read(6, read.clear()));
+            });
         }
     }
 

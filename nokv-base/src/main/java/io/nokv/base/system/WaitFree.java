@@ -25,7 +25,7 @@ public interface WaitFree {
         return Thread.currentThread() instanceof WaitFree;
     }
 
-    /** The real scheduler and the real file system ask this before every wait and every read; throws {@link WouldWait} on a {@link WaitFree} thread. */
+    /** The real scheduler and the real file system ask this before every wait and every read from a device; throws {@link WouldWait} on a {@link WaitFree} thread. */
     static void refuse() {
         if (isHere()) {
             throw WouldWait.INSTANCE;

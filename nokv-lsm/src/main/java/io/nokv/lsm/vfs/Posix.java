@@ -34,6 +34,7 @@ final class Posix {
     private static final int PROTECT_READ = 1;
     private static final int MAP_SHARED = 1;
     private static final int MAC_FULL_SYNC = 51;
+    private static final int READ_NO_WAIT = 8;
 
     private static final int ENOENT = 2;
     private static final int EINTR = 4;
@@ -120,11 +121,14 @@ final class Posix {
 
         final MemorySegment errno;
         final MemorySegment buffer;
+        /** A {@code struct iovec} of the buffer. */
+        private final MemorySegment vector;
 
         private Scratch() {
             Arena arena = Arena.ofAuto();
             errno = arena.allocate(CAPTURE);
             buffer = arena.allocate(BYTES, 64);
+            vector = arena.allocate(ValueLayout.JAVA_LONG, 2);
         }
 
         static Scratch take() {
@@ -275,6 +279,34 @@ final class Posix {
             if (s.code() != EINTR) {
                 throw failure("read at " + offset, path, s.code());
             }
+        }
+    }
+
+    /** Linked by the first read that needs it; null where the C library lacks it. */
+    private static final class ReadVector {
+        static final MethodHandle PREADV2 = MAC || Linker.nativeLinker().defaultLookup().find("preadv2").isEmpty()
+                ? null
+                : call("preadv2", FunctionDescriptor.of(ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT,
+                        ValueLayout.ADDRESS, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT));
+    }
+
+    /**
+     * As {@link #read}, of what the page cache has ({@code RWF_NOWAIT}). 0 whenever {@link #read} has to be asked instead: the bytes are not
+     * cached, the system or the file system has no such read, the call fails, or it finds the end, which Linux 5.9 and 5.10 may report wrongly.
+     */
+    static int readCached(Scratch s, int fd, long offset, int count) {
+        if (ReadVector.PREADV2 == null) {
+            return 0;
+        }
+        s.vector.setAtIndex(ValueLayout.JAVA_LONG, 0, s.buffer.address());
+        s.vector.setAtIndex(ValueLayout.JAVA_LONG, 1, count);
+        try {
+            long result = (long) ReadVector.PREADV2.invokeExact(s.errno, fd, s.vector, 1, offset, READ_NO_WAIT);
+            return (int) Math.max(0, result);
+        } catch (Error | RuntimeException e) {
+            throw e;
+        } catch (Throwable e) {
+            throw new AssertionError(e);
         }
     }
 

@@ -60,14 +60,17 @@ final class RealFile implements VfsFile {
 
     @Override
     public int read(long offset, ByteBuffer into) {
-        WaitFree.refuse();
         if (!into.hasRemaining()) {
             return 0;
         }
         enter();
         try (Posix.Scratch scratch = Posix.Scratch.take()) {
             int wanted = Math.min(into.remaining(), Posix.Scratch.BYTES);
-            int got = Posix.read(scratch, fd, path, offset, wanted);
+            int got = WaitFree.isHere() ? Posix.readCached(scratch, fd, offset, wanted) : 0;
+            if (got == 0) {
+                WaitFree.refuse();
+                got = Posix.read(scratch, fd, path, offset, wanted);
+            }
             MemorySegment target = MemorySegment.ofBuffer(into);
             MemorySegment.copy(scratch.buffer, 0, target, 0, got);
             into.position(into.position() + got);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The files below one directory of this machine. New files get mode 0600, new directories 0700. Opening a file for reading,
- * and reading, end with WouldWait on a {@link WaitFree} thread. Thread-safe.
+ * and reading what the page cache does not have, end with WouldWait on a {@link WaitFree} thread. Thread-safe.
  */
 public final class RealVfs implements Vfs {
     private final Path root;
