@@ -4,6 +4,8 @@ package io.nokv.fsmeta.api;
 public enum FileType {
     FILE(1), DIRECTORY(2), SYMLINK(3), FIFO(4), SOCKET(5), CHAR_DEVICE(6), BLOCK_DEVICE(7);
 
+    private static final FileType[] BY_CODE = values();
+
     private final int code;
 
     FileType(int code) {
@@ -16,6 +18,6 @@ public enum FileType {
 
     /** Null when no type has this code. */
     public static FileType ofCode(int code) {
-        return code >= 1 && code <= values().length ? values()[code - 1] : null;
+        return code >= 1 && code <= BY_CODE.length ? BY_CODE[code - 1] : null;
     }
 }

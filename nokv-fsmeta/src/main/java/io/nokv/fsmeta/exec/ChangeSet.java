@@ -26,6 +26,8 @@ import java.util.function.LongConsumer;
 
 /** The changes of one transaction: applies mutations one after the other, each seeing those before. Not thread-safe. */
 final class ChangeSet {
+    private static final Comparator<MountChanges> BY_MOUNT = Comparator.comparingLong(m -> m.mount);
+
     private record Numbered(long mount, long directory, long inode) {}
 
     /** A state to go back to. */
@@ -265,11 +267,18 @@ final class ChangeSet {
             txn.annotate(FeedEvents.encode(events), Math.max(1, events.size()));
         }
         // In one order for all, so that no two commits wait for each other.
-        List<MountChanges> changed = mounts.values().stream().sorted(Comparator.comparingLong(m -> m.mount)).toList();
-        List<UsageLedger.Part> parts = changed.stream().filter(MountChanges::changesUsage).map(MountChanges::usagePart)
-                .toList();
+        List<MountChanges> changed = new ArrayList<>(mounts.values());
+        changed.sort(BY_MOUNT);
+        List<MountSettings.Used> settings = new ArrayList<>(changed.size());
+        List<UsageLedger.Part> parts = new ArrayList<>(changed.size());
+        for (MountChanges mount : changed) {
+            if (mount.changesUsage()) {
+                parts.add(mount.usagePart());
+            }
+            settings.add(mount.settings());
+        }
         CommitOutcome outcome = core.ports.scheduler().atNormalPriority("commit", () -> core.trash.commit(changed,
-                () -> core.settings.commit(txn, changed.stream().map(MountChanges::settings).toList(),
+                () -> core.settings.commit(txn, settings,
                         () -> parts.isEmpty() ? txn.commit() : core.usage.commit(txn, usage, parts))));
         if (removesSubtree && outcome instanceof CommitOutcome.Committed) {
             core.reclaimer.wake();

@@ -16,6 +16,9 @@ import java.util.List;
 
 /** What a request asks, as 16 bytes: a prefix of the SHA-256 of all its fields. */
 final class RequestDigest {
+    /** Only cloned: a search among the providers costs more than the hash. */
+    private static final MessageDigest SHA_256 = sha256();
+
     private RequestDigest() {}
 
     /** @param subtree whether it is a rename that only a directory takes part in */
@@ -28,8 +31,16 @@ final class RequestDigest {
             write(out, step);
         }
         try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(out.toBytes());
+            byte[] hash = ((MessageDigest) SHA_256.clone()).digest(out.toBytes());
             return Arrays.copyOf(hash, RequestRecord.DIGEST_BYTES);
+        } catch (CloneNotSupportedException e) {
+            return Arrays.copyOf(sha256().digest(out.toBytes()), RequestRecord.DIGEST_BYTES);
+        }
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError("every Java runtime has SHA-256", e);
         }

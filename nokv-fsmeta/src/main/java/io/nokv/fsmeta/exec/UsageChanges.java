@@ -48,7 +48,12 @@ final class UsageChanges {
     }
 
     boolean isChanged(long mount) {
-        return changes.keySet().stream().anyMatch(scope -> scope.mount == mount);
+        for (Scope scope : changes.keySet()) {
+            if (scope.mount == mount) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The changes of one mount by scope. */
