@@ -100,7 +100,8 @@ final class Sessions {
         if (!heard(new Key(mount, session), found.ttlMillis(), true)) {
             throw OpenFiles.noSession(core.mounts.reads(core.runner.latest(), mount), session);
         }
-        return found;
+        // A session that has ended since the first read is forgotten, and was taken for a new one.
+        return require(core.mounts.reads(core.runner.latest(), mount), session);
     }
 
     Session destroy(String mount, long session) {

@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.fsmeta.txn.ReferenceTxnRunner;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Test;
 class SessionsTest {
     private static final long TTL_MILLIS = 10_000;
 
-    private final NamespaceUnderTest fs = NamespaceUnderTest.open();
+    private final NamespaceUnderTest fs = NamespaceUnderTest
+            .open(ports -> new MeanwhileRunner(new ReferenceTxnRunner(ports)));
 
     @AfterEach
     void close() {
@@ -50,6 +52,14 @@ class SessionsTest {
 
     private boolean isThere(long inode) {
         return NamespaceUnderTest.refusal(() -> fs.stat(inode)) == null;
+    }
+
+    @Test
+    void aRenewalThatTheExpiryOvertakesIsRefused() {
+        long session = session();
+        ((MeanwhileRunner) fs.runner).afterNextRead(() -> pass(TTL_MILLIS));
+        assertEquals(Reason.SESSION_NOT_FOUND,
+                NamespaceUnderTest.refusal(() -> fs.namespace().renewSession(MOUNT, session)));
     }
 
     @Test
