@@ -43,7 +43,8 @@ class ConcurrentModelTest {
             "FindByXattr done", "ListQuotas done", "SetQuota done", "CheckUsage done", "DestroySession done",
             "RenewSession done", "SetLock done", "SetLock HELD", "GetLock done", "ACQUIRE done", "ACQUIRE FENCED",
             "HAND_OVER done", "RELEASE done", "SEIZE done", "SnapshotDiff done", "CloneSubtree done",
-            "RestoreSubtree done", "RestoreSubtree alone done");
+            "RestoreSubtree done", "RestoreSubtree alone done", "Expiry of a session", "TreeAttributes done",
+            "TreeAttributes alone done", "Cookie done", "PurgeMount done");
 
     @ParameterizedTest
     @EnumSource(TestStore.class)
@@ -73,7 +74,7 @@ class ConcurrentModelTest {
     private static void run(TestStore store, Entropy entropy, Set<String> seen) throws Exception {
         try (NamespaceUnderTest fs = NamespaceUnderTest.open(ports -> new CommitRecorder(store.open(ports)))) {
             CommitRecorder recorder = (CommitRecorder) fs.runner;
-            ModelClient.Shared shared = new ModelClient.Shared(fs.namespace(), recorder, seen);
+            ModelClient.Shared shared = new ModelClient.Shared(fs.namespace(), recorder, fs.clock, seen);
             long seed = entropy.nextLong();
             List<Watcher> watchers = prepare(new ModelClient(shared, 0, new SeededEntropy(seed - 1)));
             TreeCopy copy = new TreeCopy(fs.namespace(), MOUNT, ROOT);
@@ -127,6 +128,7 @@ class ConcurrentModelTest {
                     if (alone) {
                         client.namespace.sync(MOUNT);
                         new ModelServices(client).restore(true);
+                        new ModelJobs(client).changeGroup(true);
                     } else {
                         callOne(client, (seed & 1) == 0, (seed & 6) != 0);
                     }
@@ -146,7 +148,16 @@ class ConcurrentModelTest {
             services.administer();
             return;
         }
-        switch (client.dice(40)) {
+        ModelJobs jobs = new ModelJobs(client);
+        if (client.number == 1 && client.oneIn(15)) {
+            jobs.passTime();
+            return;
+        }
+        if (client.number == 2 && client.oneIn(40)) {
+            jobs.purge();
+            return;
+        }
+        switch (client.dice(42)) {
             case 0, 1, 2 -> changes.transaction();
             case 3 -> changes.publish();
             case 4 -> changes.trash();
@@ -157,6 +168,8 @@ class ConcurrentModelTest {
             case 12 -> services.diff();
             case 13 -> (client.oneIn(3) ? (Runnable) () -> services.restore(false) : (Runnable) services::copy).run();
             case 14, 15, 16, 17, 18, 19, 20, 21 -> new ModelReads(client).one();
+            case 22 -> jobs.writeBeside();
+            case 23 -> (client.oneIn(2) ? (Runnable) jobs::cookie : (Runnable) () -> jobs.changeGroup(false)).run();
             default -> changes.one();
         }
     }

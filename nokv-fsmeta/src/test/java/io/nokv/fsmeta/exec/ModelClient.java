@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.txn.ManualClock;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -41,9 +42,14 @@ final class ModelClient {
         final List<Mutation.Open> opened = new CopyOnWriteArrayList<>();
         final List<SubtreeAuthority> authorities = new CopyOnWriteArrayList<>();
         final List<SnapshotInfo> snapshots = new CopyOnWriteArrayList<>();
+        final ManualClock clock;
+        /** A mount that the model does not have. */
+        volatile String beside = "beside";
 
-        Shared(NamespaceExecutor namespace, CommitRecorder recorder, Set<String> seen) {
+        Shared(NamespaceExecutor namespace, CommitRecorder recorder, ManualClock clock, Set<String> seen) {
+            namespace.registerMount(beside);
             this.namespace = namespace;
+            this.clock = clock;
             this.recorder = recorder;
             this.history = new ModelHistory(namespace, recorder);
             this.seen = seen;

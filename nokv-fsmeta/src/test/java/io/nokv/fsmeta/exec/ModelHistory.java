@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -69,16 +71,40 @@ final class ModelHistory {
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
     private final TreeMap<Long, ModelState> states = new TreeMap<>(Map.of(0L, new ModelState()));
     private final long begun;
+    /** When the last call began that made or renewed a session, by the monotonic clock. */
+    private final Map<Long, Long> heardNanos = new ConcurrentHashMap<>();
+    private final long mount;
 
     /** The mount is still empty. */
     ModelHistory(LocalNamespace namespace, CommitRecorder recorder) {
         this.namespace = namespace;
         this.recorder = recorder;
         this.begun = namespace.readVersion();
+        this.mount = recorder.commits().stream().flatMap(commit -> commit.rows().stream())
+                .filter(RowKey.MountState.class::isInstance).findFirst().orElseThrow().mount();
     }
 
     void add(Call call) {
         calls.add(call);
+    }
+
+    void heard(long session, long nanos) {
+        heardNanos.merge(session, nanos, Math::max);
+    }
+
+    /** Whether the time of the session is over, with all its renewals. */
+    boolean isDue(long session, long nowNanos) {
+        return nowNanos - heardNanos.get(session) >= Session.MIN_TTL_MILLIS * 1_000_000;
+    }
+
+    /** Repeats the end of the sessions in {@code commit}, which was made by {@code nanos}. */
+    void expire(ModelState state, CommitRecorder.Recorded commit, long nanos) {
+        for (RowKey row : commit.rows()) {
+            if (row instanceof RowKey.Session(long _, long session)) {
+                assertTrue(state.sessions.remove(session), "a session ends twice");
+                assertTrue(isDue(session, nanos), "a session ends that was renewed in time");
+            }
+        }
     }
 
     /** Known for versions that the check has passed. */
@@ -135,8 +161,12 @@ final class ModelHistory {
         compare(state, commit.version());
     }
 
-    /** The files of ended sessions are closed, and what was removed for good goes. */
-    private static void background(ModelState state, CommitRecorder.Recorded commit) {
+    /** Sessions expire, the files of ended ones are closed, and what was removed for good goes. */
+    private void background(ModelState state, CommitRecorder.Recorded commit) {
+        if (commit.rows().stream().noneMatch(row -> row.mount() == mount)) {
+            return;
+        }
+        expire(state, commit, Long.MAX_VALUE);
         for (RowKey row : commit.rows()) {
             if (row instanceof RowKey.OpenFile open) {
                 assertFalse(state.sessions.contains(open.session()), "a file of a live session is closed");
@@ -257,7 +287,7 @@ final class ModelHistory {
             for (FeedEvent e : commit.events()) {
                 List<Long> path = at(commit.version()).pathUp(e.directory());
                 path = path.isEmpty() ? at(commit.version() - 1).pathUp(e.directory()) : path;
-                if (++at > cursor && (recursive ? path.contains(directory) : e.directory() == directory)) {
+                if (++at > cursor && e.mount() == mount && (recursive ? path.contains(directory) : e.directory() == directory)) {
                     events.add(new WatchEvent(at, commit.version(), e.kind(), MOUNT, e.directory(), e.name(), e.inode(),
                             e.otherDirectory(), e.otherName()));
                 }

@@ -38,11 +38,13 @@ record ModelServices(ModelClient client) {
 
     void session() {
         long known = client.session();
+        long now = client.shared.clock.monotonicNanos();
         if (client.shared.sessions.size() < 2) {
             ModelHistory.Call call = client.call("CreateSession", "", CallContext.PLAIN,
-                    () -> client.namespace.createSession(MOUNT, "", Session.MAX_TTL_MILLIS).id());
+                    () -> client.namespace.createSession(MOUNT, "", Session.MIN_TTL_MILLIS).id());
             long id = (Long) call.answer;
             client.shared.sessions.add(id);
+            client.history.heard(id, now);
             call.effect = (state, commit) -> {
                 if (commit.writes(RowKey.Session.class)) {
                     state.sessions.add(id);
@@ -56,8 +58,16 @@ record ModelServices(ModelClient client) {
             call.witness = state -> state.sessions.contains(known) == (call.answer != Reason.SESSION_NOT_FOUND);
             call.effect = (state, _) -> assertTrue(state.sessions.remove(known), "a session ends twice");
         } else {
-            client.read("RenewSession", known, null, () -> client.namespace.renewSession(MOUNT, known).id(),
-                    state -> state.sessions.contains(known) ? known : Reason.SESSION_NOT_FOUND);
+            ModelHistory.Call call = client.call("RenewSession", known, CallContext.PLAIN,
+                    () -> client.namespace.renewSession(MOUNT, known).id());
+            if (call.answer == Reason.SESSION_NOT_FOUND) {
+                // A session is over as soon as its time is, before its row goes.
+                long answered = client.shared.clock.monotonicNanos();
+                call.witness = state -> !state.sessions.contains(known) || client.history.isDue(known, answered);
+            } else {
+                client.history.heard(known, now);
+                call.witness = state -> call.answer.equals(known) && state.sessions.contains(known);
+            }
         }
     }
 
