@@ -28,6 +28,8 @@ final class LeanTranslation extends ProtobufTranslationImpl {
         }
     }
 
+    private final RecentSignatures signatures = new RecentSignatures();
+
     private static int field(int number, int type) {
         return number << 3 | type;
     }
@@ -39,7 +41,7 @@ final class LeanTranslation extends ProtobufTranslationImpl {
     }
 
     /** Null for what Avatica is to read, or to refuse. */
-    static Service.Response lean(byte[] bytes) throws IOException {
+    Service.Response lean(byte[] bytes) throws IOException {
         try {
             return read(new WireReader(bytes));
         } catch (NotLean | WireReader.Malformed e) {
@@ -48,7 +50,7 @@ final class LeanTranslation extends ProtobufTranslationImpl {
     }
 
     /** Null when it carries no rows. */
-    private static Service.Response read(WireReader in) throws IOException {
+    private Service.Response read(WireReader in) throws IOException {
         if (in.tag() != field(1, WireReader.BYTES)) {
             return null;
         }
@@ -74,7 +76,7 @@ final class LeanTranslation extends ProtobufTranslationImpl {
         return new Service.FetchResponse(frame, false, false, null);
     }
 
-    private static Service.Response executed(WireReader in) throws IOException {
+    private Service.Response executed(WireReader in) throws IOException {
         List<Service.ResultSetResponse> results = new ArrayList<>(1);
         for (int tag = in.tag(); tag != 0; tag = in.tag()) {
             if (tag != field(1, WireReader.BYTES)) {
@@ -85,7 +87,7 @@ final class LeanTranslation extends ProtobufTranslationImpl {
         return new Service.ExecuteResponse(results, false, null);
     }
 
-    private static Service.ResultSetResponse result(WireReader in) throws IOException {
+    private Service.ResultSetResponse result(WireReader in) throws IOException {
         String connectionId = null;
         int statementId = 0;
         boolean ownStatement = false;
@@ -99,7 +101,7 @@ final class LeanTranslation extends ProtobufTranslationImpl {
                 case 2 << 3 -> statementId = (int) in.varint();
                 case 3 << 3 -> ownStatement = in.varint() != 0;
                 case 4 << 3 | WireReader.BYTES ->
-                    signature = Meta.Signature.fromProto(Common.Signature.parseFrom(in.copy()));
+                    signature = signatures.parse(in.copy());
                 case 5 << 3 | WireReader.BYTES -> frame = frame(in);
                 case 6 << 3 -> updateCount = in.varint();
                 default -> throw NotLean.INSTANCE;
@@ -116,7 +118,7 @@ final class LeanTranslation extends ProtobufTranslationImpl {
     private static Meta.Frame frame(WireReader in) {
         long offset = 0;
         boolean done = false;
-        List<Object> rows = new ArrayList<>(1_024);
+        List<Object> rows = new ArrayList<>();
         int columns = 8;
         int outer = in.enter();
         for (int tag = in.tag(); tag != 0; tag = in.tag()) {

@@ -88,7 +88,7 @@ class LeanTranslationTest {
     void fetchedRows() throws IOException {
         for (int rows = 0; rows < 200; rows++) {
             byte[] bytes = fetched(rows);
-            Service.Response lean = LeanTranslation.lean(bytes);
+            Service.Response lean = new LeanTranslation().lean(bytes);
             assertNotNull(lean, REPLAY);
             Service.FetchResponse stock = (Service.FetchResponse) new ProtobufTranslationImpl().parseResponse(bytes);
             assertSame(stock.frame, assertInstanceOf(Service.FetchResponse.class, lean).frame);
@@ -106,7 +106,7 @@ class LeanTranslationTest {
                             .setOwnStatement(true).setSignature(signature).setFirstFrame(frame(50))
                             .setUpdateCount(updateCount))
                     .build(), Responses.ExecuteResponse.class);
-            Service.ExecuteResponse lean = (Service.ExecuteResponse) LeanTranslation.lean(bytes);
+            Service.ExecuteResponse lean = (Service.ExecuteResponse) new LeanTranslation().lean(bytes);
             assertNotNull(lean, REPLAY);
             Service.ExecuteResponse stock = (Service.ExecuteResponse) new ProtobufTranslationImpl()
                     .parseResponse(bytes);
@@ -128,11 +128,11 @@ class LeanTranslationTest {
         byte[] bytes = wire(Responses.FetchResponse.newBuilder().setFrame(Common.Frame.newBuilder().addRows(
                 Common.Row.newBuilder().addValue(Common.ColumnValue.newBuilder().setScalarValue(binary)))).build(),
                 Responses.FetchResponse.class);
-        assertNull(LeanTranslation.lean(bytes));
+        assertNull(new LeanTranslation().lean(bytes));
         Service.FetchResponse read = (Service.FetchResponse) new LeanTranslation().parseResponse(bytes);
         assertArrayEquals(new byte[]{1, -1}, (byte[]) ((List<?>) rows(read.frame).get(0)).get(0));
         byte[] commit = wire(Responses.CommitResponse.getDefaultInstance(), Responses.CommitResponse.class);
-        assertNull(LeanTranslation.lean(commit));
+        assertNull(new LeanTranslation().lean(commit));
         assertInstanceOf(Service.CommitResponse.class, new LeanTranslation().parseResponse(commit));
     }
 
@@ -143,12 +143,12 @@ class LeanTranslationTest {
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = new byte[length];
             System.arraycopy(bytes, 0, cut, 0, length);
-            assertNull(LeanTranslation.lean(cut), REPLAY);
+            assertNull(new LeanTranslation().lean(cut), REPLAY);
         }
         for (int i = 0; i < 20_000; i++) {
             byte[] changed = bytes.clone();
             changed[random.nextInt(changed.length)] = (byte) random.nextInt(256);
-            LeanTranslation.lean(changed);
+            new LeanTranslation().lean(changed);
         }
     }
 }

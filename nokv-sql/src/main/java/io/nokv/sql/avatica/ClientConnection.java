@@ -3,6 +3,7 @@ package io.nokv.sql.avatica;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
+import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.limit.SharedLimit;
 import java.util.concurrent.ConcurrentHashMap;
@@ -149,6 +150,13 @@ final class ClientConnection {
         if (s != null) {
             s.closeCursor();
         }
+    }
+
+    /** Whether {@code s} reads a few rows outside a transaction, and may be executed again when it has met a wait. */
+    boolean needsNoWait(OpenStatement s) {
+        PreparedSql prepared = s.prepared;
+        return prepared != null && prepared.kind() == PreparedSql.Kind.QUERY && prepared.isBrief() && s.cursor == null
+                && !begun && session.supportsWaitFreeQueries() && session.autoCommit() && !session.inTransaction();
     }
 
     void checkCursors() {

@@ -2,6 +2,7 @@ package io.nokv.sql.avatica;
 
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Scheduler;
+import io.nokv.base.system.WaitFree;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
@@ -110,6 +111,16 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         };
     }
 
+    /** Whether an event loop may try {@code request}, which then ends with {@link WaitFree.WouldWait} or is answered. A hint, as above. */
+    public boolean isPointQuery(Service.Request request, String principal) {
+        if (!(request instanceof Service.ExecuteRequest r)) {
+            return false;
+        }
+        ClientConnection c = connections.find(r.statementHandle.connectionId, principal);
+        OpenStatement s = c == null ? null : c.find(r.statementHandle.id);
+        return s != null && c.needsNoWait(s);
+    }
+
     /** Closes connections that nobody used for the time allowed; also done by a timer. */
     void closeIdle() {
         connections.closeIdle();
@@ -121,7 +132,10 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     }
 
     private <T> T on(ClientConnection c, Function<ClientConnection, T> work) {
-        c.turns.acquire();
+        if (!c.turns.tryAcquire()) {
+            WaitFree.refuse();
+            c.turns.acquire();
+        }
         try {
             if (c.closed()) {
                 throw connections.missing(c.id);
@@ -333,8 +347,10 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     public ExecuteResult execute(StatementHandle h, List<TypedValue> values, int maxRowsInFirstFrame) {
         return on(h.connectionId, c -> {
             OpenStatement s = prepared(c, h.id);
-            return execute(c, s, parameters(c, s, values),
-                    maxRowsInFirstFrame);
+            if (!c.needsNoWait(s)) {
+                WaitFree.refuse();
+            }
+            return execute(c, s, parameters(c, s, values), maxRowsInFirstFrame);
         });
     }
 

@@ -94,6 +94,6 @@ final class WireTypes {
             case CHANGE -> Meta.StatementType.UPDATE;
             case CONTROL -> Meta.StatementType.OTHER_DDL;
         };
-        return Meta.Signature.create(columns, prepared.sql(), parameters, Meta.CursorFactory.LIST, kind);
+        return new EncodedSignature(columns, prepared.sql(), parameters, kind);
     }
 }

@@ -10,7 +10,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.IdleStateHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
@@ -23,6 +22,7 @@ import io.nokv.sql.avatica.NokvMeta;
 import io.nokv.sql.limit.ClientLimits;
 import io.nokv.sql.limit.InProgress;
 import io.nokv.sql.limit.SharedLimit;
+import io.nokv.sql.net.LoopThreads;
 import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,7 +61,7 @@ public final class AvaticaEndpoint implements AutoCloseable {
         limits = new ClientLimits(new SharedLimit(metaOptions.maxConnections()), new SharedLimit(options.bodyBytes()));
         meta = new NokvMeta(engine, metaOptions, limits.sessions(), clock, scheduler);
         desk = new RequestDesk(meta, scheduler);
-        loops = new MultiThreadIoEventLoopGroup(options.ioThreads(), new DefaultThreadFactory("nokv-jdbc-io", true),
+        loops = new MultiThreadIoEventLoopGroup(options.ioThreads(), new LoopThreads("nokv-jdbc-io"),
                 NioIoHandler.newFactory());
     }
 

@@ -38,7 +38,7 @@ import org.apache.calcite.avatica.remote.AvaticaRuntimeException;
 
 /**
  * One HTTP connection: collects a request within its limit, has it served, writes the answer, then takes the next one.
- * Everything here runs on the connection's event loop.
+ * Everything here but logins runs on the connection's event loop.
  */
 final class HttpFront extends ChannelInboundHandlerAdapter {
     private static final String CANCEL_PATH = "/-/cancel";
@@ -218,26 +218,40 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
                 headers.get(HttpHeaderNames.AUTHORIZATION));
     }
 
-    /** One of the two messages of a login. */
+    /** One of the two messages of a login; the users may have to be read for it. */
     private void logIn(ChannelHandlerContext ctx, boolean keepAlive, byte[] bytes) {
         giveBodyBack();
-        ReplayCache.Answer answer;
-        HttpResponseStatus status = HttpResponseStatus.OK;
+        served = () -> {};
+        endpoint.scheduler().execute("jdbc-login", () -> {
+            try {
+                ReplayCache.Answer answer = loginAnswer(new String(bytes, StandardCharsets.UTF_8));
+                ctx.executor().execute(() -> {
+                    write(ctx, keepAlive, "text/plain;charset=utf-8", HttpResponseStatus.valueOf(answer.status()),
+                            answer.body());
+                    goOn(ctx);
+                });
+            } catch (RuntimeException e) {
+                ctx.close();
+            }
+        });
+    }
+
+    /** On a flow, while the event loop takes nothing of this connection. */
+    private ReplayCache.Answer loginAnswer(String message) {
         try {
             if (login == null) {
                 login = endpoint.authenticator().exchange();
             }
-            answer = new ReplayCache.Answer(200, utf8(login.answer(new String(bytes, StandardCharsets.UTF_8))));
+            byte[] answer = utf8(login.answer(message));
             user = login.user();
+            login = user == null ? login : null;
+            return new ReplayCache.Answer(200, answer);
         } catch (NamespaceException e) {
-            status = login == null ? HttpResponseStatus.FORBIDDEN : HttpResponseStatus.UNAUTHORIZED;
-            answer = new ReplayCache.Answer(status.code(), utf8(e.getMessage()));
+            HttpResponseStatus status = login == null ? HttpResponseStatus.FORBIDDEN : HttpResponseStatus.UNAUTHORIZED;
             user = null;
-        }
-        if (status != HttpResponseStatus.OK || user != null) {
             login = null;
+            return new ReplayCache.Answer(status.code(), utf8(e.getMessage()));
         }
-        write(ctx, keepAlive, "text/plain;charset=utf-8", status, answer.body());
     }
 
     private static byte[] utf8(String text) {

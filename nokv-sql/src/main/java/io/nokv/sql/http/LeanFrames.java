@@ -1,6 +1,7 @@
 package io.nokv.sql.http;
 
 import com.google.protobuf.CodedOutputStream;
+import io.nokv.sql.avatica.EncodedSignature;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -62,7 +63,7 @@ final class LeanFrames {
 
     private static byte[] message(int sizeHint, Body body) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(sizeHint);
-        CodedOutputStream out = CodedOutputStream.newInstance(bytes, 4_096);
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes, Math.min(sizeHint, 4_096));
         body.write(out);
         out.flush();
         return bytes.toByteArray();
@@ -78,19 +79,20 @@ final class LeanFrames {
 
     private static byte[] result(Service.ResultSetResponse r) throws IOException {
         byte[] frame = new LeanFrames().frame(r.firstFrame);
-        Common.Signature signature = r.signature.toProto();
-        return message(frame.length + 512, out -> {
+        byte[] signature = EncodedSignature.bytesOf(r.signature);
+        return message(frame.length + signature.length + 96, out -> {
             out.writeString(1, r.connectionId);
             out.writeUInt32(2, r.statementId);
             out.writeBool(3, r.ownStatement);
-            out.writeMessage(4, signature);
+            out.writeByteArray(4, signature);
             out.writeByteArray(5, frame);
             out.writeUInt64(6, r.updateCount);
         });
     }
 
     private byte[] frame(Meta.Frame frame) throws IOException {
-        return message(4_096, out -> {
+        boolean few = frame.rows instanceof List<?> rows && rows.size() <= 1;
+        return message(few ? 256 : 4_096, out -> {
             out.writeUInt64(1, frame.offset);
             out.writeBool(2, frame.done);
             for (Object row : frame.rows) {

@@ -2,6 +2,7 @@ package io.nokv.sql.http;
 
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
+import io.nokv.base.system.WaitFree;
 import io.nokv.sql.avatica.Failures;
 import io.nokv.sql.avatica.NokvMeta;
 import io.nokv.sql.avatica.ReplayCache;
@@ -18,14 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * From the bytes of a request to the bytes of its answer; knows no HTTP library. Requests that are over soon are served on
- * flows like every other call; what may take long, encoding its answer included, on flows of long work. Thread-safe.
+ * From the bytes of a request to the bytes of its answer; knows no HTTP library. Point queries are tried on the caller's event loop. Other
+ * requests that are over soon are served on flows like every other call; what may take long, encoding its answer included, on flows of long work. Thread-safe.
  */
 final class RequestDesk {
     private static final Logger LOG = LoggerFactory.getLogger(RequestDesk.class);
 
     /** Larger requests take a while to decode. */
     private static final int SMALL_BYTES = 64 << 10;
+    /** An event loop decodes no larger ones. */
+    private static final int POINT_QUERY_BYTES = 1 << 10;
     /** Our driver sends a request whose connection broke again at once. */
     private static final long COMES_AGAIN_NANOS = 50_000_000L;
 
@@ -61,7 +64,7 @@ final class RequestDesk {
         Exchange exchange = new Exchange(envelope, answered);
         if (envelope.body().length > SMALL_BYTES) {
             exchange.runLong(exchange::begin);
-        } else {
+        } else if (!exchange.tryHere()) {
             scheduler.execute("jdbc-request", exchange::begin);
         }
         return exchange;
@@ -76,6 +79,8 @@ final class RequestDesk {
         private volatile ReplayCache replay;
         private volatile boolean ended;
         private boolean changedNothing;
+        /** Null until it is decoded. */
+        private Service.Request request;
 
         Exchange(Envelope envelope, Consumer<ReplayCache.Answer> answered) {
             this.envelope = envelope;
@@ -93,6 +98,30 @@ final class RequestDesk {
             }
         }
 
+        /** False when a flow has to {@link #begin}. The answer is not remembered: the same request again reads again. */
+        boolean tryHere() {
+            if (envelope.body().length > POINT_QUERY_BYTES || !WaitFree.isHere() || !decode()
+                    || !meta.isPointQuery(request, envelope.context().principal())) {
+                return false;
+            }
+            try {
+                end(answer());
+                return true;
+            } catch (WaitFree.WouldWait _) {
+                return false;
+            }
+        }
+
+        private boolean decode() {
+            try {
+                request = request == null ? codec.decode(envelope.body()) : request;
+                return true;
+            } catch (IOException | RuntimeException | Error e) {
+                LOG.debug("undecodable request", e);
+                return false;
+            }
+        }
+
         void begin() {
             String id = envelope.requestId();
             ReplayCache known = id == null || envelope.connectionId() == null
@@ -106,23 +135,19 @@ final class RequestDesk {
                 }
                 replay = known;
             }
-            Service.Request request;
-            try {
-                request = codec.decode(envelope.body());
-            } catch (IOException | RuntimeException | Error e) {
-                LOG.debug("undecodable request", e);
+            if (!decode()) {
                 end(refusal(envelope.body(), Failures.of("08P01", "BAD_REQUEST",
                         "the request is not a message of Avatica's protocol")));
                 return;
             }
             if (meta.isBrief(request, envelope.context().principal())) {
-                end(answer(request));
+                end(answer());
             } else {
-                runLong(() -> end(answer(request)));
+                runLong(() -> end(answer()));
             }
         }
 
-        private ReplayCache.Answer answer(Service.Request request) {
+        private ReplayCache.Answer answer() {
             try {
                 Service.Response response = envelope.context().run(() -> Dispatch.apply(service, request));
                 changedNothing = isRows(response);

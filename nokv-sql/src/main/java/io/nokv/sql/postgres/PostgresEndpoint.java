@@ -19,6 +19,7 @@ import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.limit.ClientLimits;
 import io.nokv.sql.limit.InProgress;
+import io.nokv.sql.net.LoopThreads;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,7 +55,7 @@ public final class PostgresEndpoint implements AutoCloseable {
         this.limits = limits;
         this.scheduler = scheduler;
         requests = new InProgress(scheduler);
-        loops = new MultiThreadIoEventLoopGroup(options.ioThreads(), new LoopThreads(), NioIoHandler.newFactory());
+        loops = new MultiThreadIoEventLoopGroup(options.ioThreads(), new LoopThreads("nokv-postgres-io"), NioIoHandler.newFactory());
     }
 
     /**

@@ -29,6 +29,8 @@ import java.sql.Types;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Properties;
 import java.util.TimeZone;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +71,35 @@ class OurDriverTest {
         while (!condition.getAsBoolean()) {
             Thread.onSpinWait();
         }
+    }
+
+    @Test
+    void theEventLoopAnswersPointQueriesThatNeedNoWait() throws SQLException {
+        try (Connection c = connect(); PreparedStatement p = c.prepareStatement("SELECT v FROM kv WHERE k = ?")) {
+            update(c, "INSERT INTO kv VALUES ('warm', 1)");
+            update(c, "INSERT INTO kv VALUES ('cold', 2)");
+            assertEquals(List.of(1L), values(p, "warm"));
+            assertEquals(1, fixture.engine.queriesOnLoop.get());
+            assertEquals(List.of(2L), values(p, "cold"));
+            assertEquals(1, fixture.engine.queriesOnLoop.get());
+            proxy.loseNextAnswers(1);
+            assertEquals(List.of(1L), values(p, "warm"));
+            int onLoop = fixture.engine.queriesOnLoop.get();
+            c.setAutoCommit(false);
+            assertEquals(List.of(1L), values(p, "warm"));
+            assertEquals(onLoop, fixture.engine.queriesOnLoop.get());
+        }
+    }
+
+    private static List<Long> values(PreparedStatement p, String key) throws SQLException {
+        p.setString(1, key);
+        List<Long> values = new ArrayList<>();
+        try (ResultSet rows = p.executeQuery()) {
+            while (rows.next()) {
+                values.add(rows.getLong(1));
+            }
+        }
+        return values;
     }
 
     /** The stock driver counts one and the server two. */

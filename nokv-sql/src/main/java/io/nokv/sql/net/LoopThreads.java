@@ -1,13 +1,13 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.net;
 
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import io.nokv.base.system.WaitFree;
 
 /** Makes the daemon threads of the event loops: a query that would wait in one is refused, see {@link WaitFree}. */
-final class LoopThreads extends DefaultThreadFactory {
-    LoopThreads() {
-        super("nokv-postgres-io", true);
+public final class LoopThreads extends DefaultThreadFactory {
+    public LoopThreads(String name) {
+        super(name, true);
     }
 
     @Override
