@@ -50,7 +50,6 @@ public final class Beside implements Callable<Integer> {
     /** What has all entries. */
     private static final String TREE = "tree";
     private static final long POLL_NANOS = 200_000_000;
-    private static final long WARM_UP_NANOS = 2_000_000_000L;
 
     /** What the others run. */
     enum Load {
@@ -75,6 +74,9 @@ public final class Beside implements Callable<Integer> {
 
     @Option(names = "--seconds", defaultValue = "5", description = "Per measurement (default: ${DEFAULT-VALUE}).")
     private int seconds;
+
+    @Option(names = "--warm-up", defaultValue = "2", description = "Seconds of each call before the first measurement (default: ${DEFAULT-VALUE}).")
+    private int warmUp;
 
     @Option(names = "--heap", defaultValue = "1g", description = "Of the server (default: ${DEFAULT-VALUE}).")
     private String heap;
@@ -151,7 +153,7 @@ public final class Beside implements Callable<Integer> {
             });
             calls.put("GET /healthz", _ -> health());
             for (Call call : calls.values()) {
-                loop(call, WARM_UP_NANOS);
+                loop(call, warmUp * 1_000_000_000L);
             }
             System.out.println("| others run | statements | call | per second | median | p99 | longest |");
             System.out.println("|---|---|---|---|---|---|---|");

@@ -200,6 +200,11 @@ public final class Features implements Callable<Integer> {
                 () -> namespace.readDir("default", small, null, PAGE, 0).items()
                         .forEach(item -> namespace.getAttr("default", item.inode(), 0)));
         long large = filled("large", entries);
+        // The cache gets what it can hold, and compactions end meanwhile.
+        FileName after = null;
+        do {
+            after = namespace.readDirPlus("default", large, after, PAGE, 0).next();
+        } while (after != null);
         Map<String, BiConsumer<Long, Integer>> calls = new LinkedHashMap<>();
         calls.put("lookup", (parent, size) -> namespace.lookup("default", parent, FileName.of(anyName(size)), 0));
         calls.put("a page of 512",

@@ -19,7 +19,7 @@ final class WholeTree {
     private static final int DIRECTORIES = 1_000;
     private static final int FILES_EACH = 1_000;
     private static final int TRAINING_DIRECTORIES = 50;
-    private static final int PHASES_BEFORE = 3;
+    private static final int PHASES = 3;
     private static final int SUMS = 500;
     private static final int CLIENTS = 4;
     private static final long PHASE_NANOS = 10_000_000_000L;
@@ -44,24 +44,31 @@ final class WholeTree {
             beside(others);
         } while (usedInodes() - numbers.get() > DIRECTORIES * (FILES_EACH + 2L));
         sum(top);
-        // The best of some: compactions of what was filled in may still run.
-        List<Histogram[]> before = Stream.generate(() -> beside(others)).limit(PHASES_BEFORE).toList();
+        List<Histogram[]> before = phases(others);
         System.out.printf(Locale.ROOT, "| RemoveSubtree of it | %.1f ms |%n",
                 removal(Features.ROOT, FileName.of("large")));
         emptyTrash();
         long used = usedInodes() - numbers.get();
-        Histogram[] during = beside(others);
+        List<Histogram[]> during = phases(others);
         long left = usedInodes() - numbers.get();
-        for (int call = 0; call < during.length; call++) {
-            double with = during[call].getValueAtPercentile(99) / 1e6;
-            int kind = call;
-            double without = before.stream().mapToLong(phase -> phase[kind].getValueAtPercentile(99)).min()
-                    .orElseThrow() / 1e6;
+        for (int call = 0; call < during.getFirst().length; call++) {
+            double with = medianP99(during, call);
+            double without = medianP99(before, call);
             System.out.printf(Locale.ROOT, "| p99 of %s while it is reclaimed; before | %.2f ms | %.2f ms | %.2f |%n",
                     call == 0 ? "creates" : "lookups", with, without, with / without);
         }
         System.out.printf(Locale.ROOT, "| reclaimed meanwhile | %,.0f entries/s | %,d left |%n",
-                (used - left) * 1e9 / PHASE_NANOS, left);
+                (used - left) * 1e9 / (PHASES * PHASE_NANOS), left);
+    }
+
+    private List<Histogram[]> phases(long directory) {
+        return Stream.generate(() -> beside(directory)).limit(PHASES).toList();
+    }
+
+    /** Milliseconds. */
+    private static double medianP99(List<Histogram[]> phases, int call) {
+        return phases.stream().mapToLong(phase -> phase[call].getValueAtPercentile(99)).sorted().toArray()[PHASES / 2]
+                / 1e6;
     }
 
     private void emptyTrash() {

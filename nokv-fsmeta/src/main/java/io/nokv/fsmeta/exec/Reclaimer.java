@@ -170,6 +170,7 @@ final class Reclaimer {
         core.attempts.run(txn -> {
             changes[0] = new ChangeSet(core, txn).reclaiming();
             for (Mutation step : steps) {
+                core.ports.scheduler().makeWay();
                 changes[0].apply(step);
             }
             return null;
