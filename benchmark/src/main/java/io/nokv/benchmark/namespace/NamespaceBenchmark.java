@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -82,13 +84,16 @@ public final class NamespaceBenchmark implements Callable<Integer> {
         return 0;
     }
 
-    /** All targets in turn, so that what disturbs one round disturbs each of them alike. */
+    /** All targets in turn, so that what disturbs one round disturbs each of them alike: two versions one after the other, and backwards every other round. */
     private void measure(Systems systems, List<Fixture> fixtures, Workload workload, int clients, Report report)
             throws IOException {
         systems.settle();
         Map<String, List<Cell>> cells = new LinkedHashMap<>();
+        List<Integer> order = IntStream.range(0, fixtures.size()).boxed()
+                .sorted(Comparator.comparing(i -> targets.indexOf(systems.targets().get(i).name().replace(Systems.BEFORE, ""))))
+                .toList();
         for (int round = 0; round < Math.max(1, rounds); round++) {
-            for (int i = 0; i < fixtures.size(); i++) {
+            for (int i : round % 2 == 0 ? order : order.reversed()) {
                 note(cells, run(workload, systems.targets().get(i), fixtures.get(i), clients, warmUp, seconds));
             }
             if (systems.echoPort() != 0 && workload.unary) {
