@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -33,7 +33,7 @@ public final class RegionStore {
     private final ApplyObserver observer;
     private final Scheduler scheduler;
     private final long storeId;
-    private final ConcurrentSkipListMap<Long, LocalRegionLog> regions = new ConcurrentSkipListMap<>();
+    private final ConcurrentHashMap<Long, LocalRegionLog> regions = new ConcurrentHashMap<>();
 
     /** Held while several regions change together, so that a list of them never shows a gap. Memory only. */
     private final ReentrantLock listing = new ReentrantLock();
@@ -91,11 +91,11 @@ public final class RegionStore {
 
     /** Null when a request with {@code header} over {@code keys} may be evaluated here; else why not. */
     public RegionRefusal admit(RegionHeader header, Collection<byte[]> keys) {
-        RegionRefusal refusal = admit(header);
+        RegionDescriptor descriptor = descriptor(header);
+        RegionRefusal refusal = admit(header, descriptor);
         if (refusal != null) {
             return refusal;
         }
-        RegionDescriptor descriptor = regions.get(header.regionId()).descriptor();
         for (byte[] key : keys) {
             if (!descriptor.range().contains(key)) {
                 return new RegionRefusal.KeyNotInRegion(key, descriptor);
@@ -106,22 +106,27 @@ public final class RegionStore {
 
     /** As {@link #admit(RegionHeader, Collection)}, for one key. */
     public RegionRefusal admit(RegionHeader header, byte[] key) {
-        RegionRefusal refusal = admit(header);
-        if (refusal != null) {
-            return refusal;
-        }
-        RegionDescriptor descriptor = regions.get(header.regionId()).descriptor();
-        return descriptor.range().contains(key) ? null : new RegionRefusal.KeyNotInRegion(key, descriptor);
+        RegionDescriptor descriptor = descriptor(header);
+        RegionRefusal refusal = admit(header, descriptor);
+        return refusal != null || descriptor.range().contains(key) ? refusal : new RegionRefusal.KeyNotInRegion(key, descriptor);
     }
 
     /** As {@link #admit(RegionHeader, Collection)}, for a request whose keys are trimmed to the region later. */
     public RegionRefusal admit(RegionHeader header) {
+        return admit(header, descriptor(header));
+    }
+
+    /** Null when the region is not here. */
+    private RegionDescriptor descriptor(RegionHeader header) {
         LocalRegionLog log = regions.get(header.regionId());
-        if (log == null) {
+        return log == null ? null : log.descriptor();
+    }
+
+    private RegionRefusal admit(RegionHeader header, RegionDescriptor descriptor) {
+        if (descriptor == null) {
             return new RegionRefusal.RegionNotFound(header.regionId());
         }
-        RegionDescriptor descriptor = log.descriptor();
-        if (!descriptor.epoch().equals(header.epoch())) {
+        if (descriptor.epoch() != header.epoch() && !descriptor.epoch().equals(header.epoch())) {
             return new RegionRefusal.EpochMismatch(descriptors());
         }
         return null;
