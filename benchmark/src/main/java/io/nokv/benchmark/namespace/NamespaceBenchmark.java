@@ -90,7 +90,8 @@ public final class NamespaceBenchmark implements Callable<Integer> {
         systems.settle();
         Map<String, List<Cell>> cells = new LinkedHashMap<>();
         List<Integer> order = IntStream.range(0, fixtures.size()).boxed()
-                .sorted(Comparator.comparing(i -> targets.indexOf(systems.targets().get(i).name().replace(Systems.BEFORE, ""))))
+                .sorted(Comparator
+                        .comparing(i -> targets.indexOf(systems.targets().get(i).name().replace(Systems.BEFORE, ""))))
                 .toList();
         for (int round = 0; round < Math.max(1, rounds); round++) {
             for (int i : round % 2 == 0 ? order : order.reversed()) {

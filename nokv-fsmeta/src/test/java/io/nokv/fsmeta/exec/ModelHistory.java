@@ -287,7 +287,8 @@ final class ModelHistory {
             for (FeedEvent e : commit.events()) {
                 List<Long> path = at(commit.version()).pathUp(e.directory());
                 path = path.isEmpty() ? at(commit.version() - 1).pathUp(e.directory()) : path;
-                if (++at > cursor && e.mount() == mount && (recursive ? path.contains(directory) : e.directory() == directory)) {
+                if (++at > cursor && e.mount() == mount
+                        && (recursive ? path.contains(directory) : e.directory() == directory)) {
                     events.add(new WatchEvent(at, commit.version(), e.kind(), MOUNT, e.directory(), e.name(), e.inode(),
                             e.otherDirectory(), e.otherName()));
                 }

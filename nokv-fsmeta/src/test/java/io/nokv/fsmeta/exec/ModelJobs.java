@@ -36,7 +36,8 @@ record ModelJobs(ModelClient client) {
             return client.shared.clock.monotonicNanos();
         });
         List<Long> alive = client.namespace.sessions(MOUNT).stream().map(Session::id).toList();
-        if (client.shared.sessions.retainAll(alive) && !client.history.commitsOf(call, RowKey.Session.class).isEmpty()) {
+        if (client.shared.sessions.retainAll(alive)
+                && !client.history.commitsOf(call, RowKey.Session.class).isEmpty()) {
             client.shared.seen.add("Expiry of a session");
         }
         call.effect = (state, commit) -> client.history.expire(state, commit, (Long) call.answer);

@@ -108,7 +108,9 @@ public final class RegionStore {
     public RegionRefusal admit(RegionHeader header, byte[] key) {
         RegionDescriptor descriptor = descriptor(header);
         RegionRefusal refusal = admit(header, descriptor);
-        return refusal != null || descriptor.range().contains(key) ? refusal : new RegionRefusal.KeyNotInRegion(key, descriptor);
+        return refusal != null || descriptor.range().contains(key)
+                ? refusal
+                : new RegionRefusal.KeyNotInRegion(key, descriptor);
     }
 
     /** As {@link #admit(RegionHeader, Collection)}, for a request whose keys are trimmed to the region later. */

@@ -55,7 +55,8 @@ public final class PostgresEndpoint implements AutoCloseable {
         this.limits = limits;
         this.scheduler = scheduler;
         requests = new InProgress(scheduler);
-        loops = new MultiThreadIoEventLoopGroup(options.ioThreads(), new LoopThreads("nokv-postgres-io"), NioIoHandler.newFactory());
+        loops = new MultiThreadIoEventLoopGroup(options.ioThreads(), new LoopThreads("nokv-postgres-io"),
+                NioIoHandler.newFactory());
     }
 
     /**
