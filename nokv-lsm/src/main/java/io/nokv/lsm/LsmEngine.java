@@ -38,6 +38,9 @@ import java.util.Set;
  * {@link Background} moves them into tables, and reads merge memtables with a held version of the tables.
  */
 final class LsmEngine implements Engine {
+    /** Each opening begins a segment, and a few writes fill no memtable: an opening that finds this many flushes, so that they go. */
+    private static final int MOST_REPLAYED_SEGMENTS = 8;
+
     private static final String LOCK_FILE = "LOCK";
 
     private final EngineOptions options;
@@ -75,6 +78,9 @@ final class LsmEngine implements Engine {
         this.background = new Background(ports, () -> freeBytes(ports.vfs()), options, shared, opened, snapshots,
                 counters, events, obsolete, obsoleteValues);
         events.opened(opened.state().version().asAdded().size(), opened.replayedEntries());
+        if (log.currentSegment() - opened.mark().firstSegment() >= MOST_REPLAYED_SEGMENTS) {
+            shared.letGoOfLog();
+        }
         background.wake();
     }
 

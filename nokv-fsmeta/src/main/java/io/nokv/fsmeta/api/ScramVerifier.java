@@ -46,6 +46,11 @@ public final class ScramVerifier {
         return of(password, salt.clone(), ITERATIONS);
     }
 
+    /** One that no password matches, though checking one takes as long as ever. */
+    public static ScramVerifier ofNoPassword() {
+        return new ScramVerifier(ITERATIONS, new byte[SALT_BYTES], new byte[KEY_BYTES], new byte[KEY_BYTES]);
+    }
+
     private static ScramVerifier of(String password, byte[] salt, int iterations) {
         byte[] salted = salted(password, salt, iterations);
         byte[] clientKey = hmac(salted, "Client Key".getBytes(StandardCharsets.US_ASCII));

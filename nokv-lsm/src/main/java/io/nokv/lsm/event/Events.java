@@ -1,8 +1,11 @@
 package io.nokv.lsm.event;
 
 import io.nokv.base.port.Clock;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import jdk.jfr.FlightRecorder;
+import jdk.jfr.FlightRecorderListener;
 
 /**
  * Where the parts of an engine report what they do. A span is begun before the work and ended after it; one that is never
@@ -26,6 +29,17 @@ public final class Events {
     private final Timing gets = new Timing();
     private final Timing submits = new Timing();
     private final Timing commits = new Timing();
+
+    static {
+        // Spans that registered themselves would have every process load the recorder's types: a tenth of a second of each start.
+        FlightRecorder.addListener(new FlightRecorderListener() {
+            @Override
+            public void recorderInitialized(FlightRecorder recorder) {
+                List.of(FlushSpan.class, CompactionSpan.class, ValueMoveSpan.class, StallSpan.class, SyncSpan.class)
+                        .forEach(FlightRecorder::register);
+            }
+        });
+    }
 
     public Events(EngineListener listener, Clock clock) {
         this.listener = listener;

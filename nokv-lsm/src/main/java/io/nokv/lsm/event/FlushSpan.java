@@ -5,6 +5,7 @@ import jdk.jfr.DataAmount;
 import jdk.jfr.Event;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
+import jdk.jfr.Registered;
 import jdk.jfr.StackTrace;
 
 /** A flush under way. */
@@ -12,6 +13,7 @@ import jdk.jfr.StackTrace;
 @Label("Flush")
 @Category({"NoKV", "Storage engine"})
 @StackTrace(false)
+@Registered(false)
 public final class FlushSpan extends Event {
     transient long startNanos;
 

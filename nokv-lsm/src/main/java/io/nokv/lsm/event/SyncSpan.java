@@ -5,6 +5,7 @@ import jdk.jfr.DataAmount;
 import jdk.jfr.Event;
 import jdk.jfr.Label;
 import jdk.jfr.Name;
+import jdk.jfr.Registered;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Threshold;
 
@@ -14,6 +15,7 @@ import jdk.jfr.Threshold;
 @Category({"NoKV", "Storage engine"})
 @StackTrace(false)
 @Threshold("1 ms")
+@Registered(false)
 public final class SyncSpan extends Event {
     transient long startNanos;
 

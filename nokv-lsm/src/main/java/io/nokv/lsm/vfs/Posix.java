@@ -1,5 +1,9 @@
 package io.nokv.lsm.vfs;
 
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import java.lang.foreign.Arena;
@@ -8,7 +12,6 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout.PathElement;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.StructLayout;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.util.Locale;
@@ -56,13 +59,8 @@ final class Posix {
     private static final MethodHandle PWRITE;
     private static final MethodHandle FSYNC;
     private static final MethodHandle FDATASYNC;
-    private static final MethodHandle FCNTL;
-    private static final MethodHandle FTRUNCATE;
     private static final MethodHandle LSEEK;
     private static final MethodHandle FLOCK;
-    private static final MethodHandle MMAP;
-    private static final MethodHandle MUNMAP;
-    private static final MethodHandle MKDIR;
     private static final MethodHandle RENAME;
     private static final MethodHandle LINK;
     private static final MethodHandle REMOVE;
@@ -80,25 +78,41 @@ final class Posix {
         EDQUOT = MAC ? 69 : 122;
         EWOULDBLOCK = MAC ? 35 : 11;
         ENOTEMPTY = MAC ? 66 : 39;
-        var i = ValueLayout.JAVA_INT;
-        var l = ValueLayout.JAVA_LONG;
-        var p = ValueLayout.ADDRESS;
+        var i = JAVA_INT;
+        var l = JAVA_LONG;
+        var p = ADDRESS;
         OPEN = call("open", FunctionDescriptor.of(i, p, i, i), Linker.Option.firstVariadicArg(2));
         CLOSE = call("close", FunctionDescriptor.of(i, i));
         PREAD = call("pread", FunctionDescriptor.of(l, i, p, l, l));
         PWRITE = call("pwrite", FunctionDescriptor.of(l, i, p, l, l));
         FSYNC = call("fsync", FunctionDescriptor.of(i, i));
         FDATASYNC = call("fdatasync", FunctionDescriptor.of(i, i));
-        FCNTL = call("fcntl", FunctionDescriptor.of(i, i, i, i), Linker.Option.firstVariadicArg(2));
-        FTRUNCATE = call("ftruncate", FunctionDescriptor.of(i, i, l));
         LSEEK = call("lseek", FunctionDescriptor.of(l, i, l, i));
         FLOCK = call("flock", FunctionDescriptor.of(i, i, i));
-        MMAP = call("mmap", FunctionDescriptor.of(p, p, l, i, i, i, l));
-        MUNMAP = call("munmap", FunctionDescriptor.of(i, p, l));
-        MKDIR = call("mkdir", FunctionDescriptor.of(i, p, i));
         RENAME = call("rename", FunctionDescriptor.of(i, p, p));
         LINK = call("link", FunctionDescriptor.of(i, p, p));
         REMOVE = call("remove", FunctionDescriptor.of(i, p));
+    }
+
+    // Linking a signature takes 10 ms, so the calls that a short process may never make are linked by their first use.
+
+    private static final class FullSync {
+        static final MethodHandle FCNTL = call("fcntl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT),
+                Linker.Option.firstVariadicArg(2));
+    }
+
+    private static final class Truncation {
+        static final MethodHandle FTRUNCATE = call("ftruncate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG));
+    }
+
+    private static final class Mapping {
+        static final MethodHandle MMAP = call("mmap",
+                FunctionDescriptor.of(ADDRESS, ADDRESS, JAVA_LONG, JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG));
+        static final MethodHandle MUNMAP = call("munmap", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_LONG));
+    }
+
+    private static final class NewDirectory {
+        static final MethodHandle MKDIR = call("mkdir", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
     }
 
     private Posix() {}
@@ -128,7 +142,7 @@ final class Posix {
             Arena arena = Arena.ofAuto();
             errno = arena.allocate(CAPTURE);
             buffer = arena.allocate(BYTES, 64);
-            vector = arena.allocate(ValueLayout.JAVA_LONG, 2);
+            vector = arena.allocate(JAVA_LONG, 2);
         }
 
         static Scratch take() {
@@ -230,7 +244,7 @@ final class Posix {
 
     static void makeDirectory(String absolute, String path) {
         named("create directory", path, absolute, null,
-                (errno, name, _) -> (int) MKDIR.invokeExact(errno, name, DIRECTORY_MODE));
+                (errno, name, _) -> (int) NewDirectory.MKDIR.invokeExact(errno, name, DIRECTORY_MODE));
     }
 
     static void rename(String absoluteFrom, String absoluteTo, String path, String to) {
@@ -286,8 +300,8 @@ final class Posix {
     private static final class ReadVector {
         static final MethodHandle PREADV2 = MAC || Linker.nativeLinker().defaultLookup().find("preadv2").isEmpty()
                 ? null
-                : call("preadv2", FunctionDescriptor.of(ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT,
-                        ValueLayout.ADDRESS, ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG, ValueLayout.JAVA_INT));
+                : call("preadv2", FunctionDescriptor.of(JAVA_LONG, JAVA_INT,
+                        ADDRESS, JAVA_INT, JAVA_LONG, JAVA_INT));
     }
 
     /**
@@ -298,8 +312,8 @@ final class Posix {
         if (ReadVector.PREADV2 == null) {
             return 0;
         }
-        s.vector.setAtIndex(ValueLayout.JAVA_LONG, 0, s.buffer.address());
-        s.vector.setAtIndex(ValueLayout.JAVA_LONG, 1, count);
+        s.vector.setAtIndex(JAVA_LONG, 0, s.buffer.address());
+        s.vector.setAtIndex(JAVA_LONG, 1, count);
         try {
             long result = (long) ReadVector.PREADV2.invokeExact(s.errno, fd, s.vector, 1, offset, READ_NO_WAIT);
             return (int) Math.max(0, result);
@@ -334,7 +348,7 @@ final class Posix {
     static void syncData(int fd, String path) {
         try (Scratch s = Scratch.take()) {
             check(s, "sync", path, () -> MAC
-                    ? (int) FCNTL.invokeExact(s.errno, fd, MAC_FULL_SYNC, 0)
+                    ? (int) FullSync.FCNTL.invokeExact(s.errno, fd, MAC_FULL_SYNC, 0)
                     : (int) FDATASYNC.invokeExact(s.errno, fd));
         }
     }
@@ -348,7 +362,7 @@ final class Posix {
 
     static void truncate(int fd, String path, long size) {
         try (Scratch s = Scratch.take()) {
-            check(s, "truncate to " + size, path, () -> (int) FTRUNCATE.invokeExact(s.errno, fd, size));
+            check(s, "truncate to " + size, path, () -> (int) Truncation.FTRUNCATE.invokeExact(s.errno, fd, size));
         }
     }
 
@@ -369,7 +383,7 @@ final class Posix {
     @SuppressWarnings("restricted")
     static MemorySegment map(int fd, String path, long offset, long length, Arena arena) {
         try (Scratch s = Scratch.take()) {
-            MemorySegment mapped = (MemorySegment) MMAP.invokeExact(s.errno, MemorySegment.NULL, length, PROTECT_READ,
+            MemorySegment mapped = (MemorySegment) Mapping.MMAP.invokeExact(s.errno, MemorySegment.NULL, length, PROTECT_READ,
                     MAP_SHARED, fd, offset);
             if (mapped.address() == -1) {
                 throw failure("map at " + offset, path, s.code());
@@ -385,7 +399,7 @@ final class Posix {
     private static void unmap(MemorySegment mapped) {
         try (Scratch s = Scratch.take()) {
             check(s, "unmap", "mapping",
-                    () -> (int) MUNMAP.invokeExact(s.errno, mapped, mapped.byteSize()));
+                    () -> (int) Mapping.MUNMAP.invokeExact(s.errno, mapped, mapped.byteSize()));
         }
     }
 }

@@ -59,6 +59,19 @@ final class LogFormat {
         return read(bytes, segment, at, at);
     }
 
+    /** The first place from {@code from} on at which a record of the segment may begin; the length of {@code bytes} when there is none. */
+    static int nextCandidate(byte[] bytes, long segment, int from) {
+        byte last = (byte) magic(segment);
+        int at = from;
+        while (at + HEADER_BYTES <= bytes.length) {
+            if (bytes[at + Integer.BYTES - 1] == last) {
+                return at;
+            }
+            at += ALIGNMENT;
+        }
+        return bytes.length;
+    }
+
     /** The record at {@code at} of {@code bytes}, which stands at {@code offset} of its segment; null as above. */
     static Frame read(byte[] bytes, long segment, long offset, int at) {
         if (bytes.length - at < HEADER_BYTES) {

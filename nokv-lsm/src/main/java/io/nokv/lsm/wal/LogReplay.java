@@ -201,7 +201,8 @@ final class LogReplay {
 
     /** CORRUPTION when a readable record behind {@code end} says that the log was synced beyond {@code end}. */
     private void refuseSyncedRecordsAfter(long segment, byte[] bytes, int end) {
-        for (int at = end; at < bytes.length; at += LogFormat.ALIGNMENT) {
+        int at = LogFormat.nextCandidate(bytes, segment, end);
+        for (; at < bytes.length; at = LogFormat.nextCandidate(bytes, segment, at + LogFormat.ALIGNMENT)) {
             LogFormat.Frame frame = LogFormat.read(bytes, segment, at);
             if (frame != null && frame.syncedTo() > end) {
                 throw NokvException.corruption(files.segment(segment), end,

@@ -36,7 +36,7 @@ public final class Logins implements Authenticator {
     private final Users users;
     private final SecureRandom random = new SecureRandom();
     private final byte[] secret = new byte[SECRET_BYTES];
-    private final ScramVerifier nobody;
+    private final ScramVerifier nobody = ScramVerifier.ofNoPassword();
     /** One password at a time is computed, so that guessing takes one core at most. */
     private final ReentrantLock computing = new ReentrantLock();
     /** By a keyed hash of the header, so that no password stays in memory. */
@@ -47,7 +47,6 @@ public final class Logins implements Authenticator {
         this.access = access;
         this.users = users;
         random.nextBytes(secret);
-        nobody = ScramVerifier.of(hash("nobody"), new byte[ScramVerifier.SALT_BYTES]);
     }
 
     private static NamespaceException refused(String why) {

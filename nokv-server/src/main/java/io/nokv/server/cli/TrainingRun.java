@@ -5,6 +5,7 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cluster.ClusterNode;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.log.ProcessLog;
 import io.nokv.server.standalone.StandaloneServer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
 
 /**
  * A run that does a bit of everything in a temporary directory, so that the launcher's ahead-of-time cache holds the
- * classes, and the profiles, that commands use.
+ * classes that commands use.
  */
 public final class TrainingRun {
     private static final int NODES = 3;
@@ -33,6 +34,8 @@ public final class TrainingRun {
     public static void main(String[] arguments) throws IOException {
         Path directory = Files.createTempDirectory("nokv-training");
         try {
+            ProcessLog.install(System.err);
+            Terminal.ofProcess();
             Path source = Files.createDirectories(directory.resolve("source"));
             Files.createDirectories(source.resolve("doc/a"));
             Files.writeString(source.resolve("doc/a/file"), "x");

@@ -1,22 +1,16 @@
 package io.nokv.server.config;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
-import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MapperFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.LongNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -40,14 +34,6 @@ public final class ConfigLayers {
     private static final long MAX_BYTES = 1 << 20;
     private static final String QUOTAS_BY_NAME = "users.byName";
 
-    private static final JsonMapper JSON = JsonMapper
-            .builder(JsonFactory.builder()
-                    .streamReadConstraints(StreamReadConstraints.builder().maxNestingDepth(20).build()).build())
-            .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
-            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
-                    DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY)
-            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT).disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
-            .build();
 
     /**
      * @param origin of what kind its place is
@@ -69,7 +55,7 @@ public final class ConfigLayers {
                 problems.add(file + ": larger than " + MAX_BYTES + " bytes");
                 return this;
             }
-            try (JsonParser parser = JSON.createParser(Files.readAllBytes(file))) {
+            try (JsonParser parser = ConfigJson.mapper().createParser(Files.readAllBytes(file))) {
                 JsonToken first = parser.nextToken();
                 if (first == JsonToken.START_OBJECT) {
                     section(parser, "", file, origin);
@@ -111,7 +97,7 @@ public final class ConfigLayers {
                 problems.add(place + "Duplicate field \"" + field + "\"");
                 parser.skipChildren();
             } else if (!Schema.isSection(field)) {
-                take(field, JSON.readTree(parser), origin, place);
+                take(field, ConfigJson.mapper().readTree(parser), origin, place);
             } else if (parser.currentToken() == JsonToken.START_OBJECT) {
                 sectionPlaces.put(field, place);
                 section(parser, field + ".", file, origin);
@@ -156,9 +142,9 @@ public final class ConfigLayers {
         JsonNode value = TextNode.valueOf(text);
         try {
             if (type == List.class) {
-                value = JSON.valueToTree(List.of(text.split(",")));
+                value = ConfigJson.mapper().valueToTree(List.of(text.split(",")));
             } else if (type == Boolean.class || type == Map.class) {
-                value = JSON.readTree(text);
+                value = ConfigJson.mapper().readTree(text);
             } else if (Schema.bounds(field) != null && Schema.bounds(field).parse(text) != null) {
                 value = LongNode.valueOf(Schema.bounds(field).parse(text));
             }
@@ -182,7 +168,7 @@ public final class ConfigLayers {
             } else if (field.equals(QUOTAS_BY_NAME)) {
                 taken = quotasByName(value);
             } else {
-                JSON.readerFor(JSON.constructType(declared.getGenericType())).readValue(value);
+                ConfigJson.value(value, declared);
             }
             values.put(field, new Given(taken, origin, place));
         } catch (ConfigException e) {
@@ -200,7 +186,7 @@ public final class ConfigLayers {
             throw new ConfigException("field \"" + QUOTAS_BY_NAME
                     + "\" must be an object with an object for each user: {\"ada\": {\"maxConnections\": 5}}");
         }
-        ObjectNode checked = JSON.createObjectNode();
+        ObjectNode checked = JsonNodeFactory.instance.objectNode();
         users.properties().forEach(user -> user.getValue().properties().forEach(quota -> {
             String field = QUOTAS_BY_NAME + "." + user.getKey() + "." + quota.getKey();
             Bounds ofAll = Schema.bounds("users." + quota.getKey());
@@ -262,13 +248,13 @@ public final class ConfigLayers {
 
     private <T> T build(JsonNode tree, Class<T> type, String section, List<String> into) {
         try {
-            return JSON.treeToValue(tree.isMissingNode() ? NullNode.instance : tree, type);
-        } catch (JsonMappingException e) {
+            return tree.isMissingNode() ? null : ConfigJson.section(tree, type);
+        } catch (JsonMappingException | InvocationTargetException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             String field = cause.getMessage().replaceAll("(?s)^[^\"]*\"([^\"]*)\".*", "$1");
             into.add(place(field, section) + cause.getMessage());
             return null;
-        } catch (JsonProcessingException e) {
+        } catch (IOException e) {
             throw new AssertionError("what was checked field by field can be read", e);
         }
     }
@@ -285,7 +271,7 @@ public final class ConfigLayers {
     }
 
     private ObjectNode tree() {
-        ObjectNode root = JSON.createObjectNode();
+        ObjectNode root = JsonNodeFactory.instance.objectNode();
         values.forEach((field, given) -> {
             int dot = field.indexOf('.');
             ObjectNode section = dot < 0 ? root : root.withObjectProperty(field.substring(0, dot));
@@ -323,11 +309,11 @@ public final class ConfigLayers {
 
     /** Every field as a server would have it. ConfigException as {@link #config}. */
     public List<Shown> show() {
-        JsonNode effective = JSON.valueToTree(config());
+        JsonNode effective = ConfigJson.mapper().valueToTree(config());
         return Schema.values().stream().map(field -> {
             JsonNode value = effective.at("/" + field.replace('.', '/'));
             Bounds bounds = Schema.bounds(field);
-            return new Shown(field, JSON.convertValue(value, Object.class),
+            return new Shown(field, ConfigJson.mapper().convertValue(value, Object.class),
                     value.isNull()
                             ? ""
                             : bounds == null

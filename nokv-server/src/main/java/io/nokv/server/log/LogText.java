@@ -16,10 +16,14 @@ import java.util.regex.Pattern;
 
 /** Records of the log as text. */
 final class LogText {
-    private static final JsonMapper JSON = JsonMapper.builder().build();
     private static final SimpleFormatter MESSAGES = new SimpleFormatter();
     /** How messages name what the client was told. */
     private static final Pattern INCIDENT = Pattern.compile("^incident ([0-9a-zA-Z]+): ");
+
+    /** Made for the first record in JSON: it takes a twentieth of a start. */
+    private static final class Json {
+        static final JsonMapper MAPPER = JsonMapper.builder().build();
+    }
 
     private LogText() {}
 
@@ -58,7 +62,7 @@ final class LogText {
         }
         fields.put("ecs.version", "8.11.0");
         try {
-            return JSON.writeValueAsString(fields) + "\n";
+            return Json.MAPPER.writeValueAsString(fields) + "\n";
         } catch (JsonProcessingException e) {
             throw new AssertionError("texts and numbers have a JSON form", e);
         }
