@@ -22,7 +22,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,6 +35,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -75,13 +78,21 @@ public final class Beside implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "5", description = "Per measurement (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
-    @Option(names = "--warm-up", defaultValue = "2", description = "Seconds of each call before the first measurement (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--warm-up", defaultValue = "2", description = "Seconds of each call before the first measurement, alone and beside each load (default: ${DEFAULT-VALUE}).")
     private int warmUp;
+
+    @Option(names = "--rounds", defaultValue = "1", description = "How often all numbers of statements are measured in turn; the calls of all rounds count together (default: ${DEFAULT-VALUE}).")
+    private int rounds;
+
+    @Option(names = "--keep", description = "Ends without removing the tree.")
+    private boolean keep;
 
     @Option(names = "--heap", defaultValue = "1g", description = "Of the server (default: ${DEFAULT-VALUE}).")
     private String heap;
 
     private Map<String, String> addresses;
+
+    private record Cell(int statements, String call) {}
 
     /** Something that one client asks again and again. */
     private interface Call {
@@ -133,7 +144,7 @@ public final class Beside implements Callable<Integer> {
         try (Connection connection = connect();
                 PreparedStatement point = connection.prepareStatement(
                         "SELECT inode, size FROM entries WHERE mount = ? AND parent = ? AND name = ?")) {
-            Map<String, Call> calls = new java.util.LinkedHashMap<>();
+            Map<String, Call> calls = new LinkedHashMap<>();
             calls.put("create (gRPC)", _ -> namespace.apply(new Mutation.Create(MOUNT, scratch,
                     FileName.of("new-" + created.getAndIncrement()), NewInode.file(0644)), null));
             calls.put("point SELECT (JDBC)", number -> {
@@ -152,20 +163,42 @@ public final class Beside implements Callable<Integer> {
                 }
             });
             calls.put("GET /healthz", _ -> health());
-            for (Call call : calls.values()) {
-                loop(call, warmUp * 1_000_000_000L);
-            }
+            warmUp(calls);
             System.out.println("| others run | statements | call | per second | median | p99 | longest |");
             System.out.println("|---|---|---|---|---|---|---|");
             for (Load load : loads) {
-                for (int count : counts) {
-                    try (Others _ = new Others(load, count)) {
-                        report(load.name().toLowerCase(Locale.ROOT), count, calls);
+                measure(load, calls);
+            }
+            if (!keep) {
+                reclaim(server, namespace, calls, created);
+            }
+        }
+    }
+
+    private void warmUp(Map<String, Call> calls) throws Exception {
+        for (Call call : calls.values()) {
+            loop(call, warmUp * 1_000_000_000L);
+        }
+    }
+
+    private void measure(Load load, Map<String, Call> calls) throws Exception {
+        // The compiler has normal priority: while it works on the long statement, the calls would measure the compiler.
+        try (Others _ = new Others(load, Collections.max(counts))) {
+            warmUp(calls);
+        }
+        Map<Cell, LongStream.Builder> nanos = new LinkedHashMap<>();
+        for (int round = 0; round < rounds; round++) {
+            for (int count : counts) {
+                try (Others _ = new Others(load, count)) {
+                    for (Map.Entry<String, Call> call : calls.entrySet()) {
+                        Arrays.stream(loop(call.getValue(), seconds * 1_000_000_000L)).forEach(
+                                nanos.computeIfAbsent(new Cell(count, call.getKey()), _ -> LongStream.builder()));
                     }
                 }
             }
-            reclaim(server, namespace, calls, created);
         }
+        nanos.forEach((cell, taken) -> report(load.name().toLowerCase(Locale.ROOT), cell.statements, cell.call,
+                taken.build().sorted().toArray()));
     }
 
     /** Removes all entries for good, and calls while the server gives back their space. */

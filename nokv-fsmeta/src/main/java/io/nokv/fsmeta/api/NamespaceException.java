@@ -19,8 +19,17 @@ public final class NamespaceException extends RuntimeException {
 
     /** @param cause what lies below, or null */
     public NamespaceException(Reason reason, String message, Throwable cause) {
-        super(message, cause, true, cause != null || reason.isFailure() || !WaitFree.isHere());
+        this(reason, message, cause, cause != null || reason.isFailure() || !WaitFree.isHere());
+    }
+
+    private NamespaceException(Reason reason, String message, Throwable cause, boolean stackTrace) {
+        super(message, cause, true, stackTrace);
         this.reason = Objects.requireNonNull(reason, "reason");
+    }
+
+    /** NOT_FOUND as a server's answer to a read. It has no stack trace: a file system asks for missing names all the time. */
+    public static NamespaceException notFound(String message) {
+        return new NamespaceException(Reason.NOT_FOUND, message, null, false);
     }
 
     public Reason reason() {

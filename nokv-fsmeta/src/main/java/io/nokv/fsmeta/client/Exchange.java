@@ -252,7 +252,9 @@ final class Exchange<Q, R> {
     @SuppressWarnings("unchecked")
     private R value() {
         if (outcome instanceof Refusal(Reason reason, String message)) {
-            throw new NamespaceException(reason, message);
+            throw reason == Reason.NOT_FOUND && !changes()
+                    ? NamespaceException.notFound(message)
+                    : new NamespaceException(reason, message);
         }
         return (R) outcome;
     }

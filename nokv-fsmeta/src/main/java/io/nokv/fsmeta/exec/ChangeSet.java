@@ -15,6 +15,7 @@ import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.watch.Announcement;
 import io.nokv.fsmeta.watch.FeedEvent;
 import io.nokv.fsmeta.watch.FeedEvents;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class ChangeSet {
     final long nowNs;
     final UsageChanges usage = new UsageChanges();
     private final Map<String, MountChanges> mounts = new LinkedHashMap<>();
-    private final List<FeedEvent> events = new ArrayList<>();
+    private final List<Announcement> events = new ArrayList<>();
     private final List<Numbered> numbered = new ArrayList<>();
     private boolean reclaiming;
     private boolean removesSubtree;
@@ -166,6 +167,11 @@ final class ChangeSet {
         }
     }
 
+    /** None of them is a removal. */
+    void events(Announcement.Encoded encoded) {
+        events.add(encoded);
+    }
+
     /** Whether the trash of a mount was changed or a directory moved; also when that was rolled back. */
     boolean movesWithin(String mount) {
         MountChanges changed = mounts.get(mount);
@@ -264,7 +270,8 @@ final class ChangeSet {
     /** Commits, with the events for the watchers. */
     CommitOutcome commit() {
         if (mayBeToldEarly || !events.isEmpty()) {
-            txn.annotate(FeedEvents.encode(events), Math.max(1, events.size()));
+            byte[] annotation = FeedEvents.encode(events);
+            txn.annotate(annotation, Math.max(1, FeedEvents.count(annotation)));
         }
         // In one order for all, so that no two commits wait for each other.
         List<MountChanges> changed = new ArrayList<>(mounts.values());

@@ -1,6 +1,11 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.fsmeta.api.WatchEvent;
+import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.watch.Announcement;
+import io.nokv.fsmeta.watch.FeedEvent;
+import io.nokv.fsmeta.watch.FeedEvents;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -19,31 +24,51 @@ final class FirstNames {
     private static final Comparator<RowKey.LinkName> KEY_ORDER = Comparator.comparingLong(RowKey.LinkName::parent)
             .thenComparing(RowKey.LinkName::name);
 
-    private record File(long mount, long inode) {}
+    private record File(long mount, String mountName, long inode) {}
 
-    private record Known(long version, List<RowKey.LinkName> names) {}
+    /** @param events of a change at all of the names; null until a link needs them */
+    private record Known(long version, List<RowKey.LinkName> names, Announcement.Encoded events) {}
 
     private final Map<File, Known> files = new ConcurrentHashMap<>();
 
     /**
-     * Those of a file that has just got {@code added} in the transaction of {@code m}.
+     * Tells of a change at those of a file that has just got {@code added} in the transaction of {@code m}.
      *
      * @param version of the inode's row before; 0 when the transaction had written it
      */
-    List<RowKey.LinkName> with(MountChanges m, long version, RowKey.LinkName added) {
-        File file = new File(m.mount, added.inode());
+    void tell(MountChanges m, long version, RowKey.LinkName added) {
+        File file = new File(m.mount, m.reads.mountName, added.inode());
         Known known = files.get(file);
-        List<RowKey.LinkName> names = known != null && known.version == version
+        boolean holds = known != null && known.version == version;
+        if (holds && known.names.size() == Limits.MAX_NAMES_TOLD
+                && KEY_ORDER.compare(added, known.names.getLast()) > 0) {
+            Announcement.Encoded events = known.events != null ? known.events : encoded(file, known.names);
+            m.changes.events(events);
+            keep(m, file, known.names, events);
+            return;
+        }
+        List<RowKey.LinkName> names = holds
                 ? inserted(known.names, added)
                 : m.reads.linkNames(added.inode(), Limits.MAX_NAMES_TOLD);
+        Removal.changedAt(m, names, added.parent(), added.name());
         if (names.size() >= MANY) {
-            m.changes.whenCommittedAsItIs(committed -> {
-                if (files.put(file, new Known(committed, names)) == null && files.size() > MOST_FILES) {
-                    files.clear();
-                }
-            });
+            keep(m, file, names, null);
         }
-        return names;
+    }
+
+    private void keep(MountChanges m, File file, List<RowKey.LinkName> names, Announcement.Encoded events) {
+        m.changes.whenCommittedAsItIs(committed -> {
+            if (files.put(file, new Known(committed, names, events)) == null && files.size() > MOST_FILES) {
+                files.clear();
+            }
+        });
+    }
+
+    private static Announcement.Encoded encoded(File file, List<RowKey.LinkName> names) {
+        return FeedEvents.prepare(names.stream().filter(name -> name.parent() != Inodes.ORPHANS)
+                .map(name -> new FeedEvent(WatchEvent.Kind.CHANGED, file.mount, file.mountName, name.parent(),
+                        name.name(), file.inode, 0, null))
+                .toList());
     }
 
     private static List<RowKey.LinkName> inserted(List<RowKey.LinkName> names, RowKey.LinkName added) {

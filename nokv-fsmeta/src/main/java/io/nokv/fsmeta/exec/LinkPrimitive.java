@@ -53,8 +53,8 @@ final class LinkPrimitive {
         m.txn.insert(Keys.linkName(m.mount, l.inode(), l.parent(), l.name()), LinkNameRecord.encode());
         new Effects(m).entries(l.parent(), 1, false).write();
         m.event(WatchEvent.Kind.LINKED, l.parent(), l.name(), l.inode());
-        Removal.changedAt(m, m.changes.core.firstNames.with(m, found.version(),
-                new RowKey.LinkName(m.mount, l.inode(), l.parent(), l.name())), l.parent(), l.name());
+        m.changes.core.firstNames.tell(m, found.version(),
+                new RowKey.LinkName(m.mount, l.inode(), l.parent(), l.name()));
         return new MutationResult(0, new Entry(l.parent(), l.name(),
                 NamespaceReads.fileAttributes(l.inode(), body, after.links(), 0)), null, false);
     }

@@ -11,7 +11,12 @@ import io.nokv.fsmeta.api.WatchEvent;
  * @param otherName null unless it is a rename
  */
 public record FeedEvent(WatchEvent.Kind kind, long mount, String mountName, long directory, FileName name, long inode,
-        long otherDirectory, FileName otherName) {
+        long otherDirectory, FileName otherName) implements Announcement {
+    @Override
+    public int count() {
+        return 1;
+    }
+
     WatchEvent at(long cursor, long version) {
         return new WatchEvent(cursor, version, kind, mountName, directory, name, inode, otherDirectory, otherName);
     }

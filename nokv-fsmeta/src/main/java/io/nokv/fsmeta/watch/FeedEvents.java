@@ -19,15 +19,39 @@ import java.util.function.LongPredicate;
 public final class FeedEvents {
     private static final int VERSION = 1;
     private static final int MOST_EVENTS = 10_000_000;
+    /** Of an event. */
+    private static final int USUAL_BYTES = 48;
 
     private FeedEvents() {}
 
-    public static byte[] encode(List<FeedEvent> events) {
-        ByteWriter out = new ByteWriter(32 + 48 * events.size());
-        out.u8(VERSION).varint(events.size());
+    public static byte[] encode(List<? extends Announcement> told) {
+        int count = 0;
+        int bytes = 0;
+        for (Announcement each : told) {
+            count += each.count();
+            bytes += each instanceof Announcement.Encoded encoded ? encoded.bytes().length : USUAL_BYTES;
+        }
+        ByteWriter out = new ByteWriter(USUAL_BYTES + bytes);
+        out.u8(VERSION).varint(count);
+        write(out, told);
+        return out.toBytes();
+    }
+
+    /** For {@link #encode}, which then only copies them. */
+    public static Announcement.Encoded prepare(List<FeedEvent> events) {
+        ByteWriter out = new ByteWriter(USUAL_BYTES * (events.size() + 1));
+        write(out, events);
+        return new Announcement.Encoded(events.size(), out.toBytes());
+    }
+
+    private static void write(ByteWriter out, List<? extends Announcement> told) {
         String mountName = null;
         byte[] mountBytes = null;
-        for (FeedEvent e : events) {
+        for (Announcement each : told) {
+            if (!(each instanceof FeedEvent e)) {
+                out.raw(((Announcement.Encoded) each).bytes());
+                continue;
+            }
             if (!e.mountName().equals(mountName)) {
                 mountName = e.mountName();
                 mountBytes = mountName.getBytes(StandardCharsets.UTF_8);
@@ -37,7 +61,6 @@ public final class FeedEvents {
             out.varint(e.inode()).varint(e.otherDirectory());
             name(out, e.otherName());
         }
-        return out.toBytes();
     }
 
     private static void name(ByteWriter out, FileName name) {
@@ -49,7 +72,7 @@ public final class FeedEvents {
     }
 
     /** How many events {@link #encode} wrote. */
-    static int count(byte[] annotation) {
+    public static int count(byte[] annotation) {
         ByteReader in = new ByteReader(annotation);
         header(in);
         return in.varint(MOST_EVENTS);
