@@ -38,6 +38,9 @@ public final class EntryBlock {
         }
     }
 
+    /** Values of a field, both ends included. */
+    public record Interval(Field field, long low, long high) {}
+
     /** Enough for most names; it grows. */
     private static final int NAME_BYTES = 24;
 

@@ -135,13 +135,15 @@ public interface NamespaceView extends AutoCloseable {
      * Entry bounds; {@code fromName}/{@code toName} null mean the start of that parent. {@code toParent} 0: no end. Upper bounds are exclusive.
      *
      * @param wantedFrom with {@code wantedTo}: a scan may leave out the names of each directory that are not between these; null: no bound
+     * @param wantedNumbers of an entry outside of them a block may have any values but for its name, its parent and that field; null: all are
+     *        wanted
      */
     record EntryRange(long fromParent, FileName fromName, long toParent, FileName toName, FileName wantedFrom,
-            FileName wantedTo) {
+            FileName wantedTo, EntryBlock.Interval wantedNumbers) {
         public static final EntryRange ALL = new EntryRange(0, null, 0, null);
 
         public EntryRange(long fromParent, FileName fromName, long toParent, FileName toName) {
-            this(fromParent, fromName, toParent, toName, null, null);
+            this(fromParent, fromName, toParent, toName, null, null, null);
         }
 
         /** All entries of one directory. */

@@ -42,6 +42,8 @@ final class BlockScan implements Rows<EntryBlock> {
     private final byte[] wantedTo;
     /** How many wanted names the scan has met in a row: it takes no more at once, as their end may be near. */
     private int streak;
+    /** Null when all entries are decoded. */
+    private final DentrySieve sieve;
     private ScanMemory memory;
     private EntryBlock block;
     /** Columns of the block; one that it does not have leads nowhere. */
@@ -83,6 +85,7 @@ final class BlockScan implements Rows<EntryBlock> {
         if (wantedFrom != null) {
             scan.landAt(wantedFrom);
         }
+        this.sieve = DentrySieve.of(range.wantedNumbers(), fields);
         this.values = fields.size() > 1 || !fields.contains(Field.PARENT);
         this.owners = fields.stream().anyMatch(OWNERS::contains);
         this.times = fields.stream().anyMatch(TIMES::contains);
@@ -156,9 +159,15 @@ final class BlockScan implements Rows<EntryBlock> {
             scan.take(rows);
             int first = block.count();
             block.addAll(rows);
-            for (int i = 0; i < rows.count(); i++) {
-                value.set(rows.values(), rows.valueFrom()[i], rows.valueTo()[i]);
-                read(first + i, parent, rows.versions()[i]);
+            if (sieve != null && sieve.sift(rows, block, first)) {
+                Arrays.fill(parents, first, block.count(), parent);
+                for (int k = 0; k < sieve.count(); k++) {
+                    readRow(sieve.place(k), first, parent);
+                }
+            } else {
+                for (int i = 0; i < rows.count(); i++) {
+                    readRow(i, first, parent);
+                }
             }
         }
         if (!further.isEmpty()) {
@@ -169,6 +178,12 @@ final class BlockScan implements Rows<EntryBlock> {
             further.clear();
             places.clear();
         }
+    }
+
+    /** @param first where the block has the first of {@link #rows} */
+    private void readRow(int row, int first, long parent) {
+        value.set(rows.values(), rows.valueFrom()[row], rows.valueTo()[row]);
+        read(first + row, parent, rows.versions()[row]);
     }
 
     /** Has the scan skip to the next names that are wanted, unless the present one is. */

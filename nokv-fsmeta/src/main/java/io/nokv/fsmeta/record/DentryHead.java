@@ -13,6 +13,7 @@ public final class DentryHead {
     private static final int TYPE_MASK = 7;
     private static final int HIGHEST_TYPE = FileType.values().length;
 
+    private static final int FILE = FileType.FILE.code();
     /** A header and flags: the attributes are here, and the number is one of the directory's. */
     private static final long MOST_COMMON = ValueHeader.MAGIC | RowKind.DENTRY.letter() << 8 | ValueHeader.VERSION << 16
             | (long) DentryRecord.LOCAL_NUMBER << 24;
@@ -131,6 +132,44 @@ public final class DentryHead {
         return !broken;
     }
 
+    /** The size of the dentry of a common file, by far sooner than by {@link #read}; negative for other dentries. */
+    public static long size(byte[] array, int from, int to) {
+        int at = ownerAt(array, from, to);
+        if (at < 0) {
+            return -1;
+        }
+        int length = VarintWord.lengthOfThree(VarintWord.at(array, at));
+        at += length;
+        if (length > VarintWord.BYTES || at >= to) {
+            return -1;
+        }
+        long word = VarintWord.at(array, at);
+        length = VarintWord.length(word);
+        return length > VarintWord.BYTES || at + length > to ? -1 : VarintWord.value(word, length);
+    }
+
+    /** As {@link #size(byte[], int, int)}: with {@code behind} 0 the mode, 1 the user, 2 the group. */
+    public static long modeOrOwner(byte[] array, int from, int to, int behind) {
+        int at = ownerAt(array, from, to);
+        if (at < 0) {
+            return -1;
+        }
+        long word = VarintWord.at(array, at);
+        int length = VarintWord.lengthOfThree(word);
+        return length > VarintWord.BYTES || at + length > to ? -1 : inWord(word, behind);
+    }
+
+    /** Where mode, user and group of a common file begin; else negative. */
+    private static int ownerAt(byte[] array, int from, int to) {
+        if (to - from < HEADER + 2 || to + VarintWord.BYTES > array.length
+                || (VarintWord.at(array, from) & MOST_COMMON_MASK) != MOST_COMMON) {
+            return -1;
+        }
+        int length = VarintWord.length(VarintWord.at(array, from + HEADER + 1));
+        int type = from + HEADER + 1 + length;
+        return length < VarintWord.BYTES && type + 1 < to && array[type] == FILE ? type + 1 : -1;
+    }
+
     private void body(boolean times) {
         isInWord = false;
         mode = varint();
@@ -196,7 +235,7 @@ public final class DentryHead {
         }
     }
 
-    private long inWord(int behind) {
+    private static long inWord(long modeAndOwner, int behind) {
         long word = modeAndOwner;
         for (int i = 0; i < behind; i++) {
             word >>>= 8 * VarintWord.length(word);
@@ -222,15 +261,15 @@ public final class DentryHead {
     }
 
     public long mode() {
-        return isInWord ? inWord(0) : mode;
+        return isInWord ? inWord(modeAndOwner, 0) : mode;
     }
 
     public long uid() {
-        return isInWord ? inWord(1) : uid;
+        return isInWord ? inWord(modeAndOwner, 1) : uid;
     }
 
     public long gid() {
-        return isInWord ? inWord(2) : gid;
+        return isInWord ? inWord(modeAndOwner, 2) : gid;
     }
 
     public long size() {

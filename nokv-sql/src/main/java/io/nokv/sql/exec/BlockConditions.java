@@ -28,6 +28,11 @@ public final class BlockConditions {
             return left;
         }
 
+        /** Outside of which it never holds; null when there is none. */
+        default EntryBlock.Interval interval() {
+            return null;
+        }
+
         /** What the block must have. */
         default Set<Field> needed() {
             return EnumSet.noneOf(Field.class);
@@ -80,6 +85,14 @@ public final class BlockConditions {
                     left += numbers[place] >= low && numbers[place] <= high ? 1 : 0;
                 }
                 return left;
+            }
+
+            @Override
+            public EntryBlock.Interval interval() {
+                return lows.length == 0 || field == Field.TYPE
+                        ? null
+                        : new EntryBlock.Interval(field, Arrays.stream(lows).min().orElseThrow(),
+                                Arrays.stream(highs).max().orElseThrow());
             }
 
             @Override
