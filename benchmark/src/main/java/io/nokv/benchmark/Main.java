@@ -7,6 +7,7 @@ import io.nokv.benchmark.jmh.JmhBenchmark;
 import io.nokv.benchmark.namespace.Beside;
 import io.nokv.benchmark.namespace.Features;
 import io.nokv.benchmark.namespace.NamespaceBenchmark;
+import io.nokv.benchmark.namespace.Start;
 import io.nokv.benchmark.raft.RaftBenchmark;
 import io.nokv.benchmark.sql.ImportBenchmark;
 import io.nokv.benchmark.sql.SqlBenchmark;
@@ -19,7 +20,8 @@ import picocli.CommandLine.Command;
         BulkFetch.class, ClusterBenchmark.class,
         EngineBenchmark.class, ImportBenchmark.class, JmhBenchmark.class,
         RaftBenchmark.class,
-        SqlBenchmark.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
+        SqlBenchmark.class,
+        Start.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
 public final class Main {
     private Main() {}
 

@@ -42,6 +42,10 @@ final class ChildProcess implements AutoCloseable {
         throw new IOException(command + " ended before it was ready: " + child.heard);
     }
 
+    long pid() {
+        return process.pid();
+    }
+
     /** Of all cores together, so far. */
     Duration processorTime() {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);

@@ -383,7 +383,8 @@ final class Posix {
     @SuppressWarnings("restricted")
     static MemorySegment map(int fd, String path, long offset, long length, Arena arena) {
         try (Scratch s = Scratch.take()) {
-            MemorySegment mapped = (MemorySegment) Mapping.MMAP.invokeExact(s.errno, MemorySegment.NULL, length, PROTECT_READ,
+            MemorySegment mapped = (MemorySegment) Mapping.MMAP.invokeExact(s.errno, MemorySegment.NULL, length,
+                    PROTECT_READ,
                     MAP_SHARED, fd, offset);
             if (mapped.address() == -1) {
                 throw failure("map at " + offset, path, s.code());

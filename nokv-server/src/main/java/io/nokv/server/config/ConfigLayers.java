@@ -34,7 +34,6 @@ public final class ConfigLayers {
     private static final long MAX_BYTES = 1 << 20;
     private static final String QUOTAS_BY_NAME = "users.byName";
 
-
     /**
      * @param origin of what kind its place is
      * @param place where exactly it stands, with what to call it in a sentence

@@ -197,7 +197,8 @@ final class EntrySource implements Source {
         KeyRanges.Names name = names.get(nameAt);
         long afterParent = range.to() == Long.MAX_VALUE ? 0 : range.to() + 1;
         scan = view.scanBlocks(mount, new EntryRange(range.from(), name.from(),
-                name.to() == null ? afterParent : range.to(), name.to(), wanted.from(), wanted.to(), wantedNumbers()), needed);
+                name.to() == null ? afterParent : range.to(), name.to(), wanted.from(), wanted.to(), wantedNumbers()),
+                needed);
         take();
         if (++nameAt == names.size()) {
             nameAt = 0;
