@@ -5,9 +5,11 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.route.LocalRouteTable;
+import io.nokv.control.time.ChangeMarks;
 import io.nokv.control.time.Horizon;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampOracle;
+import io.nokv.control.time.Topics;
 import io.nokv.kv.client.BackgroundWork;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.Committer;
@@ -35,6 +37,7 @@ import io.nokv.kv.store.KvStore;
 import io.nokv.kv.store.LatchTable;
 import io.nokv.kv.store.LockIndex;
 import io.nokv.kv.store.SharedParts;
+import io.nokv.kv.store.WriteSet;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
@@ -329,7 +332,7 @@ public final class LocalKv implements TransactionalStore {
      * @param annotation for the commit listeners and the change log, or null
      */
     public CommitAnswer commit(Timestamp readTs, List<Mutation> mutations, Annotation annotation) {
-        return commit(readTs, mutations, annotation, null);
+        return commit(new WriteSet(readTs, mutations, annotation, Topics.NONE), null);
     }
 
     /**
@@ -339,18 +342,22 @@ public final class LocalKv implements TransactionalStore {
      *     all later ones. Not told of all; null for nobody
      */
     @Override
-    public CommitAnswer commit(Timestamp readTs, List<Mutation> mutations, Annotation annotation,
-            Consumer<Timestamp> ordered) {
+    public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
         requireOpen();
         if (horizon != null) {
             horizon.pull(oracle);
         }
-        return seen(committer.commit(readTs, mutations, annotation, ordered == null || horizon == null
+        return seen(committer.commit(writes, ordered == null || horizon == null
                 ? ordered
                 : commitTs -> {
                     horizon.saw(commitTs);
                     ordered.accept(commitTs);
                 }));
+    }
+
+    @Override
+    public ChangeMarks marks() {
+        return store.marks();
     }
 
     private CommitAnswer seen(CommitAnswer answer) {

@@ -1,5 +1,6 @@
 package io.nokv.kv;
 
+import io.nokv.control.time.ChangeMarks;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
@@ -10,6 +11,7 @@ import io.nokv.kv.shared.Ballot;
 import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.CommitListener;
 import io.nokv.kv.store.CommittedChanges;
+import io.nokv.kv.store.WriteSet;
 import io.nokv.raft.region.KeyRange;
 import java.util.List;
 import java.util.function.Consumer;
@@ -42,14 +44,15 @@ public interface TransactionalStore extends AutoCloseable {
     }
 
     /**
-     * Commits all of {@code mutations} or nothing, durably.
+     * Commits all of {@code writes} or nothing, durably. The caller has a {@link #hold} on their read version.
      *
-     * @param readTs what the transaction saw; held by {@link #hold} meanwhile
-     * @param annotation for the commit listeners and the change log, or null
      * @param ordered is told the version when {@link #orderedVersion} has reached it and this has not returned. Not told of all; null for
      *     nobody
      */
-    CommitAnswer commit(Timestamp readTs, List<Mutation> mutations, Annotation annotation, Consumer<Timestamp> ordered);
+    CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered);
+
+    /** The marks of the topics that commits announce. */
+    ChangeMarks marks();
 
     /** As {@link #commit}, of a part of a transaction over several stores. */
     CommitAnswer commitPart(Timestamp readTs, List<Mutation> mutations, Annotation annotation, Ballot ballot);

@@ -15,9 +15,11 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.Topics;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.percolator.Mutation;
+import io.nokv.kv.store.WriteSet;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.testing.Await;
 import java.util.ArrayList;
@@ -114,7 +116,8 @@ class DurabilityTest {
         Promise<Timestamp> ordered = world.scheduler().promise();
         Timestamp readTs = world.kv.readVersion();
         Promise<CommitAnswer> commit = start(
-                () -> world.kv.commit(readTs, List.of(put("a", "new")), null, ordered::complete));
+                () -> world.kv.commit(new WriteSet(readTs, List.of(put("a", "new")), null, Topics.NONE),
+                        ordered::complete));
         Timestamp version = ordered.await();
         assertFalse(commit.isDone());
         assertEquals("old", world.get("a"));
@@ -125,7 +128,8 @@ class DurabilityTest {
         // A change of what is not durable yet: it follows in the log.
         Promise<Timestamp> next = world.scheduler().promise();
         Promise<CommitAnswer> later = start(
-                () -> world.kv.commit(present, List.of(put("a", "newer")), null, next::complete));
+                () -> world.kv.commit(new WriteSet(present, List.of(put("a", "newer")), null, Topics.NONE),
+                        next::complete));
         assertTrue(next.await().isAfter(version));
         disk.release();
         assertEquals(version, World.committed(commit.await()));

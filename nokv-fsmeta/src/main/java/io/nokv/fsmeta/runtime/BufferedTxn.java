@@ -3,6 +3,8 @@ package io.nokv.fsmeta.runtime;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.txn.CommitOutcome;
@@ -10,15 +12,25 @@ import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** A view, and a buffer of writes laid over it, which nobody commits. Not thread-safe. */
 class BufferedTxn implements Txn {
     private final View view;
     final WriteBuffer buffer = new WriteBuffer();
+    private final Set<Long> announced = new TreeSet<>();
+    private final Map<Long, Timestamp> required = new TreeMap<>();
     private boolean ended;
 
     BufferedTxn(View view) {
         this.view = view;
+    }
+
+    final Topics topics() {
+        return new Topics(List.copyOf(announced), required);
     }
 
     final void requireOpen() {
@@ -161,6 +173,18 @@ class BufferedTxn implements Txn {
     @Override
     public void annotate(byte[] bytes, int places) {
         requireOpen();
+    }
+
+    @Override
+    public void announce(long topic) {
+        requireOpen();
+        announced.add(topic);
+    }
+
+    @Override
+    public void requireUnchanged(long topic, long version) {
+        requireOpen();
+        required.merge(topic, new Timestamp(version), Timestamp::min);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.percolator.MutationRefusal;
 import io.nokv.kv.store.Annotation;
+import io.nokv.kv.store.WriteSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -66,7 +67,8 @@ final class KvTxn extends BufferedTxn {
             if (hopeless != null) {
                 return new CommitOutcome.Missing(hopeless);
             }
-            return outcome(kv.commit(new Timestamp(version()), buffer.toMutations(), annotation, ordered));
+            return outcome(kv.commit(new WriteSet(new Timestamp(version()), buffer.toMutations(), annotation, topics()),
+                    ordered));
         } finally {
             close();
         }
@@ -76,6 +78,7 @@ final class KvTxn extends BufferedTxn {
         return switch (answer) {
             case CommitAnswer.Committed(Timestamp commitTs) -> new CommitOutcome.Committed(commitTs.value());
             case CommitAnswer.Busy(byte[] key) -> new CommitOutcome.Conflict(key.clone());
+            case CommitAnswer.Outdated(long topic) -> new CommitOutcome.Outdated(topic);
             case CommitAnswer.NotYet _ -> new CommitOutcome.NotYet();
             case CommitAnswer.Refused(MutationRefusal.Conflict(byte[] key, _)) -> new CommitOutcome.Conflict(
                     key.clone());

@@ -11,8 +11,9 @@ import io.nokv.kv.KvOptions;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.client.RowReader;
-import io.nokv.kv.replica.ReplicaKv;
 import io.nokv.kv.gc.SafePoint;
+import io.nokv.kv.mvcc.ChangedKeys;
+import io.nokv.kv.replica.ReplicaKv;
 import io.nokv.lsm.EngineOptions;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -180,6 +181,16 @@ public final class KvTxnRunner implements TxnRunner {
     @Override
     public ChangedKeys changedKeys(byte[] from, byte[] to, long after, long last) {
         return StoredChanges.of(kv.changedKeys(from, to, new Timestamp(after), new Timestamp(last)));
+    }
+
+    @Override
+    public long lastChange(long topic) {
+        return kv.marks().last(topic).value();
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        kv.marks().listen(listener);
     }
 
     @Override

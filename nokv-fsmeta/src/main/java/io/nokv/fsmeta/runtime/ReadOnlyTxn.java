@@ -3,6 +3,7 @@ package io.nokv.fsmeta.runtime;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
@@ -101,6 +102,16 @@ final class ReadOnlyTxn implements Txn {
     @Override
     public void annotate(byte[] annotation, int places) {
         throw refused();
+    }
+
+    @Override
+    public void announce(long topic) {
+        throw refused();
+    }
+
+    @Override
+    public void requireUnchanged(long topic, long version) {
+        // Nothing is committed, so nothing can be outdated.
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.client.RowReader;
+import io.nokv.kv.mvcc.ChangedKeys;
 import io.nokv.kv.replica.ReplicaKv;
 
 /** The transactional store as a replica has it: for reads only. Thread-safe; so are its views. */
@@ -107,6 +108,16 @@ public final class ReplicaTxnRunner implements TxnRunner {
     @Override
     public ChangedKeys changedKeys(byte[] from, byte[] to, long after, long last) {
         return StoredChanges.of(kv.changedKeys(from, to, new Timestamp(after), new Timestamp(last)));
+    }
+
+    @Override
+    public long lastChange(long topic) {
+        return Long.MAX_VALUE;
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        // A replica hears of no commit.
     }
 
     @Override

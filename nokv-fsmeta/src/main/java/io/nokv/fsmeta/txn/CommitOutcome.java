@@ -8,6 +8,9 @@ public sealed interface CommitOutcome {
     /** Somebody else changed {@code key} since the transaction's version, or holds it; run the transaction again. */
     record Conflict(byte[] key) implements CommitOutcome {}
 
+    /** A topic of {@link Txn#requireUnchanged} has changed; run the transaction again. */
+    record Outdated(long topic) implements CommitOutcome {}
+
     /** {@code insert} found {@code key} present (committed before the transaction's version, or since). */
     record AlreadyExists(byte[] key) implements CommitOutcome {}
 

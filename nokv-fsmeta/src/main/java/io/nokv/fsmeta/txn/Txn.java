@@ -42,6 +42,12 @@ public interface Txn extends View, AutoCloseable {
      */
     void annotate(byte[] annotation, int places);
 
+    /** Declares that the commit changes what others cache under {@code topic}; see {@link TxnRunner#lastChange}. {@link #rollbackTo} does not undo it. */
+    void announce(long topic);
+
+    /** Makes the commit {@link CommitOutcome.Outdated} if another commit announces {@code topic} after {@code version}. */
+    void requireUnchanged(long topic, long version);
+
     /** True when nothing was written, added or checked. */
     boolean isReadOnly();
 

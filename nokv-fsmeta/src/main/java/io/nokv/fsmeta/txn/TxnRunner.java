@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.txn;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Identifiers;
@@ -120,6 +121,46 @@ public interface TxnRunner extends AutoCloseable {
      */
     default ChangedKeys changedKeys(byte[] from, byte[] to, long after, long last) {
         return null;
+    }
+
+    /**
+     * Returns an upper bound on the version of the last commit that {@linkplain Txn#announce announced} {@code topic}, from memory. It covers every
+     * version that this runner has returned or read. A value read at version r holds at version v if this is at most the smaller of the two.
+     */
+    long lastChange(long topic);
+
+    /** Runs {@code listener} after a {@link #lastChange} or the result of {@link #leads} may have changed. It must not wait. */
+    void onChange(Runnable listener);
+
+    /** Whether other processes run transactions on this store, too. */
+    default boolean isDistributed() {
+        return false;
+    }
+
+    /** Whether this process leads the region of {@code key}. Only a hint: during a fail-over it can be true for two processes, or none. */
+    default boolean leads(byte[] key) {
+        return true;
+    }
+
+    /** Returns the first key of the region of {@code key}, by the cached routes. */
+    default byte[] regionStart(byte[] key) {
+        return Bytes.EMPTY;
+    }
+
+    /**
+     * Returns the first of {@code count} consecutive numbers, at least {@code floor}, from a counter in the memory of the leader of {@code key}. A new
+     * leader has forgotten the counter, so the caller must detect duplicates. Only for a {@linkplain #isDistributed distributed} store.
+     */
+    default long claim(byte[] key, long floor, int count) {
+        throw new UnsupportedOperationException("only a distributed store hands out numbers");
+    }
+
+    /**
+     * Waits until {@link #changes} may have a commit above {@code after}, or the time is over. Only for a {@linkplain #isDistributed distributed}
+     * store, where {@link #observe} reports nothing.
+     */
+    default void awaitChanges(long after, long timeoutNanos) {
+        throw new UnsupportedOperationException("this store reports its commits to observers");
     }
 
     @Override

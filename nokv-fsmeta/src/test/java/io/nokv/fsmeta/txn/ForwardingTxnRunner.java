@@ -1,7 +1,8 @@
 package io.nokv.fsmeta.txn;
 
-import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.base.codec.CounterRecord;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.SharedCommit;
 import java.util.List;
 
 /**
@@ -68,6 +69,41 @@ public class ForwardingTxnRunner implements TxnRunner {
     @Override
     public Changes changes(long after, long last) {
         return store.changes(after, last);
+    }
+
+    @Override
+    public long lastChange(long topic) {
+        return store.lastChange(topic);
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        store.onChange(listener);
+    }
+
+    @Override
+    public boolean isDistributed() {
+        return store.isDistributed();
+    }
+
+    @Override
+    public boolean leads(byte[] key) {
+        return store.leads(key);
+    }
+
+    @Override
+    public byte[] regionStart(byte[] key) {
+        return store.regionStart(key);
+    }
+
+    @Override
+    public long claim(byte[] key, long floor, int count) {
+        return store.claim(key, floor, count);
+    }
+
+    @Override
+    public void awaitChanges(long after, long timeoutNanos) {
+        store.awaitChanges(after, timeoutNanos);
     }
 
     @Override
@@ -151,6 +187,16 @@ public class ForwardingTxnRunner implements TxnRunner {
         @Override
         public void annotate(byte[] annotation, int places) {
             txn.annotate(annotation, places);
+        }
+
+        @Override
+        public void announce(long topic) {
+            txn.announce(topic);
+        }
+
+        @Override
+        public void requireUnchanged(long topic, long version) {
+            txn.requireUnchanged(topic, version);
         }
 
         @Override

@@ -1,10 +1,13 @@
 package io.nokv.fsmeta.txn;
 
-import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.Topics;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.SharedCommit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -38,6 +41,8 @@ final class ReferenceTxn implements Txn {
     private final List<Undo> undo = new ArrayList<>();
     private byte[] annotation;
     private int places = 1;
+    private final List<Long> announced = new ArrayList<>();
+    private final Map<Long, Timestamp> required = new TreeMap<>();
     private boolean ended;
 
     ReferenceTxn(ReferenceTxnRunner store, long version, boolean readOnlyView) {
@@ -300,7 +305,17 @@ final class ReferenceTxn implements Txn {
         ended = true;
         return writes.isEmpty()
                 ? new CommitOutcome.Committed(version)
-                : store.commit(version, writes, annotation, places);
+                : store.commit(version, writes, annotation, places, new Topics(announced, required));
+    }
+
+    @Override
+    public void announce(long topic) {
+        announced.add(topic);
+    }
+
+    @Override
+    public void requireUnchanged(long topic, long since) {
+        required.merge(topic, new Timestamp(since), Timestamp::min);
     }
 
     @Override

@@ -5,12 +5,16 @@ import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import io.nokv.control.time.ChangeMarks;
+import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.Topics;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -44,6 +48,7 @@ public final class ReferenceTxnRunner implements TxnRunner {
     private final Set<Hold> holds = new LinkedHashSet<>();
     private final List<CommitObserver> observers = new ArrayList<>();
     private final NavigableMap<Long, byte[]> changes = new TreeMap<>();
+    private final ChangeMarks marks = new ChangeMarks(Timestamp.ZERO);
     private long lastVersion;
     private long safePoint;
     private long forgotten;
@@ -131,6 +136,16 @@ public final class ReferenceTxnRunner implements TxnRunner {
     @Override
     public void letGo(long version, String holder) {
         locked(() -> holds.remove(new Hold(version, holder, KEPT)));
+    }
+
+    @Override
+    public long lastChange(long topic) {
+        return marks.last(topic).value();
+    }
+
+    @Override
+    public void onChange(Runnable listener) {
+        marks.listen(listener);
     }
 
     @Override
@@ -225,7 +240,7 @@ public final class ReferenceTxnRunner implements TxnRunner {
 
     /** Checks and applies in one step. */
     CommitOutcome commit(long readVersion, NavigableMap<byte[], ReferenceTxn.Write> writes, byte[] annotation,
-            int places) {
+            int places, Topics topics) {
         return locked(() -> {
             long version = Math.max(lastVersion + 1, ports.clock().wallMillis() << LOGICAL_BITS) + places - 1;
             NavigableMap<byte[], Cell> cells = new TreeMap<>(Bytes.ORDER);
@@ -234,6 +249,10 @@ public final class ReferenceTxnRunner implements TxnRunner {
                 if (refusal != null) {
                     return refusal;
                 }
+            }
+            OptionalLong outdated = marks.admit(topics, new Timestamp(version));
+            if (outdated.isPresent()) {
+                return new CommitOutcome.Outdated(outdated.getAsLong());
             }
             lastVersion = version;
             for (Map.Entry<byte[], Cell> entry : cells.entrySet()) {

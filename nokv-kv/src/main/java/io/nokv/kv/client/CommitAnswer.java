@@ -10,6 +10,9 @@ public sealed interface CommitAnswer {
 
     record Refused(MutationRefusal why) implements CommitAnswer {}
 
+    /** A topic that the commit requires has changed. */
+    record Outdated(long topic) implements CommitAnswer {}
+
     /** Another transaction held {@code key} for too long, or took it over; start again. */
     record Busy(byte[] key) implements CommitAnswer {}
 

@@ -6,6 +6,7 @@ import io.nokv.base.port.Scheduler;
 import io.nokv.control.route.RouteTable;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampOracle;
+import io.nokv.control.time.Topics;
 import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.percolator.OnePhaseCommit;
@@ -15,8 +16,10 @@ import io.nokv.kv.store.CommitSequencer;
 import io.nokv.kv.store.KvStore;
 import io.nokv.kv.store.KvStore.OnePhaseAnswer;
 import io.nokv.kv.store.ReadPoint;
+import io.nokv.kv.store.WriteSet;
 import io.nokv.raft.region.RegionDescriptor;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
@@ -73,17 +76,20 @@ public final class Committer {
      * @param ordered as in {@link KvStore#commitOnePhase}; never told of a commit in two phases
      * @throws io.nokv.base.error.NokvException UNKNOWN_OUTCOME when it cannot be known whether it committed
      */
-    public CommitAnswer commit(Timestamp readTs, List<Mutation> mutations, Annotation annotation,
-            Consumer<Timestamp> ordered) {
+    public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
+        Timestamp readTs = writes.readTs();
+        List<Mutation> mutations = writes.mutations();
+        Annotation annotation = writes.annotation();
         OnePhaseCommit.Request request = new OnePhaseCommit.Request(oracle.next(), readTs, mutations, false);
         LockWait lockWait = null;
         int moves = 0;
         while (true) {
             RegionDescriptor region = routed.locate(mutations.getFirst().key());
             if (!allWithin(region, mutations) || moves > Routed.ROUTE_PAUSES) {
+                store.marks().admit(new Topics(writes.topics().announced(), Map.of()), oracle.next());
                 return commitInTwoPhases(readTs, mutations, annotation);
             }
-            switch (store.commitOnePhase(region.header(), request, annotation, ordered)) {
+            switch (store.commitOnePhase(region.header(), request, annotation, writes.topics(), ordered)) {
                 case Answer.Refused<OnePhaseAnswer> _ -> {
                     routed.refresh();
                     moves++;
@@ -93,6 +99,9 @@ public final class Committer {
                 }
                 case Answer.Done<OnePhaseAnswer>(OnePhaseAnswer.Refused(var why)) -> {
                     return new CommitAnswer.Refused(why);
+                }
+                case Answer.Done<OnePhaseAnswer>(OnePhaseAnswer.Outdated(long topic)) -> {
+                    return new CommitAnswer.Outdated(topic);
                 }
                 case Answer.Done<OnePhaseAnswer>(OnePhaseAnswer.InDoubt(byte[] key, Promise<Void> over)) -> {
                     if (!awaitEnd(over)) {

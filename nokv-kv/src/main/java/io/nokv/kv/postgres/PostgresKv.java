@@ -5,6 +5,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.Fence;
+import io.nokv.control.time.ChangeMarks;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampOracle;
 import io.nokv.kv.KvOptions;
@@ -21,6 +22,7 @@ import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.CommitListener;
 import io.nokv.kv.store.CommitSequencer;
 import io.nokv.kv.store.CommittedChanges;
+import io.nokv.kv.store.WriteSet;
 import io.nokv.raft.region.KeyRange;
 import java.util.List;
 import java.util.function.Consumer;
@@ -47,6 +49,7 @@ public final class PostgresKv implements TransactionalStore {
     private final Fence forgetting;
     private final Garbage garbage;
     private final GroupCommit commits;
+    private final ChangeMarks marks;
     private final BackgroundWork background;
     private volatile Timestamp forgotten;
     private volatile boolean closed;
@@ -68,6 +71,7 @@ public final class PostgresKv implements TransactionalStore {
         this.sequencer = new CommitSequencer(oracle, ports.scheduler(), () -> -1);
         this.safePoint = new SafePoint(lease.safePoint(), ports.scheduler());
         this.garbage = new Garbage(lease);
+        this.marks = new ChangeMarks(oracle.current());
         this.commits = new GroupCommit(known, lease, renewer, writer, sequencer, () -> oracle.current().millis(),
                 ports);
         this.forgetting = lease.forgotten();
@@ -200,10 +204,14 @@ public final class PostgresKv implements TransactionalStore {
 
     /** Nothing is visible before it is durable, so {@code ordered} hears nothing. */
     @Override
-    public CommitAnswer commit(Timestamp readTs, List<Mutation> mutations, Annotation annotation,
-            Consumer<Timestamp> ordered) {
+    public ChangeMarks marks() {
+        return marks;
+    }
+
+    @Override
+    public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
         requireOpen();
-        return commits.commit(readTs, mutations, annotation);
+        return commits.commit(writes.readTs(), writes.mutations(), writes.annotation());
     }
 
     @Override

@@ -4,8 +4,10 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
+import io.nokv.control.time.ChangeMarks;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampOracle;
+import io.nokv.control.time.Topics;
 import io.nokv.kv.gc.Lifetimes;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.layout.LockRecord;
@@ -39,6 +41,7 @@ import io.nokv.raft.region.RegionRefusal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -62,6 +65,7 @@ public final class KvStore {
     private final TimestampOracle oracle;
     private final SafePoint safePoint;
     private final Lifetimes lifetimes;
+    private final ChangeMarks marks;
 
     /** The latest ticket; what an answer without writes may rest on. */
     private final AtomicReference<RegionTicket> newest = new AtomicReference<>();
@@ -85,6 +89,7 @@ public final class KvStore {
         this.oracle = oracle;
         this.safePoint = safePoint;
         this.lifetimes = lifetimes;
+        this.marks = new ChangeMarks(oracle.current());
     }
 
     /** How a one-phase commit ended. */
@@ -99,6 +104,8 @@ public final class KvStore {
         record InDoubt(byte[] key, Promise<Void> over) implements OnePhaseAnswer {}
 
         record Refused(MutationRefusal why) implements OnePhaseAnswer {}
+
+        record Outdated(long topic) implements OnePhaseAnswer {}
     }
 
     /**
@@ -110,6 +117,20 @@ public final class KvStore {
      */
     public Answer<OnePhaseAnswer> commitOnePhase(RegionHeader header, OnePhaseCommit.Request request,
             Annotation annotation, Consumer<Timestamp> ordered) {
+        return commitOnePhase(header, request, annotation, Topics.NONE, ordered);
+    }
+
+    public ChangeMarks marks() {
+        return marks;
+    }
+
+    /** The same, with topics. */
+    public Answer<OnePhaseAnswer> commitOnePhase(RegionHeader header, OnePhaseCommit.Request request,
+            Annotation annotation, Topics topics, Consumer<Timestamp> ordered) {
+        OptionalLong[] outdated = {marks.outdated(topics)};
+        if (outdated[0].isPresent()) {
+            return new Answer.Done<>(new OnePhaseAnswer.Outdated(outdated[0].getAsLong()));
+        }
         List<byte[]> keys = keysOf(request.mutations());
         RegionRefusal refusal = regions.admit(header, keys);
         if (refusal != null) {
@@ -128,8 +149,13 @@ public final class KvStore {
             outcome = OnePhaseCommit.evaluate(request, latestState());
             if (outcome instanceof OnePhaseCommit.Outcome.Ready ready && !ready.isEmpty()) {
                 switch (sequencer.place(annotation,
-                        commitTs -> append(header, ChangeLog.note(ready.seal(commitTs), commitTs, annotation)))) {
+                        commitTs -> (outdated[0] = marks.admit(topics, commitTs)).isPresent()
+                                ? new AppendOutcome.Refused(null)
+                                : append(header, ChangeLog.note(ready.seal(commitTs), commitTs, annotation)))) {
                     case CommitSequencer.Placed.Refused(RegionRefusal why) -> {
+                        if (why == null) {
+                            return new Answer.Done<>(new OnePhaseAnswer.Outdated(outdated[0].getAsLong()));
+                        }
                         return new Answer.Refused<>(why);
                     }
                     case CommitSequencer.Placed.InLog(CommitSlot placed) -> slot = placed;
