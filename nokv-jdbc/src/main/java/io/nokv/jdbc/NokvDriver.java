@@ -38,6 +38,7 @@ import org.apache.calcite.avatica.UnregisteredDriver;
  * TIMESTAMP is an instant in any zone
  * <li>{@code statementTimeoutMillis}: limit of statements that set none with setQueryTimeout; 0 for none; the server has a default
  * <li>{@code maxStalenessMillis}: a query outside a transaction may miss what a cluster acknowledged within so long before it; 0 unless given
+ * <li>{@code dialect}: nokv or postgresql, for the results that differ between the two; the server has a default
  * <li>{@code fetchSize}: rows per round trip, 1 to 5,000; 1,000 unless given
  * <li>{@code connectTimeoutMillis}: 10,000 unless given
  * <li>{@code sslmode}: disable, require (encrypts, and does not ask who answers), verify-ca or verify-full (also checks
@@ -166,7 +167,8 @@ public final class NokvDriver extends UnregisteredDriver {
         Map<String, String> out = new HashMap<>();
         out.put("timeZone", ConnectionUrl.zone(properties).getID());
         out.put("instants", "true");
-        for (String name : new String[]{"user", "password", "mount", "statementTimeoutMillis", "maxStalenessMillis"}) {
+        for (String name : new String[]{"user", "password", "mount", "statementTimeoutMillis", "maxStalenessMillis",
+                "dialect"}) {
             boolean told = !name.equals("password") || !url.kind().equals("remote");
             if (told && properties.containsKey(name)) {
                 out.put(name, properties.get(name));

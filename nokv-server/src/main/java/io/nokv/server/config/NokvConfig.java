@@ -165,9 +165,10 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
      * @param statementTimeoutMillis limit of statements when neither they nor their connection name one; 0 for none
      * @param idleTimeoutMillis sessions without a request for so long are closed
      * @param replicaPort where a node of a cluster answers reads from its own replica; 0 lets the system choose
+     * @param dialect of sessions that do not choose one, in both SQL protocols
      */
     public record JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
-            Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort) {
+            Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort, String dialect) {
         private static final EndpointOptions LAYER = EndpointOptions.defaults();
         static final Bounds PORT = Bounds.port("jdbc.port", LAYER.address().getPort());
         static final Bounds MAX_REQUEST_BYTES = new Bounds("jdbc.maxRequestBytes", LAYER.maxRequestBytes(), 64 << 10,
@@ -187,11 +188,21 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
             statementTimeoutMillis = STATEMENT_TIMEOUT_MILLIS.of(statementTimeoutMillis);
             idleTimeoutMillis = IDLE_TIMEOUT_MILLIS.of(idleTimeoutMillis);
             replicaPort = REPLICA_PORT.of(replicaPort);
+            dialect = dialect == null ? "nokv" : dialect;
+            if (!dialect.equals("nokv") && !dialect.equals("postgresql")) {
+                throw new ConfigException(
+                        "field \"jdbc.dialect\" must be \"nokv\" or \"postgresql\", not \"" + dialect + "\"");
+            }
+        }
+
+        public JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
+                Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort) {
+            this(port, maxRequestBytes, maxConnections, statementTimeoutMillis, idleTimeoutMillis, replicaPort, null);
         }
 
         JdbcSection withPort(int other) {
             return new JdbcSection(other, maxRequestBytes, maxConnections, statementTimeoutMillis, idleTimeoutMillis,
-                    replicaPort);
+                    replicaPort, dialect);
         }
     }
 

@@ -29,6 +29,7 @@ import io.nokv.sql.http.AvaticaEndpoint;
 import io.nokv.sql.http.EndpointOptions;
 import io.nokv.sql.postgres.PostgresEndpoint;
 import io.nokv.sql.postgres.PostgresOptions;
+import io.nokv.sql.type.Dialect;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -116,6 +117,7 @@ public final class ClientServers {
                 .withBodyBytes(Math.max(heap / 8, 2L * config.jdbc().maxRequestBytes()))
                 .withTls(tls == null ? null : tls.jdbc());
         MetaOptions metaDefaults = MetaOptions.defaults().withDefaultMount(config.mount())
+                .withDialect(Dialect.parse(config.jdbc().dialect()))
                 .withIdleNanos(config.jdbc().idleTimeoutMillis() * 1_000_000L)
                 .withStatementTimeoutMillis(config.jdbc().statementTimeoutMillis()).withKeptFrameBytes(heap / 16)
                 .withBegunTransactions(BegunTransactions.in(database.ports().vfs()));
@@ -127,7 +129,7 @@ public final class ClientServers {
         PostgresOptions postgresOptions = PostgresOptions.defaults().withDefaultMount(config.mount())
                 .withLimits(config.jdbc().maxRequestBytes(), config.jdbc().statementTimeoutMillis())
                 .withIdleSeconds(config.jdbc().idleTimeoutMillis() / 1_000)
-                .withTls(jdbcOptions.tls());
+                .withTls(jdbcOptions.tls()).withDialect(metaOptions.dialect());
         postgres = FreePort.orChosen(config.postgres().port(), PostgresOptions.DEFAULT_PORT,
                 port -> PostgresEndpoint.start(sql, postgresOptions.withAddress(new InetSocketAddress(host, port)),
                         logins, jdbc.limits(), database.ports().scheduler()));

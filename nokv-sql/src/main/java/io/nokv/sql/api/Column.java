@@ -36,6 +36,46 @@ public record Column(String label, String table, Type type, int precision, int s
         /** Integer: milliseconds of the day */
         TIME,
         /** always null */
-        NULL
+        NULL,
+        /** Integer */
+        SMALLINT,
+        /** Double, with a value that a float can hold */
+        REAL,
+        /** Long: an object identifier of PostgreSQL's catalog */
+        OID,
+        /** String: PostgreSQL's text */
+        TEXT,
+        /** String: a name in PostgreSQL's catalog */
+        NAME,
+        /** String: PostgreSQL's one-byte "char" */
+        CHAR,
+        /** Long: a time without a zone, in milliseconds since 1970-01-01 00:00 */
+        LOCAL_TIMESTAMP,
+        // The values of the remaining types are of io.nokv.sql.type.Datum.
+        INTERVAL, JSON, JSONB, BOOLEAN_ARRAY(BOOLEAN), SMALLINT_ARRAY(SMALLINT), INTEGER_ARRAY(INTEGER),
+        BIGINT_ARRAY(BIGINT), OID_ARRAY(OID), REAL_ARRAY(REAL), DOUBLE_ARRAY(DOUBLE), DECIMAL_ARRAY(DECIMAL),
+        VARCHAR_ARRAY(VARCHAR), TEXT_ARRAY(TEXT), NAME_ARRAY(NAME), CHAR_ARRAY(CHAR), VARBINARY_ARRAY(VARBINARY),
+        TIMESTAMP_ARRAY(TIMESTAMP), LOCAL_TIMESTAMP_ARRAY(LOCAL_TIMESTAMP), DATE_ARRAY(DATE), TIME_ARRAY(TIME),
+        INTERVAL_ARRAY(INTERVAL), JSON_ARRAY(JSON), JSONB_ARRAY(JSONB);
+
+        private final Type element;
+
+        Type() {
+            this(null);
+        }
+
+        Type(Type element) {
+            this.element = element;
+        }
+
+        /** Returns the type of an array's elements, or null if this is not an array type. */
+        public Type element() {
+            return element;
+        }
+
+        /** Returns the array type with these elements. An array of arrays has the type of its rows, and one of NULLs holds text. */
+        public Type array() {
+            return element != null ? this : this == NULL ? VARCHAR_ARRAY : valueOf(name() + "_ARRAY");
+        }
     }
 }

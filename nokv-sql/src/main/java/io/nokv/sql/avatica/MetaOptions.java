@@ -1,6 +1,7 @@
 package io.nokv.sql.avatica;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.sql.type.Dialect;
 
 /**
  * Limits of {@link NokvMeta}.
@@ -15,10 +16,11 @@ import io.nokv.base.error.NokvException;
  * @param statementTimeoutMillis limit of statements when neither they nor their connection name one; 0 for none
  * @param keptFrameBytes heap for rows that were sent and may have to be sent again, of all connections together
  * @param begun remembers transactions of which the client's driver does not know
+ * @param dialect of sessions that do not choose one
  */
 public record MetaOptions(String defaultMount, String productVersion, int maxConnections,
         int maxStatementsPerConnection, int maxCursorsPerConnection, long idleNanos,
-        long statementTimeoutMillis, long keptFrameBytes, BegunTransactions begun) {
+        long statementTimeoutMillis, long keptFrameBytes, BegunTransactions begun, Dialect dialect) {
     /** Upper bound of {@code maxConnections}. */
     public static final int MOST_CONNECTIONS = 100_000;
 
@@ -30,6 +32,13 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
         }
     }
 
+    public MetaOptions(String defaultMount, String productVersion, int maxConnections, int maxStatementsPerConnection,
+            int maxCursorsPerConnection, long idleNanos, long statementTimeoutMillis, long keptFrameBytes,
+            BegunTransactions begun) {
+        this(defaultMount, productVersion, maxConnections, maxStatementsPerConnection, maxCursorsPerConnection,
+                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, Dialect.NOKV);
+    }
+
     /** 1,000 connections, 1,024 statements and 128 open results each, 30 minutes of idleness, an hour for a statement. */
     public static MetaOptions defaults() {
         return new MetaOptions("", "0.3.0", 1_000, 1_024, 128, 30L * 60 * 1_000_000_000L, 3_600_000L, 64L << 20,
@@ -38,31 +47,36 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
 
     public MetaOptions withDefaultMount(String mount) {
         return new MetaOptions(mount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect);
     }
 
     public MetaOptions withLimits(int connections, int statementsPerConnection, int cursorsPerConnection) {
         return new MetaOptions(defaultMount, productVersion, connections, statementsPerConnection, cursorsPerConnection,
-                idleNanos, statementTimeoutMillis, keptFrameBytes, begun);
+                idleNanos, statementTimeoutMillis, keptFrameBytes, begun, dialect);
     }
 
     public MetaOptions withIdleNanos(long nanos) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, nanos, statementTimeoutMillis, keptFrameBytes, begun);
+                maxCursorsPerConnection, nanos, statementTimeoutMillis, keptFrameBytes, begun, dialect);
     }
 
     public MetaOptions withStatementTimeoutMillis(long millis) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, millis, keptFrameBytes, begun);
+                maxCursorsPerConnection, idleNanos, millis, keptFrameBytes, begun, dialect);
     }
 
     public MetaOptions withKeptFrameBytes(long bytes) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, bytes, begun);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, bytes, begun, dialect);
     }
 
     public MetaOptions withBegunTransactions(BegunTransactions transactions) {
         return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
-                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, transactions);
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, transactions, dialect);
+    }
+
+    public MetaOptions withDialect(Dialect other) {
+        return new MetaOptions(defaultMount, productVersion, maxConnections, maxStatementsPerConnection,
+                maxCursorsPerConnection, idleNanos, statementTimeoutMillis, keptFrameBytes, begun, other);
     }
 }

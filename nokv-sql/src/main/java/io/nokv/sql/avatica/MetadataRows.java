@@ -131,11 +131,11 @@ final class MetadataRows {
             case INTEGER, BIGINT -> 0;
             case DECIMAL -> c.scale();
             case TIMESTAMP -> c.precision();
-            case BOOLEAN, DOUBLE, VARCHAR, VARBINARY, DATE, TIME, NULL -> null;
+            default -> null;
         };
         Integer radix = switch (c.type()) {
             case INTEGER, BIGINT, DECIMAL, DOUBLE -> 10;
-            case BOOLEAN, VARCHAR, VARBINARY, TIMESTAMP, DATE, TIME, NULL -> null;
+            default -> null;
         };
         int size = WireTypes.columnSize(c);
         return row(null, schema, t.name(), c.label(), WireTypes.jdbcType(c.type()),
@@ -204,17 +204,17 @@ final class MetadataRows {
             boolean text = type == Column.Type.VARCHAR;
             boolean quoted = switch (type) {
                 case VARCHAR, DATE, TIME, TIMESTAMP, VARBINARY -> true;
-                case BOOLEAN, INTEGER, BIGINT, DOUBLE, DECIMAL, NULL -> false;
+                default -> false;
             };
             String prefix = switch (type) {
                 case VARBINARY -> "X'";
                 case DATE, TIME, TIMESTAMP -> type.name() + " '";
                 case VARCHAR -> "'";
-                case BOOLEAN, INTEGER, BIGINT, DOUBLE, DECIMAL, NULL -> null;
+                default -> null;
             };
             boolean number = switch (type) {
                 case INTEGER, BIGINT, DOUBLE, DECIMAL -> true;
-                case BOOLEAN, VARCHAR, DATE, TIME, TIMESTAMP, VARBINARY, NULL -> false;
+                default -> false;
             };
             Column example = new Column("", "", type, type == Column.Type.TIMESTAMP ? 3 : 0, 0, true, "");
             rows.add(row(WireTypes.typeName(type), WireTypes.jdbcType(type), WireTypes.columnSize(example), prefix,

@@ -10,6 +10,7 @@ import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.limit.SharedLimit;
+import io.nokv.sql.type.Dialect;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -161,7 +162,8 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         if (ch.id == null || ch.id.isEmpty() || ch.id.length() > 128) {
             throw Failures.of("08001", "BAD_CONNECTION_ID", "a connection id has 1 to 128 characters");
         }
-        OpenOptions open = OpenOptions.parse(info == null ? Map.of() : info, options.statementTimeoutMillis());
+        OpenOptions open = OpenOptions.parse(info == null ? Map.of() : info, options.statementTimeoutMillis(),
+                options.dialect());
         if (connections.find(ch.id, context.principal()) != null) {
             return;
         }
@@ -176,6 +178,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                     context.principal().isEmpty() ? open.user() : Principals.name(context.principal()),
                     context.principal(),
                     open.zone()).withMaxStalenessMillis(open.maxStalenessMillis()));
+            if (open.dialect() != Dialect.NOKV) {
+                session.setSettings(Map.of(Dialect.SETTING, open.dialect().label()));
+            }
             added = connections.add(new ClientConnection(ch.id, context.principal(), session,
                     open, options, connections.clock(), scheduler, keptFrames, connections.comesBack(ch.id)));
             if (!added) {
@@ -390,7 +395,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 return one(MetaResultSet.count(c.id, s.id, Math.max(0, result.updateCount())));
             }
         }
-        s.cursor = new RowCursor(WallTimes.shown(result, s.prepared.columns(), c.options), c.keptFrames);
+        s.cursor = new RowCursor(JdbcRows.of(result, s.prepared.columns(), c.options), c.keptFrames);
         Frame first = read(s, 0, firstFrameRows);
         if (first.done) {
             s.closeCursor();

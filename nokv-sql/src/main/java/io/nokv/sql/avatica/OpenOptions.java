@@ -1,6 +1,8 @@
 package io.nokv.sql.avatica;
 
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.type.Dialect;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.Map;
@@ -9,7 +11,7 @@ import java.util.TreeMap;
 
 /**
  * The properties with which a client opens a connection, read through an allowlist: user, mount, timeZone (or
- * timezone), instants, statementTimeoutMillis, maxStalenessMillis, and an empty password, which client tools send unasked. Everything else is
+ * timezone), instants, statementTimeoutMillis, maxStalenessMillis, dialect, and an empty password, which client tools send unasked. Everything else is
  * refused by name, because a property may name classes to load or files to read.
  *
  * @param zone of the session; UTC when the client names none
@@ -18,11 +20,12 @@ import java.util.TreeMap;
  * @param statementTimeoutMillis 0 for none
  */
 record OpenOptions(String user, String mount, ZoneId zone, boolean instants, long statementTimeoutMillis,
-        long maxStalenessMillis) {
+        long maxStalenessMillis, Dialect dialect) {
     private static final int MAX_LENGTH = 1_024;
 
     /** @param defaultTimeoutMillis when the client names none */
-    static OpenOptions parse(Map<String, String> info, long defaultTimeoutMillis) {
+    static OpenOptions parse(Map<String, String> info, long defaultTimeoutMillis, Dialect defaultDialect) {
+        Dialect dialect = defaultDialect;
         String user = "";
         String mount = "";
         ZoneId zone = ZoneOffset.UTC;
@@ -43,6 +46,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
                 case "instants" -> instants = Boolean.parseBoolean(value);
                 case "statementTimeoutMillis" -> timeout = millis(name, value);
                 case "maxStalenessMillis" -> staleness = millis(name, value);
+                case "dialect" -> dialect = dialect(value);
                 case "password" -> {
                     if (!value.isEmpty()) {
                         throw Failures.of("28000", "PASSWORD_NOT_SUPPORTED",
@@ -57,7 +61,16 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
             throw Failures.of("22023", "BAD_PROPERTY",
                     "connection property 'maxStalenessMillis' is at most " + CallContext.MOST_STALENESS_MILLIS);
         }
-        return new OpenOptions(user, mount, zone, instants, timeout, staleness);
+        return new OpenOptions(user, mount, zone, instants, timeout, staleness, dialect);
+    }
+
+    private static Dialect dialect(String value) {
+        try {
+            return Dialect.parse(value);
+        } catch (SqlFailure _) {
+            throw Failures.of("22023", "BAD_PROPERTY",
+                    "connection property 'dialect' must be nokv or postgresql, not '" + shown(value) + "'");
+        }
     }
 
     /** By the names that java.util.TimeZone knows, as Avatica's client uses it, which takes a typing error for GMT. */

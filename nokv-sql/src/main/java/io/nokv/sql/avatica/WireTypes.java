@@ -2,6 +2,8 @@ package io.nokv.sql.avatica;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.DataType;
 import java.sql.DatabaseMetaData;
 import java.sql.Types;
 import java.util.ArrayList;
@@ -34,6 +36,12 @@ final class WireTypes {
             case DATE -> new Wire(Types.DATE, "DATE", Rep.NUMBER, "java.sql.Date", 10, false);
             case TIME -> new Wire(Types.TIME, "TIME", Rep.NUMBER, "java.sql.Time", 12, false);
             case NULL -> new Wire(Types.NULL, "NULL", Rep.OBJECT, "java.lang.Object", 4, false);
+            default -> {
+                DataType other = DataTypes.of(type);
+                yield other.jdbcCarrier() != Column.Type.VARCHAR || other.jdbcType() == Types.VARCHAR
+                        ? wire(other.jdbcCarrier())
+                        : new Wire(other.jdbcType(), type.name(), Rep.STRING, "java.lang.String", 0, false);
+            }
         };
     }
 
@@ -48,17 +56,17 @@ final class WireTypes {
 
     /** Characters, bytes or digits, as DatabaseMetaData.getColumns counts COLUMN_SIZE; never negative. */
     static int columnSize(Column column) {
-        return switch (column.type()) {
+        return switch (DataTypes.of(column.type()).jdbcCarrier()) {
             case BOOLEAN -> 1;
             case INTEGER -> 10;
             case BIGINT -> 19;
             case DOUBLE -> 15;
             case DECIMAL -> column.precision() > 0 ? column.precision() : 38;
-            case VARCHAR, VARBINARY -> column.precision() > 0 ? column.precision() : Integer.MAX_VALUE;
             case TIMESTAMP -> 23;
             case DATE -> 10;
             case TIME -> 12;
             case NULL -> 0;
+            default -> column.precision() > 0 ? column.precision() : Integer.MAX_VALUE;
         };
     }
 
@@ -66,8 +74,8 @@ final class WireTypes {
         Wire w = wire(c.type());
         int size = w.displaySize > 0 ? w.displaySize : Math.min(columnSize(c), 65_535);
         int precision = switch (c.type()) {
-            case TIMESTAMP, TIME -> c.precision();
-            case BOOLEAN, INTEGER, BIGINT, DOUBLE, DECIMAL, VARCHAR, VARBINARY, DATE, NULL -> columnSize(c);
+            case TIMESTAMP, LOCAL_TIMESTAMP, TIME -> c.precision();
+            default -> columnSize(c);
         };
         // Tools let people edit what is not read-only.
         boolean ofTable = !c.table().isEmpty();

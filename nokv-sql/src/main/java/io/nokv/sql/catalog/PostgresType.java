@@ -16,7 +16,8 @@ public enum PostgresType {
     UNKNOWN(705, -2, 0, 'X', "unknown"), BPCHAR(1042, -1, 1014, 'S', "character"),
     VARCHAR(1043, -1, 1015, 'S', "character varying"), DATE(1082, 4, 1182, 'D', "date"),
     TIME(1083, 8, 1183, 'D', "time without time zone"), TIMESTAMP(1114, 8, 1115, 'D', "timestamp without time zone"),
-    TIMESTAMPTZ(1184, 8, 1185, 'D', "timestamp with time zone"), NUMERIC(1700, -1, 1231, 'N', "numeric");
+    TIMESTAMPTZ(1184, 8, 1185, 'D', "timestamp with time zone"), NUMERIC(1700, -1, 1231, 'N', "numeric"),
+    INTERVAL(1186, 16, 1187, 'T', "interval"), JSONB(3802, -1, 3807, 'U', "jsonb");
 
     private static final Map<Integer, PostgresType> BY_OID = Arrays.stream(values())
             .collect(Collectors.toUnmodifiableMap(PostgresType::oid, Function.identity()));
@@ -82,7 +83,12 @@ public enum PostgresType {
             case TIMESTAMP -> TIMESTAMPTZ;
             case DATE -> DATE;
             case TIME -> TIME;
-            case NULL -> TEXT;
+            case NULL, TEXT -> TEXT;
+            case SMALLINT -> INT2;
+            case REAL -> FLOAT4;
+            case LOCAL_TIMESTAMP -> TIMESTAMP;
+            case OID, NAME, CHAR, INTERVAL, JSON, JSONB -> valueOf(type.name());
+            default -> throw new IllegalArgumentException(type + " is an array type");
         };
     }
 

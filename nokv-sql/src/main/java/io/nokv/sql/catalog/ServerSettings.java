@@ -26,7 +26,8 @@ public final class ServerSettings {
             Map.entry("work_mem", "64MB"), Map.entry("quote_all_identifiers", "off"),
             Map.entry("enable_seqscan", "on"), Map.entry("max_parallel_workers_per_gather", "1"),
             Map.entry("password_encryption", "scram-sha-256"), Map.entry("session_authorization", ""),
-            Map.entry("backslash_quote", "safe_encoding"), Map.entry("tcp_keepalives_idle", "0"));
+            Map.entry("backslash_quote", "safe_encoding"), Map.entry("tcp_keepalives_idle", "0"),
+            Map.entry("nokv.dialect", "nokv"));
 
     /** The defaults of settings that only a session of the PostgreSQL endpoint has. */
     private static final Map<String, String> OF_ENDPOINT = Map.of("DateStyle", "ISO, MDY", "TimeZone", "UTC",

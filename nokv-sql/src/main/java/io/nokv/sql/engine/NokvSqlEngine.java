@@ -16,6 +16,7 @@ import io.nokv.sql.exec.SharedMemory;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.plan.SqlPlanner;
+import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -59,7 +60,7 @@ public final class NokvSqlEngine implements SqlEngine {
         this.memory = new SharedMemory(memoryBytes);
         this.namespace = namespace;
         this.ports = ports;
-        this.plans = new PlanCache(new SqlPlanner(new SqlGrammar(), ports.clock(), plain));
+        this.plans = new PlanCache(dialect -> new SqlPlanner(new SqlGrammar(dialect), ports.clock(), plain));
     }
 
     /** The first engine of a process loads Calcite's classes; {@link #warmUp} brings that forward. */
@@ -133,25 +134,25 @@ public final class NokvSqlEngine implements SqlEngine {
     public void warmUp() {
         warmingUp = true;
         try {
-            TYPICAL.forEach(sql -> planAlone(sql, () -> closed));
+            TYPICAL.forEach(sql -> planAlone(sql, Dialect.NOKV, () -> closed));
         } finally {
             warmingUp = false;
         }
     }
 
-    private PlannedStatement planAlone(String sql, BooleanSupplier cancelled) {
+    private PlannedStatement planAlone(String sql, Dialect dialect, BooleanSupplier cancelled) {
         coldPlanner.lock();
         try {
-            return plans.get(sql, cancelled);
+            return plans.get(sql, dialect, cancelled);
         } finally {
             coldPlanner.unlock();
         }
     }
 
     /** @param cancelled asked while planning, which then fails with 57014 */
-    PlannedStatement plan(String sql, BooleanSupplier cancelled) {
+    PlannedStatement plan(String sql, Dialect dialect, BooleanSupplier cancelled) {
         requireOpen();
-        return warmingUp ? planAlone(sql, cancelled) : plans.get(sql, cancelled);
+        return warmingUp ? planAlone(sql, dialect, cancelled) : plans.get(sql, dialect, cancelled);
     }
 
     /** Parses a statement without planning it. */

@@ -29,6 +29,7 @@ import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.NumberedParameters;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.plan.PlannedStatement;
+import io.nokv.sql.type.Dialect;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -54,6 +55,7 @@ final class Session implements SqlSession {
     private final List<QueryResult> open = new ArrayList<>();
     private final Map<Long, Execution> running = new ConcurrentHashMap<>();
     private Map<String, String> settings = Map.of();
+    private Dialect dialect = Dialect.NOKV;
     private boolean autoCommit = true;
     private boolean readOnly;
     private boolean block;
@@ -87,7 +89,7 @@ final class Session implements SqlSession {
             return new PreparedIndexStatement(sql, ofIndexes);
         }
         NumberedParameters places = NumberedParameters.of(sql);
-        return Prepared.of(engine.plan(places.sql(), () -> ending), places);
+        return Prepared.of(engine.plan(places.sql(), dialect, () -> ending), places);
     }
 
     @Override
@@ -518,6 +520,7 @@ final class Session implements SqlSession {
 
     @Override
     public void setSettings(Map<String, String> settings) {
+        this.dialect = Dialect.of(settings);
         this.settings = settings;
     }
 

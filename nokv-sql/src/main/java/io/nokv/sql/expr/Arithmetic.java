@@ -51,7 +51,7 @@ final class Arithmetic {
         };
     }
 
-    private static Object bounded(long value, long min, long max, String type) {
+    static Object bounded(long value, long min, long max, String type) {
         if (value < min || value > max) {
             throw SqlState.NUMERIC_OUT_OF_RANGE.failure(value + " does not fit into " + type);
         }

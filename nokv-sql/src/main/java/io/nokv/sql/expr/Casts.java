@@ -1,12 +1,14 @@
 package io.nokv.sql.expr;
 
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.DataType;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -44,6 +46,9 @@ public final class Casts {
         if (isInstant(from) && isInstant(to) || from.getSqlTypeName() == target && SqlTypeUtil.isDatetime(from)) {
             return (value, _) -> value;
         }
+        if (isOpaque(from) || isOpaque(to)) {
+            return ofOpaque(from, to);
+        }
         if (SqlTypeUtil.isInterval(to)) {
             return (value, _) -> value instanceof String s ? refuse(s, "INTERVAL") : whole((Number) value);
         }
@@ -67,6 +72,19 @@ public final class Casts {
             case ANY, NULL -> (value, _) -> value;
             default -> throw SqlState.NOT_SUPPORTED.failure("CAST to " + to + " is not supported");
         };
+    }
+
+    private static boolean isOpaque(RelDataType type) {
+        return type.getSqlTypeName() == SqlTypeName.OTHER || type.getSqlTypeName() == SqlTypeName.ARRAY;
+    }
+
+    /** Converts through the text form. */
+    private static Cast ofOpaque(RelDataType from, RelDataType to) {
+        DataType source = DataTypes.of(from);
+        DataType target = DataTypes.of(to);
+        return source.id() == target.id()
+                ? (value, _) -> value
+                : (value, zone) -> target.parse(source.format(value, zone), zone == null ? ZoneOffset.UTC : zone);
     }
 
     private static Cast toInstant(RelDataType from) {
@@ -143,6 +161,15 @@ public final class Casts {
 
     private static Double toDouble(Object value) {
         return value instanceof String s ? parseDouble(s) : (Double) ((Number) value).doubleValue();
+    }
+
+    /** Rounds to the precision of a REAL, or fails with 22003 if the value is outside its range. */
+    static Double toReal(double value) {
+        float real = (float) value;
+        if (Float.isInfinite(real) != Double.isInfinite(value) || (real == 0 && value != 0)) {
+            throw SqlState.NUMERIC_OUT_OF_RANGE.failure(value + " does not fit into REAL");
+        }
+        return (double) real;
     }
 
     static Double parseDouble(String text) {

@@ -3,6 +3,7 @@ package io.nokv.sql.expr;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.Datum;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -66,6 +67,13 @@ public final class ParameterValues {
             case DATE -> value instanceof Integer ? value : (Object) date(value, zone);
             case TIME -> value instanceof Integer ? value : (Object) time(value);
             case NULL -> value;
+            case SMALLINT -> DataTypes.of(type).parse(whole(value, type).toString(), zone);
+            case OID -> whole(value, type);
+            case REAL -> Casts.toReal(real(value));
+            case TEXT, NAME, CHAR -> text(value, zone);
+            default -> value instanceof Datum datum && datum.type().id() == type
+                    ? value
+                    : DataTypes.of(type).parse(text(value, zone), zone);
         };
     }
 
@@ -126,6 +134,7 @@ public final class ParameterValues {
             case LocalDateTime t -> TimeText.ofDate(t.toLocalDate()) + " " + TimeText.ofTime(millis(t.toLocalTime()));
             case LocalDate d -> TimeText.ofDate(d);
             case LocalTime t -> TimeText.ofTime(millis(t));
+            case Datum datum -> datum.type().format(datum, zone);
             default -> value.toString();
         };
     }

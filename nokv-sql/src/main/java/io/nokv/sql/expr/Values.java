@@ -1,6 +1,7 @@
 package io.nokv.sql.expr;
 
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.Datum;
 import java.math.BigDecimal;
 import java.util.Arrays;
 
@@ -28,6 +29,9 @@ public final class Values {
         if (a instanceof byte[] x && b instanceof byte[] y) {
             return Arrays.compareUnsigned(x, y);
         }
+        if (a instanceof Datum x && b instanceof Datum) {
+            return x.type().compare(a, b);
+        }
         throw new AssertionError("values of different families are compared");
     }
 
@@ -36,7 +40,8 @@ public final class Values {
         if (a == null || b == null) {
             return a == b;
         }
-        if (a.getClass() == b.getClass() && !(a instanceof BigDecimal || a instanceof Double || a instanceof byte[])) {
+        if (a.getClass() == b.getClass()
+                && !(a instanceof BigDecimal || a instanceof Double || a instanceof byte[] || a instanceof Datum)) {
             return a.equals(b);
         }
         return compare(a, b) == 0;
@@ -53,6 +58,7 @@ public final class Values {
             case Integer i -> Long.hashCode(i);
             case Double d when d == (long) (double) d -> Long.hashCode((long) (double) d);
             case BigDecimal d -> hashDecimal(d);
+            case Datum datum -> datum.type().hash(datum);
             default -> value.hashCode();
         };
     }
@@ -63,7 +69,8 @@ public final class Values {
             case null -> 4;
             case String s -> 48 + s.length();
             case byte[] bytes -> 24 + bytes.length;
-            case BigDecimal _ -> 48;
+            case BigDecimal d -> 48 + d.precision() / 2;
+            case Datum datum -> datum.weight();
             default -> 20;
         };
     }

@@ -4,6 +4,8 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TypeSystem;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.TypeFactory;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
@@ -15,7 +17,6 @@ import org.apache.calcite.config.CalciteConnectionProperty;
 import org.apache.calcite.config.CalciteSystemProperty;
 import org.apache.calcite.config.NullCollation;
 import org.apache.calcite.jdbc.CalciteSchema;
-import org.apache.calcite.jdbc.JavaTypeFactoryImpl;
 import org.apache.calcite.prepare.CalciteCatalogReader;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
@@ -41,10 +42,15 @@ public final class SqlGrammar {
             .withQuoting(Quoting.DOUBLE_QUOTE).withUnquotedCasing(Casing.TO_LOWER).withQuotedCasing(Casing.UNCHANGED)
             .withCaseSensitive(false).withConformance(SqlConformanceEnum.LENIENT).withIdentifierMaxLength(1024);
 
-    private final RelDataTypeFactory types = new JavaTypeFactoryImpl(TypeSystem.INSTANCE);
+    private final RelDataTypeFactory types;
     private final CalciteCatalogReader catalog;
 
     public SqlGrammar() {
+        this(Dialect.NOKV);
+    }
+
+    public SqlGrammar(Dialect dialect) {
+        this.types = new TypeFactory(TypeSystem.INSTANCE, dialect);
         if (!CalciteSystemProperty.DEFAULT_CHARSET.value().equals("UTF-8")) {
             throw new IllegalStateException("Calcite was loaded with charset "
                     + CalciteSystemProperty.DEFAULT_CHARSET.value()

@@ -1,9 +1,10 @@
 package io.nokv.sql.plan;
 
 import io.nokv.sql.api.Column;
-import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,36 +25,23 @@ final class ResultColumns {
             Column.Type shown = shown(type);
             int precision = switch (shown) {
                 case VARCHAR, VARBINARY, DECIMAL -> Math.max(0, type.getPrecision());
-                case TIMESTAMP -> 3;
+                case TIMESTAMP, LOCAL_TIMESTAMP -> 3;
                 case TIME -> Math.max(0, type.getPrecision());
                 default -> 0;
             };
-            int scale = shown == Column.Type.DECIMAL ? type.getScale() : 0;
+            int scale = shown == Column.Type.DECIMAL && precision > 0 ? type.getScale() : 0;
             columns.add(new Column(field.getName(), table, shown, precision, scale, type.isNullable(), ""));
         }
         return List.copyOf(columns);
     }
 
+    /** Returns the type as which a result or a parameter is described. */
     static Column.Type shown(RelDataType type) {
-        return switch (type.getSqlTypeName()) {
-            case BOOLEAN -> Column.Type.BOOLEAN;
-            case TINYINT, SMALLINT, INTEGER -> Column.Type.INTEGER;
-            case BIGINT -> Column.Type.BIGINT;
-            case FLOAT, REAL, DOUBLE -> Column.Type.DOUBLE;
-            case DECIMAL -> Column.Type.DECIMAL;
-            case CHAR, VARCHAR, SYMBOL, ANY -> Column.Type.VARCHAR;
-            case BINARY, VARBINARY -> Column.Type.VARBINARY;
-            case TIMESTAMP, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> Column.Type.TIMESTAMP;
-            case DATE -> Column.Type.DATE;
-            case TIME -> Column.Type.TIME;
-            case NULL, UNKNOWN -> Column.Type.NULL;
-            default -> {
-                if (SqlTypeName.INTERVAL_TYPES.contains(type.getSqlTypeName())) {
-                    yield Column.Type.BIGINT;
-                }
-                throw SqlState.NOT_SUPPORTED.failure("results of type " + type + " are not supported");
-            }
-        };
+        if (SqlTypeName.INTERVAL_TYPES.contains(type.getSqlTypeName())) {
+            return Column.Type.BIGINT;
+        }
+        Column.Type id = DataTypes.of(type).id();
+        return id == Column.Type.SMALLINT && !(type instanceof NamedType) ? Column.Type.INTEGER : id;
     }
 
     /** Values in the class that the column promises; already so in almost every row. */
@@ -94,16 +82,17 @@ final class ResultColumns {
             return null;
         }
         return switch (type) {
-            case INTEGER, DATE, TIME -> value instanceof Integer ? value : (Object) ((Number) value).intValue();
-            case BIGINT, TIMESTAMP -> value instanceof Long ? value : (Object) ((Number) value).longValue();
-            case DOUBLE -> value instanceof Double ? value : (Object) ((Number) value).doubleValue();
+            case SMALLINT, INTEGER, DATE, TIME ->
+                value instanceof Integer ? value : (Object) ((Number) value).intValue();
+            case BIGINT, OID, TIMESTAMP -> value instanceof Long ? value : (Object) ((Number) value).longValue();
+            case REAL, DOUBLE -> value instanceof Double ? value : (Object) ((Number) value).doubleValue();
             case DECIMAL -> value instanceof BigDecimal
                     ? value
                     : value instanceof Double d
                             ? BigDecimal.valueOf(d)
                             : BigDecimal.valueOf(((Number) value).longValue());
             case VARCHAR -> value instanceof String ? value : value.toString();
-            case BOOLEAN, VARBINARY, NULL -> value;
+            default -> value;
         };
     }
 }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.expr.DataTypes;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;
@@ -121,7 +122,7 @@ record CopyFormat(boolean csv, boolean header, char delimiter, String nothing, c
                 continue;
             }
             Column column = columns.get(i);
-            field(out, ValueText.of(row[i], column.type(), zone),
+            field(out, DataTypes.of(column.type()).format(row[i], zone),
                     forced == null || forced.contains(column.label().toLowerCase(Locale.ROOT)), row.length == 1);
         }
         out.writeByte('\n');

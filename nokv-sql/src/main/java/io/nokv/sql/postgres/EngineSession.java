@@ -117,6 +117,10 @@ final class EngineSession {
         if (!inTransaction) {
             setReadOnly(settings.readOnly());
         }
+        applySettings(settings);
+    }
+
+    void applySettings(Settings settings) {
         if (!settings.equals(applied)) {
             sql.setZone(settings.zone());
             sql.setSettings(settings.all());

@@ -9,6 +9,7 @@ import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.Dialect;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -119,7 +120,8 @@ final class Login {
     /** Opens the session that the client wants and tells it so. */
     PostgresSession open(int process, int secret) {
         Settings settings = applyOptions(parameters.getOrDefault("options", ""),
-                Settings.defaults(user(), options.statementTimeoutMillis()));
+                Settings.defaults(user(), options.statementTimeoutMillis()).with(Dialect.SETTING,
+                        List.of(options.dialect().label())));
         for (Map.Entry<String, String> parameter : parameters.entrySet()) {
             if (!Set.of("user", "database", "replication", "options").contains(parameter.getKey())) {
                 settings = apply(parameter.getKey(), parameter.getValue(), settings);

@@ -1,6 +1,7 @@
 package io.nokv.sql.postgres;
 
 import io.netty.handler.ssl.SslContext;
+import io.nokv.sql.type.Dialect;
 import java.net.InetSocketAddress;
 
 /**
@@ -13,11 +14,17 @@ import java.net.InetSocketAddress;
  * @param idleSeconds after which a silent client is let go that has a transaction open or takes no answers
  * @param ioThreads of Netty
  * @param tls for TLS connections only; null for plain text
+ * @param dialect of sessions that do not choose one
  */
 public record PostgresOptions(InetSocketAddress address, String defaultMount, int maxMessageBytes,
-        long statementTimeoutMillis, int idleSeconds, int ioThreads, SslContext tls) {
+        long statementTimeoutMillis, int idleSeconds, int ioThreads, SslContext tls, Dialect dialect) {
     /** Unlike PostgreSQL's 5432, which a PostgreSQL on the same machine has. */
     public static final int DEFAULT_PORT = 8432;
+
+    public PostgresOptions(InetSocketAddress address, String defaultMount, int maxMessageBytes,
+            long statementTimeoutMillis, int idleSeconds, int ioThreads, SslContext tls) {
+        this(address, defaultMount, maxMessageBytes, statementTimeoutMillis, idleSeconds, ioThreads, tls, Dialect.NOKV);
+    }
 
     /** Loopback, 4 MiB messages, an hour for a statement, 30 minutes, a thread for each core, plain text. */
     public static PostgresOptions defaults() {
@@ -27,25 +34,31 @@ public record PostgresOptions(InetSocketAddress address, String defaultMount, in
 
     public PostgresOptions withAddress(InetSocketAddress to) {
         return new PostgresOptions(to, defaultMount, maxMessageBytes, statementTimeoutMillis, idleSeconds, ioThreads,
-                tls);
+                tls, dialect);
     }
 
     public PostgresOptions withDefaultMount(String mount) {
         return new PostgresOptions(address, mount, maxMessageBytes, statementTimeoutMillis, idleSeconds, ioThreads,
-                tls);
+                tls, dialect);
     }
 
     public PostgresOptions withLimits(int messageBytes, long timeoutMillis) {
-        return new PostgresOptions(address, defaultMount, messageBytes, timeoutMillis, idleSeconds, ioThreads, tls);
+        return new PostgresOptions(address, defaultMount, messageBytes, timeoutMillis, idleSeconds, ioThreads, tls,
+                dialect);
     }
 
     public PostgresOptions withIdleSeconds(int seconds) {
         return new PostgresOptions(address, defaultMount, maxMessageBytes, statementTimeoutMillis, seconds, ioThreads,
-                tls);
+                tls, dialect);
     }
 
     public PostgresOptions withTls(SslContext context) {
         return new PostgresOptions(address, defaultMount, maxMessageBytes, statementTimeoutMillis, idleSeconds,
-                ioThreads, context);
+                ioThreads, context, dialect);
+    }
+
+    public PostgresOptions withDialect(Dialect other) {
+        return new PostgresOptions(address, defaultMount, maxMessageBytes, statementTimeoutMillis, idleSeconds,
+                ioThreads, tls, other);
     }
 }

@@ -7,6 +7,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
@@ -96,6 +97,7 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals) {
     }
 
     private Statement plan(String text, String verb, int[] declared) {
+        transaction.applySettings();
         PreparedSql prepared = sql.prepare(text);
         int[] types = types(prepared.parameters(), declared);
         ArrayParameters.describe(text, sql.catalog(), declared, types);
@@ -107,7 +109,7 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals) {
         int[] types = Arrays.copyOf(declared, Math.max(declared.length, inferred.size()));
         for (int i = 0; i < inferred.size(); i++) {
             if (types[i] == 0 || types[i] == PostgresType.UNKNOWN.oid()) {
-                types[i] = PostgresType.of(inferred.get(i)).oid();
+                types[i] = DataTypes.of(inferred.get(i)).oid();
             }
         }
         for (int i = inferred.size(); i < types.length; i++) {

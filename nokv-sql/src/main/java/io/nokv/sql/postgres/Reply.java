@@ -4,8 +4,8 @@ import io.nokv.sql.catalog.PostgresType;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.nokv.sql.api.Column;
-import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.DataType;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +106,7 @@ final class Reply {
         out.writeShort(columns.size());
         for (int i = 0; i < columns.size(); i++) {
             Column column = columns.get(i);
-            PostgresType type = PostgresType.of(column.type());
+            DataType type = DataTypes.of(column.type());
             text(out, column.label());
             out.writeInt(0).writeShort(0).writeInt(type.oid()).writeShort(type.size())
                     .writeInt(PostgresType.modifier(column.type(), column.precision(), column.scale()))
@@ -156,21 +156,10 @@ final class Reply {
     private static void value(ByteBuf out, Object value, Column.Type type, boolean binary, ZoneId zone) {
         if (type == Column.Type.VARCHAR) {
             ByteBufUtil.writeUtf8(out, (String) value);
-        } else if (!binary) {
-            out.writeCharSequence(ValueText.of(value, type, zone), StandardCharsets.US_ASCII);
+        } else if (binary) {
+            DataTypes.of(type).write(value, out);
         } else {
-            switch (type) {
-                case BOOLEAN -> out.writeBoolean((Boolean) value);
-                case INTEGER -> out.writeInt((Integer) value);
-                case BIGINT -> out.writeLong((Long) value);
-                case DOUBLE -> out.writeDouble((Double) value);
-                case DECIMAL -> Numeric.write(out, (BigDecimal) value);
-                case VARBINARY -> out.writeBytes((byte[]) value);
-                case TIMESTAMP -> out.writeLong(((Long) value - ParameterReader.EPOCH_MILLIS) * 1_000L);
-                case DATE -> out.writeInt((int) ((Integer) value - ParameterReader.EPOCH_DAY));
-                case TIME -> out.writeLong((Integer) value * 1_000L);
-                case VARCHAR, NULL -> ByteBufUtil.writeUtf8(out, value.toString());
-            }
+            ByteBufUtil.writeUtf8(out, DataTypes.of(type).format(value, zone));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.sql.postgres;
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.parse.CopyStatement;
+import io.nokv.sql.type.Dialect;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,7 @@ final class SettingRules {
     static String canonical(String name, String text, String current) {
         return switch (name) {
             case "application_name" -> text;
+            case Dialect.SETTING -> Dialect.parse(text).label();
             case "statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout", "idle_session_timeout" ->
                 duration(inRange(name, text, millis(name, text), 0, Integer.MAX_VALUE));
             // Only SERIALIZABLE defers. NoKV has no row policies, and the last three permit plans without requiring them.

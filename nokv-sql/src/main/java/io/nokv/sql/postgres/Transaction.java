@@ -78,6 +78,11 @@ final class Transaction {
         return settings.current;
     }
 
+    /** Passes the current settings to the engine, which needs them to plan. */
+    void applySettings() {
+        engine.applySettings(settings.current);
+    }
+
     boolean isFailed() {
         return state == State.FAILED;
     }

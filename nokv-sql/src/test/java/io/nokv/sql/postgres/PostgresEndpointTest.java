@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.api.Authenticator;
+import io.nokv.sql.expr.ValueText;
 import io.nokv.sql.fake.FakeEngine;
 import io.nokv.sql.limit.ClientLimits;
 import io.nokv.sql.limit.SharedLimit;

@@ -1,8 +1,10 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.expr;
 
-import io.nokv.sql.api.Column;
+import io.nokv.sql.error.SqlState;
+import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
@@ -11,26 +13,17 @@ import java.time.ZoneOffset;
 import java.util.HexFormat;
 
 /** Values as PostgreSQL prints them, with DateStyle ISO and bytea_output hex. */
-final class ValueText {
+public final class ValueText {
     /** From here on a DOUBLE has an exponent. */
     private static final double MANY = 1e15;
 
     private ValueText() {}
 
-    static String of(Object value, Column.Type type, ZoneId zone) {
-        return switch (type) {
-            case BOOLEAN -> (Boolean) value ? "t" : "f";
-            case INTEGER, BIGINT, VARCHAR, NULL -> value.toString();
-            case DOUBLE -> ofDouble((Double) value);
-            case DECIMAL -> ((BigDecimal) value).toPlainString();
-            case VARBINARY -> "\\x" + HexFormat.of().formatHex((byte[]) value);
-            case TIMESTAMP -> ofInstant((Long) value, zone);
-            case DATE -> ofDate(LocalDate.ofEpochDay((Integer) value));
-            case TIME -> ofTime((Integer) value, new StringBuilder()).toString();
-        };
+    static String ofFloat(float value) {
+        return Float.isFinite(value) && value != 0 ? ofDigits(Float.toString(value), 6) : ofDouble(value);
     }
 
-    static String ofDouble(double value) {
+    public static String ofDouble(double value) {
         if (Double.isNaN(value)) {
             return "NaN";
         }
@@ -40,18 +33,24 @@ final class ValueText {
         if (value == Math.rint(value) && Math.abs(value) < MANY) {
             return value == 0 && 1 / value < 0 ? "-0" : Long.toString((long) value);
         }
-        BigDecimal shortest = new BigDecimal(Double.toString(value)).stripTrailingZeros();
+        return ofDigits(Double.toString(value), 15);
+    }
+
+    /** Formats a number, with an exponent if it has more than {@code maxDigits} digits before the point. */
+    private static String ofDigits(String number, int maxDigits) {
+        BigDecimal shortest = new BigDecimal(number).stripTrailingZeros();
         BigInteger digits = shortest.unscaledValue().abs();
         int exponent = digits.toString().length() - 1 - shortest.scale();
-        if (exponent >= -4 && exponent < 15) {
+        if (exponent >= -4 && exponent < maxDigits) {
             return shortest.toPlainString();
         }
         String all = digits.toString();
-        return (value < 0 ? "-" : "") + all.charAt(0) + (all.length() > 1 ? "." + all.substring(1) : "") + "e"
+        return (shortest.signum() < 0 ? "-" : "") + all.charAt(0) + (all.length() > 1 ? "." + all.substring(1) : "")
+                + "e"
                 + (exponent < 0 ? "-" : "+") + (Math.abs(exponent) < 10 ? "0" : "") + Math.abs(exponent);
     }
 
-    private static String ofInstant(long millis, ZoneId zone) {
+    static String ofInstant(long millis, ZoneId zone, boolean withOffset) {
         ZoneOffset offset = zone instanceof ZoneOffset fixed
                 ? fixed
                 : zone.getRules().getOffset(Instant.ofEpochMilli(millis));
@@ -59,7 +58,9 @@ final class ValueText {
         StringBuilder out = new StringBuilder(32);
         date(local.toLocalDate(), out).append(' ');
         ofTime(local.toLocalTime().toSecondOfDay() * 1_000 + (int) Math.floorMod(millis, 1_000L), out);
-        offset(offset.getTotalSeconds(), out);
+        if (withOffset) {
+            offset(offset.getTotalSeconds(), out);
+        }
         return (local.getYear() <= 0 ? out.append(" BC") : out).toString();
     }
 
@@ -75,7 +76,7 @@ final class ValueText {
         }
     }
 
-    private static String ofDate(LocalDate date) {
+    static String ofDate(LocalDate date) {
         StringBuilder out = date(date, new StringBuilder());
         return (date.getYear() <= 0 ? out.append(" BC") : out).toString();
     }
@@ -89,7 +90,7 @@ final class ValueText {
         return two(date.getDayOfMonth(), out.append('-'));
     }
 
-    private static StringBuilder ofTime(int millis, StringBuilder out) {
+    static StringBuilder ofTime(int millis, StringBuilder out) {
         two(millis / 3_600_000, out);
         two(millis / 60_000 % 60, out.append(':'));
         two(millis / 1_000 % 60, out.append(':'));
@@ -104,6 +105,35 @@ final class ValueText {
             }
         }
         return out;
+    }
+
+    /** Parses the hex form of a bytea, or its escape form, in which a backslash precedes a backslash or three octal digits. */
+    static byte[] parseBytes(String text) {
+        if (text.startsWith("\\x")) {
+            try {
+                return HexFormat.of().parseHex(text.substring(2).replace(" ", ""));
+            } catch (IllegalArgumentException _) {
+                throw SqlState.INVALID_TEXT.failure("invalid hexadecimal data for type bytea");
+            }
+        }
+        byte[] in = text.getBytes(StandardCharsets.UTF_8);
+        ByteArrayOutputStream out = new ByteArrayOutputStream(in.length);
+        for (int i = 0; i < in.length; i++) {
+            String escape = in[i] == '\\'
+                    ? new String(in, i + 1, Math.min(3, in.length - i - 1), StandardCharsets.ISO_8859_1)
+                    : null;
+            if (escape == null) {
+                out.write(in[i]);
+            } else if (escape.startsWith("\\")) {
+                out.write(in[i++]);
+            } else if (escape.matches("[0-3][0-7][0-7]")) {
+                out.write(Integer.parseInt(escape, 8));
+                i += 3;
+            } else {
+                throw SqlState.INVALID_TEXT.failure("invalid input syntax for type bytea");
+            }
+        }
+        return out.toByteArray();
     }
 
     private static StringBuilder two(int number, StringBuilder out) {

@@ -1,17 +1,17 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.expr;
 
 import io.netty.buffer.ByteBuf;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /** The binary form of NUMERIC: digits to the base 10,000. */
-final class Numeric {
+final class NumericBinary {
     private static final int BASE_DIGITS = 4;
     private static final int NEGATIVE = 0x4000;
     private static final int NOT_A_NUMBER = 0xC000;
     private static final BigInteger BASE = BigInteger.valueOf(10_000);
 
-    private Numeric() {}
+    private NumericBinary() {}
 
     static void write(ByteBuf out, BigDecimal value) {
         int scale = Math.max(0, value.scale());
@@ -41,18 +41,18 @@ final class Numeric {
     }
 
     /** 22023 for what is no number. */
-    static BigDecimal read(MessageReader in) {
-        int count = in.int16();
-        int weight = (short) in.int16();
-        int sign = in.int16();
-        int scale = in.int16();
+    static BigDecimal read(ByteBuf in) {
+        int count = in.readUnsignedShort();
+        int weight = (short) in.readUnsignedShort();
+        int sign = in.readUnsignedShort();
+        int scale = in.readUnsignedShort();
         if (sign >= NOT_A_NUMBER) {
             throw new io.nokv.sql.api.SqlFailure("22023", "INVALID_PARAMETER",
                     "a NUMERIC that is no finite number is not supported", null);
         }
         BigInteger digits = BigInteger.ZERO;
         for (int i = 0; i < count; i++) {
-            digits = digits.multiply(BASE).add(BigInteger.valueOf(in.int16()));
+            digits = digits.multiply(BASE).add(BigInteger.valueOf(in.readUnsignedShort()));
         }
         BigDecimal value = new BigDecimal(digits).scaleByPowerOfTen((weight - count + 1) * BASE_DIGITS);
         value = value.setScale(scale, java.math.RoundingMode.DOWN);

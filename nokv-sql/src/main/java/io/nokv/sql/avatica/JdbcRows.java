@@ -1,0 +1,61 @@
+package io.nokv.sql.avatica;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.expr.LocalTimes;
+import io.nokv.sql.type.DataType;
+import java.time.ZoneOffset;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A result whose values are converted to the types that JDBC has. Avatica's own client receives timestamps as local times. */
+record JdbcRows(SqlResult result, List<DataType> types, OpenOptions client) implements SqlResult {
+    /** Returns the result itself if no value needs a conversion. */
+    static SqlResult of(SqlResult result, List<Column> columns, OpenOptions client) {
+        for (Column column : columns) {
+            DataType type = DataTypes.of(column.type());
+            if (type.jdbcCarrier() != type.id() || isShifted(type, client)) {
+                return new JdbcRows(result, columns.stream().map(each -> DataTypes.of(each.type())).toList(), client);
+            }
+        }
+        return result;
+    }
+
+    private static boolean isShifted(DataType type, OpenOptions client) {
+        return type.jdbcCarrier() == Column.Type.TIMESTAMP && !client.instants()
+                && !client.zone().equals(ZoneOffset.UTC);
+    }
+
+    @Override
+    public long updateCount() {
+        return result.updateCount();
+    }
+
+    @Override
+    public Object @Nullable [] next() {
+        Object[] row = result.next();
+        if (row == null) {
+            return null;
+        }
+        // A row can belong to a cached plan.
+        Object[] converted = new Object[row.length];
+        for (int i = 0; i < row.length; i++) {
+            if (row[i] != null) {
+                Object value = types.get(i).toJdbc(row[i], client.zone());
+                converted[i] = isShifted(types.get(i), client) ? LocalTimes.wall((Long) value, client.zone()) : value;
+            }
+        }
+        return converted;
+    }
+
+    @Override
+    public void pause() {
+        result.pause();
+    }
+
+    @Override
+    public void close() {
+        result.close();
+    }
+}

@@ -1,0 +1,69 @@
+package io.nokv.sql.type;
+
+import io.nokv.sql.api.Column;
+import java.nio.charset.Charset;
+import java.util.List;
+import org.apache.calcite.jdbc.JavaTypeFactoryImpl;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeSystem;
+import org.apache.calcite.sql.SqlCollation;
+import org.apache.calcite.sql.type.SqlTypeMappingRule;
+import org.apache.calcite.sql.type.SqlTypeName;
+import org.jspecify.annotations.Nullable;
+
+/** The type factory of one dialect's planner. It extends Calcite's rules to {@link NamedType}s. */
+public final class TypeFactory extends JavaTypeFactoryImpl {
+    private final Dialect dialect;
+
+    public TypeFactory(RelDataTypeSystem system, Dialect dialect) {
+        super(system);
+        this.dialect = dialect;
+    }
+
+    Dialect dialect() {
+        return dialect;
+    }
+
+    @Override
+    public RelDataType createTypeWithNullability(RelDataType type, boolean nullable) {
+        return type instanceof NamedType named
+                ? canonize(named.withNullability(nullable))
+                : super.createTypeWithNullability(type, nullable);
+    }
+
+    @Override
+    public RelDataType enforceTypeWithNullability(RelDataType type, boolean nullable) {
+        return type instanceof NamedType
+                ? createTypeWithNullability(type, nullable)
+                : super.enforceTypeWithNullability(type, nullable);
+    }
+
+    @Override
+    public RelDataType createTypeWithCharsetAndCollation(RelDataType type, Charset charset, SqlCollation collation) {
+        return type instanceof NamedType ? type : super.createTypeWithCharsetAndCollation(type, charset, collation);
+    }
+
+    @Override
+    public @Nullable RelDataType leastRestrictive(List<RelDataType> types, SqlTypeMappingRule rule) {
+        if (types.stream().noneMatch(type -> type instanceof NamedType)) {
+            return super.leastRestrictive(types, rule);
+        }
+        List<RelDataType> known = types.stream().filter(type -> type.getSqlTypeName() != SqlTypeName.NULL)
+                .map(type -> createTypeWithNullability(type, false)).distinct().toList();
+        RelDataType common = known.size() == 1 ? known.getFirst() : common(known, rule);
+        return common == null
+                ? null
+                : createTypeWithNullability(common, types.stream().anyMatch(RelDataType::isNullable));
+    }
+
+    private @Nullable RelDataType common(List<RelDataType> types, SqlTypeMappingRule rule) {
+        if (types.stream().allMatch(type -> NamedType.idOf(type) == Column.Type.INTERVAL)) {
+            return NamedType.of(this, Column.Type.INTERVAL);
+        }
+        if (types.stream().anyMatch(type -> type.getSqlTypeName() == SqlTypeName.OTHER)) {
+            return null;
+        }
+        return super.leastRestrictive(types.stream()
+                .map(type -> type instanceof NamedType ? createSqlType(type.getSqlTypeName()) : type).toList(), rule);
+    }
+}
