@@ -16,8 +16,10 @@ import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.fsmeta.txn.ReferenceTxnRunner;
 import io.nokv.fsmeta.txn.SeededEntropy;
+import io.nokv.fsmeta.txn.SpreadStore;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /** A namespace with one mount "m" over the reference store, and short words for what tests do with it. */
@@ -33,14 +35,28 @@ public final class NamespaceUnderTest implements AutoCloseable {
     public final TxnRunner runner;
     private final ThreadScheduler scheduler = new ThreadScheduler(1);
     private final ExecutorOptions options;
-    private NamespaceExecutor namespace;
+    /** Null unless there are several executors. */
+    public final SpreadStore spread;
+    private final NamespaceExecutor[] executors;
+    private final AtomicInteger turn = new AtomicInteger();
 
-    private NamespaceUnderTest(Function<Ports, TxnRunner> store, ExecutorOptions options) {
+    private NamespaceUnderTest(Function<Ports, TxnRunner> store, ExecutorOptions options, int nodes) {
         this.ports = new Ports(clock, new SeededEntropy(1), scheduler, null);
         this.runner = store.apply(ports);
         this.options = options;
-        this.namespace = NamespaceExecutor.start(runner, ports, options);
-        namespace.registerMount(MOUNT);
+        this.spread = nodes == 1 ? null : new SpreadStore(runner, nodes);
+        this.executors = new NamespaceExecutor[nodes];
+        crash();
+        namespace().registerMount(MOUNT);
+    }
+
+    /** Opens {@code nodes} executors over one store, as the nodes of a cluster. */
+    public static NamespaceUnderTest spread(Function<Ports, TxnRunner> store, int nodes) {
+        return spread(store, ExecutorOptions.DEFAULT.withTrashMillis(FOR_EVER_MILLIS), nodes);
+    }
+
+    public static NamespaceUnderTest spread(Function<Ports, TxnRunner> store, ExecutorOptions options, int nodes) {
+        return new NamespaceUnderTest(store, options, nodes);
     }
 
     public static NamespaceUnderTest open() {
@@ -53,28 +69,41 @@ public final class NamespaceUnderTest implements AutoCloseable {
     }
 
     public static NamespaceUnderTest open(Function<Ports, TxnRunner> store, ExecutorOptions options) {
-        return new NamespaceUnderTest(store, options);
+        return new NamespaceUnderTest(store, options, 1);
     }
 
+    /** Returns the executors in turn. */
     public NamespaceExecutor namespace() {
-        return namespace;
+        return executors[Math.floorMod(turn.getAndIncrement(), executors.length)];
+    }
+
+    public NamespaceExecutor node(int number) {
+        return executors[number % executors.length];
+    }
+
+    /** Closes all executors and leaves the store open. */
+    public void stop() {
+        for (NamespaceExecutor executor : executors) {
+            executor.close();
+        }
     }
 
     /** Closes the namespace and opens it again over the same store, as a restart does. */
     public LocalNamespace reopen() {
-        namespace.close();
-        namespace = NamespaceExecutor.start(runner, ports, options);
-        return namespace;
+        stop();
+        return crash();
     }
 
     /** Opens the namespace over the same store without having closed it, as after a crash. */
     public LocalNamespace crash() {
-        namespace = NamespaceExecutor.start(runner, ports, options);
-        return namespace;
+        for (int i = 0; i < executors.length; i++) {
+            executors[i] = NamespaceExecutor.start(spread == null ? runner : spread.node(i), ports, options);
+        }
+        return namespace();
     }
 
     public MutationResult apply(Mutation mutation) {
-        return namespace.apply(mutation, null);
+        return namespace().apply(mutation, null);
     }
 
     /** Makes a directory below {@code parent} and answers its inode. */
@@ -124,7 +153,7 @@ public final class NamespaceUnderTest implements AutoCloseable {
     }
 
     public Attributes stat(long inode) {
-        return namespace.getAttr(MOUNT, inode, 0);
+        return namespace().getAttr(MOUNT, inode, 0);
     }
 
     /** The reason of the refusal, or null when {@code action} succeeds. */
@@ -139,7 +168,7 @@ public final class NamespaceUnderTest implements AutoCloseable {
 
     @Override
     public void close() {
-        namespace.close();
+        stop();
         runner.close();
         scheduler.close();
     }
