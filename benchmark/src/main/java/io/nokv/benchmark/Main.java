@@ -9,6 +9,7 @@ import io.nokv.benchmark.namespace.Features;
 import io.nokv.benchmark.namespace.NamespaceBenchmark;
 import io.nokv.benchmark.namespace.Start;
 import io.nokv.benchmark.raft.RaftBenchmark;
+import io.nokv.benchmark.scale.ScaleBenchmark;
 import io.nokv.benchmark.sql.ImportBenchmark;
 import io.nokv.benchmark.sql.SqlBenchmark;
 import picocli.CommandLine;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Command;
         BulkFetch.class, ClusterBenchmark.class,
         EngineBenchmark.class, ImportBenchmark.class, JmhBenchmark.class,
         RaftBenchmark.class,
-        SqlBenchmark.class,
+        ScaleBenchmark.class, SqlBenchmark.class,
         Start.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
 public final class Main {
     private Main() {}

@@ -78,6 +78,9 @@ public final class FaultyVfs implements Vfs {
      */
     <T> T complete(Op op, String path, Fault fault, Supplier<T> action) {
         long nanos = nanosOf(op) + (fault instanceof Fault.Stall stall ? stall.nanos() : 0);
+        if (disk.world().hasQueues() && (op == Op.SYNC || op == Op.SYNC_DIRECTORY)) {
+            nanos = disk.enqueue(nanos);
+        }
         boolean early = disk.random().nextInt(2) == 0;
         if (!early) {
             pass(nanos);

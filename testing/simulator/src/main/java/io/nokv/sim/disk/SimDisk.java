@@ -21,6 +21,7 @@ public final class SimDisk {
     private Promise<Void> powerLost;
     private long calls;
     private long faults;
+    private long idleAtNanos;
 
     public SimDisk(World world, String name) {
         this(world, name, new MemVfs());
@@ -100,6 +101,12 @@ public final class SimDisk {
 
     World world() {
         return world;
+    }
+
+    /** Queues a sync that occupies the device for {@code nanos}, and returns the time until it is done. */
+    long enqueue(long nanos) {
+        idleAtNanos = Math.max(idleAtNanos, world.nowNanos()) + nanos;
+        return idleAtNanos - world.nowNanos();
     }
 
     SimEntropy random() {

@@ -12,10 +12,11 @@ public final class SimNode {
     private final SimEntropy entropy;
     private final SimScheduler scheduler;
     private final Vfs vfs;
+    private final SimProcessor processor;
     private boolean alive = true;
     private boolean frozen;
 
-    SimNode(World world, String name, int life, SimClock clock, SimEntropy entropy, Vfs vfs) {
+    SimNode(World world, String name, int life, SimClock clock, SimEntropy entropy, Vfs vfs, SimProcessor processor) {
         this.world = world;
         this.name = name;
         this.life = life;
@@ -23,6 +24,7 @@ public final class SimNode {
         this.entropy = entropy;
         this.scheduler = new SimScheduler(world, this, entropy.fork("scheduler"));
         this.vfs = vfs;
+        this.processor = processor;
     }
 
     /** Process name and life: {@code db.2}. */
@@ -45,6 +47,11 @@ public final class SimNode {
 
     public SimScheduler scheduler() {
         return scheduler;
+    }
+
+    /** Returns the CPU of this process, or null unless the world {@linkplain World#useQueues uses queues}. */
+    public SimProcessor processor() {
+        return processor;
     }
 
     /** What the production code of this process gets. */

@@ -8,6 +8,7 @@ final class TimedEvent implements Scheduler.Timer, Comparable<TimedEvent> {
     private final SimNode node;
     private final long atNanos;
     private final long id;
+    /** The name of the flow to start; null if the work runs in the world's loop. */
     private final String name;
     private final Runnable work;
     private boolean done;
@@ -31,7 +32,9 @@ final class TimedEvent implements Scheduler.Timer, Comparable<TimedEvent> {
 
     void fire() {
         done = true;
-        if (node.isAlive()) {
+        if (node.isAlive() && name == null) {
+            work.run();
+        } else if (node.isAlive()) {
             world.spawn(node, name, work);
         }
     }

@@ -3,9 +3,11 @@ package io.nokv.sim.world;
 import io.nokv.base.vfs.Vfs;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -38,8 +40,8 @@ public final class World {
     private final List<Flow> runnable = new ArrayList<>();
     /** Flows that could run if their node were not frozen. */
     private final List<Flow> held = new ArrayList<>();
-    private final List<Flow> flows = new ArrayList<>();
-    private final PriorityQueue<TimedEvent> timers = new PriorityQueue<>();
+    private final Set<Flow> flows = new LinkedHashSet<>();
+    private final TreeSet<TimedEvent> timers = new TreeSet<>();
     private final SimNode driver;
     private Flow current;
     private long nowNanos;
@@ -52,6 +54,7 @@ public final class World {
     private HeldLocks heldLocks;
     private long locksEvery;
     private long waits;
+    private SimProcessor.ServiceTime serviceTime;
 
     /** A world whose knobs are drawn from the seed. */
     public World(long seed, String replayCommand) {
@@ -70,7 +73,7 @@ public final class World {
         this.choices = entropy.fork("choices");
         this.trace = new Trace(milestones);
         this.net = new SimNet(this, entropy.fork("net"));
-        this.driver = new SimNode(this, "driver", 1, new SimClock(this, 0, 0), entropy.fork("driver"), null);
+        this.driver = new SimNode(this, "driver", 1, new SimClock(this, 0, 0), entropy.fork("driver"), null, null);
     }
 
     // ---- what a test uses --------------------------------------------------------------------------------------
@@ -110,7 +113,21 @@ public final class World {
     public SimNode boot(String name, Vfs vfs) {
         int life = lives.merge(name, 1, Integer::sum);
         note("boot " + name, life, 0, 0);
-        return new SimNode(this, name + "." + life, life, clock(name), entropy.fork(name + "." + life), vfs);
+        return new SimNode(this, name + "." + life, life, clock(name), entropy.fork(name + "." + life), vfs,
+                serviceTime == null ? null : new SimProcessor(this, serviceTime));
+    }
+
+    /**
+     * Gives every process that boots from now on a {@link SimProcessor}, and makes every disk serve one sync at a time. Use it with
+     * {@link Knobs#stepNanos} 0, which is charged to all nodes at once.
+     */
+    public void useQueues(SimProcessor.ServiceTime times) {
+        serviceTime = times;
+    }
+
+    /** Returns whether {@link #useQueues} was called. */
+    public boolean hasQueues() {
+        return serviceTime != null;
     }
 
     /** The clock of the machine that process {@code name} runs on. */
@@ -158,15 +175,14 @@ public final class World {
         if (++steps > knobs.maxSteps()) {
             throw failed("no end after " + steps + " steps, " + nowNanos / 1_000_000 + " ms of virtual time", null);
         }
-        while (!timers.isEmpty() && timers.peek().atNanos() <= nowNanos) {
-            timers.poll().fire();
+        while (!timers.isEmpty() && timers.first().atNanos() <= nowNanos) {
+            timers.pollFirst().fire();
         }
         if (runnable.isEmpty()) {
-            TimedEvent next = timers.peek();
-            if (next == null) {
+            if (timers.isEmpty()) {
                 throw failed(deadlock(), null);
             }
-            nowNanos = Math.max(nowNanos, next.atNanos());
+            nowNanos = Math.max(nowNanos, timers.first().atNanos());
             return;
         }
         Flow flow = takeOne();
@@ -174,7 +190,12 @@ public final class World {
         trace.add(nowNanos, flow.name, flow.id, runnable.size(), timers.size());
         current = flow;
         try {
-            flow.resume();
+            SimProcessor processor = flow.node.processor();
+            if (processor == null) {
+                flow.resume();
+            } else {
+                processor.run(flow);
+            }
         } finally {
             current = null;
         }
@@ -233,6 +254,14 @@ public final class World {
     }
 
     void makeRunnable(Flow flow) {
+        SimProcessor processor = flow.node.processor();
+        if (processor == null || processor.admit(flow)) {
+            dispatch(flow);
+        }
+    }
+
+    /** Lets the loop pick a flow that does not wait for its node's processor any more. */
+    void dispatch(Flow flow) {
         (flow.node.isFrozen() ? held : runnable).add(flow);
     }
 
@@ -280,6 +309,11 @@ public final class World {
         TimedEvent event = new TimedEvent(this, node, nowNanos + Math.max(0, delayNanos), nextTimerId++, name, work);
         timers.add(event);
         return event;
+    }
+
+    /** Runs {@code work} in the loop itself after a delay, unless {@code node} is dead by then. It must not wait. */
+    void inline(SimNode node, long delayNanos, Runnable work) {
+        after(node, delayNanos, null, work);
     }
 
     void forget(TimedEvent event) {

@@ -1,0 +1,191 @@
+package io.nokv.benchmark.scale;
+
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.nokv.benchmark.group.Pause;
+import io.nokv.benchmark.group.Ports;
+import io.nokv.benchmark.raft.Scratch;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.proto.cluster.v1.ListRegionsRequest;
+import io.nokv.proto.cluster.v1.Node;
+import io.nokv.proto.cluster.v1.Region;
+import io.nokv.proto.cluster.v1.SetSchedulingRequest;
+import io.nokv.proto.cluster.v1.SplitMountRequest;
+import io.nokv.server.cluster.Nodes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** A cluster of processes with one mount, whose directories are spread over regions. */
+final class ScaleCluster implements AutoCloseable {
+    static final String MOUNT = "default";
+    static final long ROOT_REGION = 1;
+    private static final long CALL_MILLIS = 60_000;
+    private static final long BALANCE_NANOS = 300_000_000_000L;
+
+    /** A directory below the mount's root, and the region that stores its entries. */
+    record Directory(long inode, long region) {}
+
+    private final Scratch scratch;
+    private final Nodes nodes = new Nodes(InsecureChannelCredentials.create());
+    private final List<StoreProcess> stores = new ArrayList<>();
+    private final Map<Long, StoreProcess> byId = new TreeMap<>();
+    private final Thread onExit = new Thread(this::killAll);
+    private final Path directory;
+
+    ScaleCluster(Path directory) throws IOException {
+        this.directory = directory.toAbsolutePath();
+        this.scratch = new Scratch(this.directory);
+        Runtime.getRuntime().addShutdownHook(onExit);
+    }
+
+    /** Starts {@code count} stores and waits until all of them serve. */
+    void start(StoreProcess.Program program, int count) throws IOException {
+        int[] ports = Ports.free(2 * count);
+        for (int i = 0; i < count; i++) {
+            StoreProcess store = new StoreProcess(program, directory.resolve("store-" + (i + 1)), ports[2 * i],
+                    ports[2 * i + 1], i == 0 ? null : stores.getFirst().nodeAddress());
+            synchronized (stores) {
+                stores.add(store);
+            }
+            if (i == 0) {
+                store.awaitReady();
+            }
+        }
+        for (StoreProcess store : stores) {
+            store.awaitReady();
+            Node node = nodes.ask(store.nodeAddress());
+            if (node == null) {
+                throw new IOException("the store at " + store.nodeAddress() + " does not answer");
+            }
+            byId.put(node.getId(), store);
+        }
+    }
+
+    List<StoreProcess> stores() {
+        return stores;
+    }
+
+    StoreProcess store(long id) throws IOException {
+        StoreProcess store = byId.get(id);
+        if (store == null) {
+            throw new IOException("node " + id + " is not among the stores " + byId.keySet());
+        }
+        return store;
+    }
+
+    static NamespaceClient connect(StoreProcess store) {
+        return NamespaceClient.connect("127.0.0.1", store.grpcPort());
+    }
+
+    /** Creates {@code count} directories. With {@code split}, each gets a region of its own. */
+    List<Directory> createDirectories(int count, boolean split) {
+        Map<Long, String> names = new TreeMap<>();
+        try (NamespaceClient client = connect(stores.getFirst())) {
+            for (int i = 0; i < count; i++) {
+                Mutation create = new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of("d" + i),
+                        NewInode.directory(0755));
+                names.put(client.apply(create, null).entry().inode(), "d" + i);
+            }
+        }
+        // In key order, so that no later split moves a directory into another region.
+        List<Directory> directories = new ArrayList<>();
+        names.forEach((inode, name) -> directories.add(new Directory(inode, split ? split(name) : ROOT_REGION)));
+        return directories;
+    }
+
+    private long split(String name) {
+        SplitMountRequest request = SplitMountRequest.newBuilder().setMount(MOUNT + ":/" + name).build();
+        return retried(() -> nodes.at(stores.getFirst().nodeAddress(), CALL_MILLIS).splitMount(request)).getRegionId();
+    }
+
+    /** Repeats a call that the cluster cannot serve at the moment. */
+    private static <T> T retried(Supplier<T> call) {
+        long deadline = System.nanoTime() + CALL_MILLIS * 1_000_000;
+        while (true) {
+            try {
+                return call.get();
+            } catch (StatusRuntimeException e) {
+                Status.Code code = e.getStatus().getCode();
+                if ((code != Status.Code.ABORTED && code != Status.Code.UNAVAILABLE)
+                        || System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                Pause.millis(100);
+            }
+        }
+    }
+
+    /** Returns the regions by id. */
+    Map<Long, Region> regions() {
+        Map<Long, Region> regions = new TreeMap<>();
+        retried(() -> nodes.at(stores.getFirst().nodeAddress(), CALL_MILLIS)
+                .listRegions(ListRegionsRequest.getDefaultInstance())).getRegionsList()
+                .forEach(region -> regions.put(region.getId(), region));
+        return regions;
+    }
+
+    /** Returns the node that leads a region, or 0 if none is known. */
+    static long leader(Map<Long, Region> regions, long region) {
+        return regions.getOrDefault(region, Region.getDefaultInstance()).getLeaderId();
+    }
+
+    /** Stops or resumes the balancing of leaders and replicas. */
+    void pauseScheduling(boolean paused) {
+        retried(() -> nodes.at(stores.getFirst().nodeAddress(), CALL_MILLIS)
+                .setScheduling(SetSchedulingRequest.newBuilder().setPaused(paused).build()));
+    }
+
+    /** Waits until every region has a leader and three replicas, and until leaders and replicas are level. Returns the layout as text. */
+    String awaitBalance() throws IOException {
+        long deadline = System.nanoTime() + BALANCE_NANOS;
+        while (true) {
+            Map<Long, Region> regions = regions();
+            List<Long> leaders = new ArrayList<>();
+            List<Long> replicas = new ArrayList<>();
+            for (long id : byId.keySet()) {
+                leaders.add(regions.values().stream().filter(region -> region.getLeaderId() == id).count());
+                replicas.add(regions.values().stream().filter(region -> region.getMembersList().contains(id)).count());
+            }
+            boolean whole = regions.values().stream().allMatch(
+                    region -> region.getLeaderId() != 0 && region.getMembersCount() >= Math.min(3, stores.size()));
+            String layout = regions.size() + " regions, leaders per store " + leaders + ", replicas " + replicas;
+            if (whole && spread(leaders) <= 1 && spread(replicas) <= 2 && Collections.min(replicas) > 0) {
+                return layout;
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("the cluster did not balance itself: " + layout);
+            }
+            Pause.millis(200);
+        }
+    }
+
+    private static long spread(List<Long> counts) {
+        return Collections.max(counts, Comparator.naturalOrder()) - Collections.min(counts);
+    }
+
+    private void killAll() {
+        synchronized (stores) {
+            stores.forEach(StoreProcess::close);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        nodes.close();
+        killAll();
+        Runtime.getRuntime().removeShutdownHook(onExit);
+        scratch.close();
+    }
+}

@@ -1,0 +1,128 @@
+package io.nokv.benchmark.scale;
+
+import io.nokv.benchmark.group.Pause;
+import io.nokv.server.cli.Main;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One {@code nokv server} process of a cluster on loopback, and the {@code cpulimit} process that caps it. */
+final class StoreProcess implements AutoCloseable {
+    private static final long START_NANOS = 120_000_000_000L;
+
+    /**
+     * The program that the stores run.
+     *
+     * @param tree the source tree of another version, or null for this one
+     * @param javaOptions further options of the stores' JVMs
+     */
+    record Program(@Nullable Path tree, List<String> javaOptions) {
+        ProcessBuilder command(List<String> arguments) {
+            List<String> command = new ArrayList<>();
+            if (tree == null) {
+                command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+                command.addAll(javaOptions);
+                command.addAll(List.of("-XX:+UseCompactObjectHeaders", "-XX:+ExitOnOutOfMemoryError",
+                        "-Djava.util.logging.config.file=", "--enable-native-access=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path"),
+                        Main.class.getName()));
+            } else {
+                command.add(tree.toAbsolutePath().resolve("nokv").toString());
+            }
+            command.addAll(arguments);
+            ProcessBuilder builder = new ProcessBuilder(command);
+            builder.environment().put("NOKV_JAVA_OPTS", String.join(" ", javaOptions));
+            return builder;
+        }
+    }
+
+    private final ProcessBuilder command;
+    private final Path log;
+    private final int nodePort;
+    private final int grpcPort;
+    private Process process;
+    private @Nullable Process limiter;
+
+    /** Starts the process. It begins a cluster if {@code join} is null. */
+    StoreProcess(Program program, Path directory, int nodePort, int grpcPort, @Nullable String join)
+            throws IOException {
+        this.nodePort = nodePort;
+        this.grpcPort = grpcPort;
+        this.log = directory.resolveSibling(directory.getFileName() + ".log");
+        List<String> arguments = new ArrayList<>(List.of("server", "--data", directory.toString(), "--grpc-port",
+                Integer.toString(grpcPort), "--jdbc-port", "0", "--postgres-port", "0", "--http-port", "0",
+                "--cluster-address", "127.0.0.1:" + nodePort));
+        if (join != null) {
+            arguments.addAll(List.of("--join", join));
+        }
+        this.command = program.command(arguments).directory(log.getParent().toFile()).redirectErrorStream(true)
+                .redirectInput(Path.of("/dev/null").toFile()).redirectOutput(log.toFile());
+        this.process = command.start();
+    }
+
+    String nodeAddress() {
+        return "127.0.0.1:" + nodePort;
+    }
+
+    int grpcPort() {
+        return grpcPort;
+    }
+
+    /** Waits until the server accepts clients. */
+    void awaitReady() throws IOException {
+        long deadline = System.nanoTime() + START_NANOS;
+        while (Files.readAllLines(log).stream().noneMatch(line -> line.startsWith("ready "))) {
+            if (!process.isAlive() || System.nanoTime() - deadline > 0) {
+                throw new IOException("a store did not start: " + Files.readString(log));
+            }
+            Pause.millis(50);
+        }
+    }
+
+    /** Caps the process at {@code percent} of one core until it ends. */
+    void limit(int percent) throws IOException {
+        try {
+            limiter = new ProcessBuilder("cpulimit", "--quiet", "--lazy", "--pid", Long.toString(process.pid()),
+                    "--limit", Integer.toString(percent)).redirectErrorStream(true).redirectOutput(Redirect.DISCARD)
+                    .start();
+        } catch (IOException e) {
+            throw new IOException("cannot run cpulimit; install the package cpulimit, or pass --cap 0", e);
+        }
+    }
+
+    /** Returns the CPU time that the process has used. */
+    Duration cpuTime() throws IOException {
+        if (!process.isAlive()) {
+            throw new IOException("a store ended during the measurement: " + Files.readString(log));
+        }
+        if (limiter != null && !limiter.isAlive()) {
+            throw new IOException("cpulimit ended during the measurement with exit code " + limiter.exitValue());
+        }
+        return process.info().totalCpuDuration().orElseThrow();
+    }
+
+    /** Starts a killed process again, on the same data directory, and waits until it is ready. */
+    void restart() throws IOException {
+        process = command.start();
+        awaitReady();
+    }
+
+    /** Ends the process with SIGKILL. */
+    void kill() {
+        if (limiter != null) {
+            limiter.destroyForcibly();
+            limiter = null;
+        }
+        process.destroyForcibly().onExit().join();
+    }
+
+    @Override
+    public void close() {
+        kill();
+    }
+}

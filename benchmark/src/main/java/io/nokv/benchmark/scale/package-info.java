@@ -1,0 +1,5 @@
+/**
+ * Measures one mount on a growing number of server processes: throughput under equal CPU caps, pauses after a kill, and the latency of a
+ * transaction over two regions. Start at {@link io.nokv.benchmark.scale.ScaleBenchmark}.
+ */
+package io.nokv.benchmark.scale;
