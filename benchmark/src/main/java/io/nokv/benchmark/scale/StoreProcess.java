@@ -60,7 +60,8 @@ final class StoreProcess implements AutoCloseable {
         if (join != null) {
             arguments.addAll(List.of("--join", join));
         }
-        this.command = program.command(arguments).directory(directory.resolveSibling(".").toFile()).redirectErrorStream(true)
+        this.command = program.command(arguments).directory(directory.resolveSibling(".").toFile())
+                .redirectErrorStream(true)
                 .redirectInput(Path.of("/dev/null").toFile()).redirectOutput(log.toFile());
         this.process = command.start();
     }
