@@ -132,7 +132,7 @@ public final class ClientServers {
                 .withTls(jdbcOptions.tls()).withDialect(metaOptions.dialect());
         postgres = FreePort.orChosen(config.postgres().port(), PostgresOptions.DEFAULT_PORT,
                 port -> PostgresEndpoint.start(sql, postgresOptions.withAddress(new InetSocketAddress(host, port)),
-                        logins, jdbc.limits(), database.ports().scheduler()));
+                        logins, jdbc.limits(), database.ports().scheduler(), database.ports().clock()));
     }
 
     private void ended(String sql, SqlEngine.SessionOptions session, long nanos, SqlFailure failure) {

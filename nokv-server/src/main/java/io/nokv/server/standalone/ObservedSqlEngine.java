@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.grpc.Admission;
 import io.nokv.server.access.UserQuotas;
 import io.nokv.server.console.Statements;
+import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
@@ -202,6 +203,11 @@ final class ObservedSqlEngine implements SqlEngine {
         @Override
         public void setZone(ZoneId zone) {
             session.setZone(zone);
+        }
+
+        @Override
+        public void attach(Backend backend) {
+            session.attach(backend);
         }
 
         @Override

@@ -86,6 +86,9 @@ public interface SqlSession extends AutoCloseable {
         throw new UnsupportedOperationException("this session has no settings");
     }
 
+    /** Gives the session functions, such as {@code set_config}, access to the client's connection. */
+    default void attach(Backend backend) {}
+
     /** Fails with 25000 in autocommit mode. 40001: somebody else changed the same things; nothing happened. */
     void commit();
 

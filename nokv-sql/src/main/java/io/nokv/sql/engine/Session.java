@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Once;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
@@ -56,6 +57,8 @@ final class Session implements SqlSession {
     private final Map<Long, Execution> running = new ConcurrentHashMap<>();
     private Map<String, String> settings = Map.of();
     private Dialect dialect = Dialect.NOKV;
+    /** Null unless the client uses PostgreSQL's protocol. */
+    private Backend backend;
     private boolean autoCommit = true;
     private boolean readOnly;
     private boolean block;
@@ -195,7 +198,7 @@ final class Session implements SqlSession {
                         : null;
         return new Execution.Terms(options.mount(), options.user(), options.zone(), options.ofPostgres(),
                 Math.max(0, timeoutMillis) * 1_000_000L,
-                engine.memory(), effectsRefused, longScan(), this::topology, settings);
+                engine.memory(), effectsRefused, longScan(), this::topology, settings, administers, backend);
     }
 
     private int longScan() {
@@ -522,6 +525,11 @@ final class Session implements SqlSession {
     public void setSettings(Map<String, String> settings) {
         this.dialect = Dialect.of(settings);
         this.settings = settings;
+    }
+
+    @Override
+    public void attach(Backend backend) {
+        this.backend = backend;
     }
 
     @Override

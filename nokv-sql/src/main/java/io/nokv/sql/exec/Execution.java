@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.Topology;
 import io.nokv.sql.error.SqlState;
@@ -20,12 +21,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** One run of a statement: what its operators share. One thread, except {@link #cancel}. */
 public final class Execution implements Frame, AutoCloseable {
     /** A power of two. */
     private static final int TICKS_PER_CHECK_POINT = 64;
+    private static final long SLEEP_SLICE_NANOS = 20_000_000L;
 
     /**
      * Who runs it and within which bounds.
@@ -38,10 +41,13 @@ public final class Execution implements Frame, AutoCloseable {
      * @param longScan after so many rows the rest of a scan is divided between two threads
      * @param topology fails for those who may not see it
      * @param settings the session's settings by lower-case name
+     * @param administers whether the user is a superuser
+     * @param backend the client's connection; null unless it uses PostgreSQL's protocol
      */
     public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, long timeoutNanos,
             SharedMemory memory,
-            SqlFailure effectsRefused, int longScan, Supplier<Topology> topology, Map<String, String> settings) {}
+            SqlFailure effectsRefused, int longScan, Supplier<Topology> topology, Map<String, String> settings,
+            BooleanSupplier administers, Backend backend) {}
 
     private final LocalNamespace namespace;
     private final NamespaceView view;
@@ -65,7 +71,7 @@ public final class Execution implements Frame, AutoCloseable {
     /** What the tables last asked for show; null before. */
     private NamespaceView tables;
     private NamespaceView tablesOf;
-    private final Map<Operator, Object> states = new java.util.IdentityHashMap<>();
+    private final Map<Object, Object> states = new java.util.IdentityHashMap<>();
     private int ticks;
     private volatile boolean cancelled;
     private volatile boolean partsCancelled;
@@ -281,17 +287,35 @@ public final class Execution implements Frame, AutoCloseable {
         return constant ? stateOf(function, effect) : effect.get();
     }
 
-    /** What an operator keeps over all its openings. */
+    /** Returns the state that its owner, such as an operator, keeps for this execution. */
     @SuppressWarnings("unchecked")
-    <T> T stateOf(Operator operator, Supplier<T> first) {
-        return (T) states.computeIfAbsent(operator, _ -> first.get());
+    public <T> T stateOf(Object owner, Supplier<T> first) {
+        return (T) states.computeIfAbsent(owner, _ -> first.get());
     }
 
     long monotonicNanos() {
         return clock.monotonicNanos();
     }
 
-    LocalNamespace namespace() {
+    public Terms terms() {
+        return terms;
+    }
+
+    /** Returns whether this is a part of a parallel scan, which runs on another thread than the statement. */
+    public boolean isPart() {
+        return whole != null;
+    }
+
+    /** Waits for the duration, unless the statement is cancelled or times out. */
+    public void sleep(long nanos) {
+        long start = clock.monotonicNanos();
+        for (long left = nanos; left > 0; left = nanos - (clock.monotonicNanos() - start)) {
+            scheduler.pause(Math.min(left, SLEEP_SLICE_NANOS));
+            tickOfWait();
+        }
+    }
+
+    public LocalNamespace namespace() {
         return namespace;
     }
 

@@ -10,6 +10,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
+import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.SqlFailure;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -34,6 +35,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     /** What the event loop serves of one client at a time; its other clients wait meanwhile. */
     private static final int MOST_ON_LOOP = 64;
     private static final int MOST_BYTES_ON_LOOP = 8 << 10;
+    private static final long CANCEL_RETRY_NANOS = 5_000_000L;
 
     private final PostgresEndpoint endpoint;
     private final int process;
@@ -50,6 +52,12 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     /** Null once the client was let in. */
     private Login login;
     private volatile PostgresSession session;
+    private InetSocketAddress clientAddress;
+    private InetSocketAddress serverAddress;
+    /** Null until the client has logged in. */
+    private volatile Backend backend;
+    /** The last query for which a cancel request has arrived, as counted by {@link PostgresSession#completedQueries}. */
+    private long cancelledQuery = -1;
     /** The start or end that nobody has heard of yet; null: none. */
     private SqlFailure refusal;
     /** The timer for the idle timeout that the client has set; null unless the client is idle. */
@@ -68,6 +76,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
         ctx = context;
+        clientAddress = (InetSocketAddress) context.channel().remoteAddress();
+        serverAddress = (InetSocketAddress) context.channel().localAddress();
         out = new Output(context.channel(), endpoint.scheduler());
         login = new Login(endpoint.engine(), endpoint.options(), endpoint.authenticator(), out);
     }
@@ -434,7 +444,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     private void open() {
         PostgresSession opened = null;
         try {
-            opened = login.open(process, secret);
+            opened = login.open(process, secret, endpoint.clock());
         } finally {
             if (opened == null) {
                 endpoint.limits().sessions().giveBack(1);
@@ -443,6 +453,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         // Before the client hears of it: from here on the session is closed with the connection, whenever that ends.
         session = opened;
         endpoint.counted(1);
+        backend = new ConnectedClient(endpoint, this, opened, process, login.principal(), opened.mount(),
+                login.sessionUser(), clientAddress, serverAddress, endpoint.clock().wallMillis());
+        opened.attach(backend);
         if (!ctx.channel().isActive()) {
             opened.cancelAll();
         }
@@ -484,12 +497,44 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         ctx.writeAndFlush(last).addListener(ChannelFutureListener.CLOSE);
     }
 
-    /** From a connection of its own, with the key that this one was told. */
-    void cancel(int key) {
+    Backend backend() {
+        return backend;
+    }
+
+    /** Returns whether a cancel request has the key that this client received. */
+    boolean hasKey(int key) {
+        return key == secret;
+    }
+
+    /**
+     * Cancels the query that is being served, and never a later one. A query that is still being planned is cancelled when it starts to run.
+     * Does not wait.
+     */
+    void cancel() {
         PostgresSession known = session;
-        if (key == secret && known != null) {
-            known.cancel();
+        if (known == null) {
+            return;
         }
+        long query = known.completedQueries();
+        synchronized (this) {
+            if (!serving || cancelledQuery == query) {
+                return;
+            }
+            cancelledQuery = query;
+        }
+        endpoint.scheduler().execute("postgres-cancel", () -> {
+            while (known.completedQueries() == query && continuesToCancel()) {
+                known.cancel();
+                endpoint.scheduler().pause(CANCEL_RETRY_NANOS);
+            }
+        });
+    }
+
+    private synchronized boolean continuesToCancel() {
+        if (!serving || ended) {
+            cancelledQuery = -1;
+        }
+        return cancelledQuery != -1;
     }
 
     /** The server stops: what is being served may end. */

@@ -1,5 +1,6 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.base.port.Clock;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
@@ -13,7 +14,12 @@ import org.jspecify.annotations.Nullable;
  * each statement, and tracks the running statement for cancellation.
  */
 final class EngineSession {
+    /** The text of a statement and its start time. */
+    record Started(String sql, long millis) {}
+
     private final SqlSession sql;
+    private final Clock clock;
+    private volatile Started last = new Started("", 0);
     private volatile boolean inTransaction;
     /** The settings that the engine has. */
     private @Nullable Settings applied;
@@ -22,7 +28,8 @@ final class EngineSession {
     /** The execution that a cancel request ends; 0 for none. */
     private volatile long running;
 
-    EngineSession(SqlSession sql) {
+    EngineSession(SqlSession sql, Clock clock) {
+        this.clock = clock;
         this.sql = sql;
         this.readOnly = sql.readOnly();
     }
@@ -75,7 +82,7 @@ final class EngineSession {
     void start(Portal portal, Settings settings) {
         PreparedSql prepared = Objects.requireNonNull(portal.statement.prepared());
         apply(settings);
-        portal.execution = nextExecution();
+        portal.execution = nextExecution(prepared);
         portal.result = sql.execute(prepared, portal.values, portal.execution, 0, settings.timeoutMillis());
     }
 
@@ -83,13 +90,24 @@ final class EngineSession {
     long executeBatch(PreparedSql change, List<List<Object>> rows, Settings settings) {
         apply(settings);
         long count = 0;
-        for (long each : sql.executeBatch(change, rows, nextExecution(), settings.timeoutMillis())) {
+        for (long each : sql.executeBatch(change, rows, nextExecution(change), settings.timeoutMillis())) {
             count += each;
         }
         return count;
     }
 
-    private long nextExecution() {
+    /** Returns the running or last statement. Callable from any thread. */
+    Started last() {
+        return last;
+    }
+
+    /** Returns whether a statement is running. Callable from any thread. */
+    boolean isRunning() {
+        return running != 0;
+    }
+
+    private long nextExecution(PreparedSql statement) {
+        last = new Started(statement.sql(), clock.wallMillis());
         running = ++lastExecution;
         return lastExecution;
     }

@@ -1,6 +1,7 @@
 package io.nokv.sql.postgres;
 
 import io.netty.buffer.ByteBuf;
+import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -118,7 +119,7 @@ final class Login {
     }
 
     /** Opens the session that the client wants and tells it so. */
-    PostgresSession open(int process, int secret) {
+    PostgresSession open(int process, int secret, Clock clock) {
         Settings settings = applyOptions(parameters.getOrDefault("options", ""),
                 Settings.defaults(user(), options.statementTimeoutMillis()).with(Dialect.SETTING,
                         List.of(options.dialect().label())));
@@ -133,12 +134,12 @@ final class Login {
         Reply.authentication(buffer, 0, NOTHING);
         settings.report((name, value) -> Reply.parameterStatus(buffer, name, value));
         Reply.backendKey(buffer, process, secret);
-        return new PostgresSession(sql, settings, out);
+        return new PostgresSession(sql, settings, out, clock);
     }
 
     private static Settings apply(String written, String value, Settings settings) {
         String name = Settings.key(written);
-        Settings changed = settings.with(name, name.equals("search_path") ? SettingRules.names(value) : List.of(value));
+        Settings changed = settings.with(name, SettingRules.split(name, value));
         if (changed.readOnly()) {
             throw SettingRules.unsupported(name, value, "default_transaction_read_only");
         }
@@ -181,9 +182,18 @@ final class Login {
         }
     }
 
+    /** Returns the principal that has logged in; empty on a server without users. */
+    String principal() {
+        return principal;
+    }
+
+    /** Returns the name of the user who has logged in. */
+    String sessionUser() {
+        return principal.isEmpty() ? user() : Principals.name(principal);
+    }
+
     private SqlSession session(String mount, Settings settings) {
-        return engine.open(new SqlEngine.SessionOptions(mount,
-                principal.isEmpty() ? user() : Principals.name(principal), principal,
+        return engine.open(new SqlEngine.SessionOptions(mount, sessionUser(), principal,
                 settings.zone(), true));
     }
 }

@@ -12,16 +12,21 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Clock;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.system.LoopThreads;
 import io.nokv.fsmeta.api.Authenticator;
+import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.limit.ClientLimits;
 import io.nokv.sql.limit.InProgress;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +44,8 @@ public final class PostgresEndpoint implements AutoCloseable {
     private final Authenticator authenticator;
     private final ClientLimits limits;
     private final Scheduler scheduler;
+    private final Clock clock;
+    private final long startMillis;
     private final MultiThreadIoEventLoopGroup loops;
     private final InProgress requests;
     private final SecureRandom random = new SecureRandom();
@@ -50,7 +57,9 @@ public final class PostgresEndpoint implements AutoCloseable {
     private Channel server;
 
     private PostgresEndpoint(SqlEngine engine, PostgresOptions options, Authenticator authenticator,
-            ClientLimits limits, Scheduler scheduler) {
+            ClientLimits limits, Scheduler scheduler, Clock clock) {
+        this.clock = clock;
+        this.startMillis = clock.wallMillis();
         this.engine = engine;
         this.options = options;
         this.authenticator = authenticator;
@@ -68,8 +77,8 @@ public final class PostgresEndpoint implements AutoCloseable {
      * @throws NokvException IO_ERROR naming the address when it cannot be bound
      */
     public static PostgresEndpoint start(SqlEngine engine, PostgresOptions options, Authenticator authenticator,
-            ClientLimits limits, Scheduler scheduler) {
-        PostgresEndpoint endpoint = new PostgresEndpoint(engine, options, authenticator, limits, scheduler);
+            ClientLimits limits, Scheduler scheduler, Clock clock) {
+        PostgresEndpoint endpoint = new PostgresEndpoint(engine, options, authenticator, limits, scheduler, clock);
         try {
             endpoint.bind();
         } catch (RuntimeException e) {
@@ -192,6 +201,20 @@ public final class PostgresEndpoint implements AutoCloseable {
         return scheduler;
     }
 
+    Clock clock() {
+        return clock;
+    }
+
+    long startMillis() {
+        return startMillis;
+    }
+
+    /** Returns the clients that have logged in, in the order of their process ids. */
+    List<Backend> backends() {
+        return clients.values().stream().map(ClientHandler::backend).filter(Objects::nonNull)
+                .sorted(Comparator.comparingInt(Backend::processId)).toList();
+    }
+
     InProgress requests() {
         return requests;
     }
@@ -213,8 +236,8 @@ public final class PostgresEndpoint implements AutoCloseable {
 
     void cancel(int process, int key) {
         ClientHandler client = clients.get(process);
-        if (client != null) {
-            scheduler.execute("postgres-cancel", () -> client.cancel(key));
+        if (client != null && client.hasKey(key)) {
+            client.cancel();
         }
     }
 }

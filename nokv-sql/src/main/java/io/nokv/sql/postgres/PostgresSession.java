@@ -1,7 +1,9 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.base.port.Clock;
 import io.nokv.base.system.WaitFree;
 import io.nokv.jdbc.lexer.SqlLexer;
+import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlFailure;
@@ -13,6 +15,7 @@ import io.nokv.sql.parse.SessionCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The message flow of an authenticated client: simple queries, extended queries and COPY. {@link Transaction} owns the transaction status, and
@@ -39,16 +42,45 @@ final class PostgresSession implements AutoCloseable {
     /** Null unless the client is sending rows. */
     private volatile CopyIn copying;
     private boolean copyOfScript;
+    /** The number of ReadyForQuery messages so far. */
+    private final AtomicLong completed = new AtomicLong();
 
-    PostgresSession(SqlSession sql, Settings settings, Output out) {
+    PostgresSession(SqlSession sql, Settings settings, Output out, Clock clock) {
         this.sql = sql;
         this.out = out;
         this.reported = settings;
-        this.engine = new EngineSession(sql);
+        this.engine = new EngineSession(sql, clock);
         this.transaction = new Transaction(engine, portals, settings,
                 (sqlState, message) -> Reply.fields(out.buffer(), 'N', ErrorFields.warning(sqlState, message)));
         this.preparer = new Preparer(sql, transaction, portals);
         this.runner = new PortalRunner(transaction, engine, preparer, statements, portals, out);
+    }
+
+    void attach(Backend backend) {
+        sql.attach(backend);
+    }
+
+    String mount() {
+        return sql.mount();
+    }
+
+    Transaction transaction() {
+        return transaction;
+    }
+
+    /** Returns the running or last statement. Callable from any thread. */
+    EngineSession.Started lastStatement() {
+        return engine.last();
+    }
+
+    /** Returns whether a statement is running. Callable from any thread. */
+    boolean isExecuting() {
+        return engine.isRunning();
+    }
+
+    /** Returns the number of queries that have ended with ReadyForQuery. Callable from any thread. */
+    long completedQueries() {
+        return completed.get();
     }
 
     /** Returns whether closing the connection would lose a transaction. Callable from any thread. */
@@ -197,6 +229,8 @@ final class PostgresSession implements AutoCloseable {
     private void writeReady() {
         skipping = false;
         idle = true;
+        engine.setRunning(0);
+        completed.incrementAndGet();
         Settings settings = transaction.settings();
         if (settings != reported) {
             settings.reportChanges(reported, (name, value) -> Reply.parameterStatus(out.buffer(), name, value));

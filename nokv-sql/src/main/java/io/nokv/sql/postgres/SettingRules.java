@@ -22,7 +22,7 @@ final class SettingRules {
             Map.entry("h", 3_600_000L), Map.entry("min", 60_000L), Map.entry("s", 1_000L), Map.entry("ms", 1L));
     /** Entries of a search path that mean the session's tables. Tools send PostgreSQL's default path without being asked to. */
     private static final Set<String> OWN_SCHEMA = Set.of("nokv", "public", "$user");
-    private static final Set<String> IMPLICIT_SCHEMAS = Set.of("pg_catalog", "pg_temp");
+    private static final Set<String> IMPLICIT_SCHEMAS = Set.of("pg_catalog", "pg_temp", "");
 
     private SettingRules() {}
 
@@ -41,6 +41,11 @@ final class SettingRules {
         SqlLexer lexer = new SqlLexer(name);
         boolean plain = lexer.next() == SqlLexer.Kind.WORD && lexer.text().equals(name.toLowerCase(Locale.ROOT));
         return plain ? name : CopyStatement.quoted(name);
+    }
+
+    /** Splits a value that was given as one text into the elements that SET would have written. */
+    static List<String> split(String name, String value) {
+        return name.equals("search_path") ? names(value) : List.of(value);
     }
 
     /** Splits a comma-separated list of identifiers, and removes their quotes. */
@@ -135,10 +140,10 @@ final class SettingRules {
         return "ISO, " + order;
     }
 
-    /** Unqualified names always resolve in the schema nokv, so the path must start with it. */
+    /** Unqualified names always resolve in the schema nokv, so no other schema may precede it. Tools that qualify all names set a path without it. */
     private static String searchPath(String text) {
         if (names(text).stream().filter(schema -> !IMPLICIT_SCHEMAS.contains(schema)).findFirst()
-                .filter(OWN_SCHEMA::contains).isEmpty()) {
+                .filter(first -> !OWN_SCHEMA.contains(first)).isPresent()) {
             throw unsupported("search_path", text, "nokv, and qualify the tables of other schemas");
         }
         return text;

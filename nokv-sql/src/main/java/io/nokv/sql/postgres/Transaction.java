@@ -48,7 +48,7 @@ final class Transaction {
     private final Settings initial;
     private final List<Savepoint> savepoints = new ArrayList<>();
     private volatile State state = State.DEFAULT;
-    private SettingState settings;
+    private volatile SettingState settings;
     private SettingState atStart;
     /** Whether a query has fixed the modes of the transaction. */
     private boolean queried;
@@ -74,6 +74,7 @@ final class Transaction {
         };
     }
 
+    /** Returns the settings in effect. Callable from any thread. */
     Settings settings() {
         return settings.current;
     }
@@ -399,6 +400,13 @@ final class Transaction {
             warn("25P01", "SET LOCAL and SET TRANSACTION can only be used in transaction blocks");
         }
         command.assignments().forEach(assignment -> assign(assignment, command.local()));
+    }
+
+    /** Executes {@code set_config}, and returns the new value. A null value resets the setting. */
+    String set(String written, @Nullable String value, boolean local) {
+        String name = Settings.key(written);
+        assign(new SessionCommand.Assignment(name, value == null ? List.of() : SettingRules.split(name, value)), local);
+        return settings.current.get(name);
     }
 
     void resetAll() {

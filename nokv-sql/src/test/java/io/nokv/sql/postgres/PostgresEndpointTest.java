@@ -3,6 +3,7 @@ package io.nokv.sql.postgres;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.sql.expr.ValueText;
@@ -30,7 +31,7 @@ class PostgresEndpointTest {
     private final ClientLimits limits = new ClientLimits(new SharedLimit(MOST_SESSIONS), new SharedLimit(1 << 20));
     private final PostgresEndpoint endpoint = PostgresEndpoint.start(engine, PostgresOptions.defaults()
             .withAddress(new InetSocketAddress("127.0.0.1", 0)).withDefaultMount("main")
-            .withLimits(MESSAGE_BYTES, 0), Authenticator.NONE, limits, scheduler);
+            .withLimits(MESSAGE_BYTES, 0), Authenticator.NONE, limits, scheduler, new SystemClock());
 
     @AfterEach
     void nothingIsLeft() {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Namespace;
@@ -48,7 +49,8 @@ class PostgresSessionTest {
         endpoint = PostgresEndpoint.start(sql.engine,
                 PostgresOptions.defaults().withAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                         .withDefaultMount(NamespaceUnderTest.MOUNT),
-                Authenticator.NONE, new ClientLimits(new SharedLimit(100), new SharedLimit(1 << 20)), scheduler);
+                Authenticator.NONE, new ClientLimits(new SharedLimit(100), new SharedLimit(1 << 20)), scheduler,
+                new SystemClock());
     }
 
     @AfterAll
