@@ -180,7 +180,6 @@
           <exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>org.apache.calcite</groupId><artifactId>calcite-babel</artifactId><version>${calcite.version}</version></dependency>
       <dependency><groupId>org.apache.calcite</groupId><artifactId>calcite-linq4j</artifactId><version>${calcite.version}</version></dependency>
       <dependency><groupId>org.apache.calcite.avatica</groupId><artifactId>avatica-core</artifactId><version>${avatica.version}</version></dependency>
       <dependency><groupId>org.apache.calcite.avatica</groupId><artifactId>avatica-server</artifactId><version>${avatica.version}</version></dependency>

@@ -15,7 +15,6 @@
     <!-- Only for the SQL lexer, which the engine shares with the driver and the shell. -->
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-jdbc</artifactId></dependency>
     <dependency><groupId>org.apache.calcite</groupId><artifactId>calcite-core</artifactId></dependency>
-    <dependency><groupId>org.apache.calcite</groupId><artifactId>calcite-babel</artifactId></dependency>
     <dependency><groupId>org.apache.calcite</groupId><artifactId>calcite-linq4j</artifactId></dependency>
     <dependency><groupId>org.apache.calcite.avatica</groupId><artifactId>avatica-core</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>

@@ -3,22 +3,14 @@ package io.nokv.sql.engine;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.parse.ControlStatement;
-import io.nokv.sql.parse.NumberedParameters;
 import io.nokv.sql.plan.PlannedStatement;
 import java.util.List;
 
-/**
- * A planned statement as the API shows it.
- *
- * @param parameters one for each that the client binds
- * @param places where they stand in the plan
- */
-record Prepared(PlannedStatement plan, List<Column.Type> parameters, NumberedParameters places)
-        implements
-            PreparedSql {
-    /** @param places as {@code plan} was made from */
-    static Prepared of(PlannedStatement plan, NumberedParameters places) {
-        return new Prepared(plan, places.ofParameters(plan.parameters()), places);
+/** A planned statement as the API shows it. */
+record Prepared(PlannedStatement plan) implements PreparedSql {
+    @Override
+    public List<Column.Type> parameters() {
+        return plan.parameters();
     }
 
     @Override
@@ -43,7 +35,7 @@ record Prepared(PlannedStatement plan, List<Column.Type> parameters, NumberedPar
 
     @Override
     public String changedMount(String ofSession, List<Object> given) {
-        return plan.changedMount() == null ? null : plan.changedMount().in(ofSession, places.ofPlaces(given));
+        return plan.changedMount() == null ? null : plan.changedMount().in(ofSession, given);
     }
 
     @Override

@@ -27,8 +27,8 @@ import io.nokv.sql.expr.ParameterValues;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ControlStatement;
 import io.nokv.sql.parse.IndexStatement;
-import io.nokv.sql.parse.NumberedParameters;
 import io.nokv.sql.parse.UserStatement;
+import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.type.Dialect;
 import java.time.ZoneId;
@@ -83,24 +83,17 @@ final class Session implements SqlSession {
     @Override
     public PreparedSql prepare(String sql) {
         requireOpen();
-        UserStatement ofUsers = UserStatement.of(sql);
-        if (ofUsers != null) {
-            return new PreparedUserStatement(ofUsers);
-        }
-        IndexStatement ofIndexes = IndexStatement.of(sql);
-        if (ofIndexes != null) {
-            return new PreparedIndexStatement(sql, ofIndexes);
-        }
-        NumberedParameters places = NumberedParameters.of(sql);
-        return Prepared.of(engine.plan(places.sql(), dialect, () -> ending), places);
+        return switch (StatementParser.definition(sql)) {
+            case UserStatement statement -> new PreparedUserStatement(statement);
+            case IndexStatement statement -> new PreparedIndexStatement(sql, statement);
+            case null, default -> new Prepared(engine.plan(sql, dialect, () -> ending));
+        };
     }
 
     @Override
     public void checkSyntax(String sql) {
         requireOpen();
-        if (UserStatement.of(sql) == null && IndexStatement.of(sql) == null) {
-            engine.checkSyntax(NumberedParameters.of(sql).sql(), () -> ending);
-        }
+        engine.checkSyntax(sql, () -> ending);
     }
 
     @Override
@@ -131,7 +124,7 @@ final class Session implements SqlSession {
                 control(plan.control());
                 return new UpdateResult(0);
             }
-            Object[] bound = ParameterValues.bind(prepared.places().ofPlaces(parameters), plan.parameters(),
+            Object[] bound = ParameterValues.bind(parameters, plan.parameters(),
                     options.zone());
             if (plan.returning() != null) {
                 bound = Arrays.copyOf(bound, bound.length + plan.change().table().keyColumns());

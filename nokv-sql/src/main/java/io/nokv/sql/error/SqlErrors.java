@@ -10,8 +10,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.apache.calcite.runtime.CalciteContextException;
 import org.apache.calcite.runtime.CalciteException;
-import org.apache.calcite.sql.parser.SqlParseException;
-import org.apache.calcite.sql.parser.SqlParserPos;
 
 /** Turns whatever a statement ran into into one {@link SqlFailure}. */
 public final class SqlErrors {
@@ -49,7 +47,7 @@ public final class SqlErrors {
 
     private SqlErrors() {}
 
-    /** Also inside of a syntax error, into which the parser wraps it. */
+    /** Also as the cause of another exception. */
     public static boolean isStackOverflow(Throwable failure) {
         for (Throwable t = failure; t != null; t = t.getCause()) {
             if (t instanceof StackOverflowError) {
@@ -81,9 +79,6 @@ public final class SqlErrors {
                 }
                 case NokvException lower -> {
                     return refusal(Reason.of(lower.code()), lower);
-                }
-                case SqlParseException syntax -> {
-                    return syntax(syntax);
                 }
                 case CalciteContextException validation -> {
                     return validation(validation);
@@ -128,14 +123,6 @@ public final class SqlErrors {
         return SqlState.of(reason).failure(refusal.getMessage() + more, refusal);
     }
 
-    private static SqlFailure syntax(SqlParseException syntax) {
-        SqlParserPos pos = syntax.getPos();
-        String message = firstLine(syntax.getMessage());
-        boolean located = message.contains("line ");
-        String where = pos == null || located ? "" : at(pos.getLineNum(), pos.getColumnNum());
-        return SqlState.SYNTAX_ERROR.failure("syntax error: " + message + where, syntax);
-    }
-
     private static SqlFailure validation(CalciteContextException validation) {
         Throwable cause = validation.getCause();
         if (cause instanceof SqlFailure known) {
@@ -165,6 +152,6 @@ public final class SqlErrors {
         }
         int end = message.indexOf('\n');
         String line = end < 0 ? message : message.substring(0, end).stripTrailing();
-        return line.endsWith("Was expecting one of:") ? line : line.replace("org.apache.calcite.", "");
+        return line.replace("org.apache.calcite.", "");
     }
 }

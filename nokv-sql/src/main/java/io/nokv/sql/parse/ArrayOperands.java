@@ -32,10 +32,14 @@ final class ArrayOperands {
             SqlKind.LESS_THAN_OR_EQUAL, SqlStdOperatorTable.LESS_THAN_OR_EQUAL, SqlKind.GREATER_THAN,
             SqlStdOperatorTable.GREATER_THAN, SqlKind.GREATER_THAN_OR_EQUAL, SqlStdOperatorTable.GREATER_THAN_OR_EQUAL);
 
-    /** What {@link PostgresClauses} makes of LIKE ANY, by the mark around the array. */
+    /** What the parser makes of LIKE ANY, by the mark around the array. */
     private static final Map<String, SqlOperator> LIKES = Map.of("NOKV_LIKE", SqlStdOperatorTable.LIKE, "NOKV_NOT_LIKE",
             SqlStdOperatorTable.NOT_LIKE, "NOKV_ILIKE", SqlLibraryOperators.ILIKE, "NOKV_NOT_ILIKE",
-            SqlLibraryOperators.NOT_ILIKE);
+            SqlLibraryOperators.NOT_ILIKE, "NOKV_REGEX", SqlStdOperatorTable.POSIX_REGEX_CASE_SENSITIVE,
+            "NOKV_NOT_REGEX",
+            SqlStdOperatorTable.NEGATED_POSIX_REGEX_CASE_SENSITIVE, "NOKV_IREGEX",
+            SqlStdOperatorTable.POSIX_REGEX_CASE_INSENSITIVE, "NOKV_NOT_IREGEX",
+            SqlStdOperatorTable.NEGATED_POSIX_REGEX_CASE_INSENSITIVE);
 
     /** Calcite's simplification takes minutes for hundreds of values that are excluded, and no key comes of them. */
     private static final int MOST_EXCLUDED = 50;

@@ -63,9 +63,6 @@ public final class ChangeRewriter {
     }
 
     private static Rewritten insert(SqlInsert insert, TreeRewriter rewriter) {
-        if (insert.isUpsert()) {
-            throw SqlState.NOT_SUPPORTED.failure("UPSERT is not supported");
-        }
         NamespaceTable table = table(insert.getTargetTable());
         if (isOfAllMounts(insert.getTargetTable())) {
             throw SqlState.NOT_PERMITTED.failure("a row belongs to one mount: INSERT INTO " + table.tableName()

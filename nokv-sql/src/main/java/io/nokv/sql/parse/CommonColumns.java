@@ -8,6 +8,7 @@ import org.apache.calcite.sql.SqlJoin;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWindow;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.util.SqlShuttle;
@@ -50,13 +51,13 @@ final class CommonColumns extends SqlShuttle {
             }
         }
         if (select.getOrderList() != null && !shown.contains("*")) {
-            // A column of the result comes first.
-            select.getOrderList().accept(new SqlShuttle() {
-                @Override
-                public SqlNode visit(SqlIdentifier id) {
-                    return shown.stream().anyMatch(id.toString()::equalsIgnoreCase) ? id : columns.visit(id);
+            for (SqlNode key : select.getOrderList()) {
+                // A bare name means a column of the result first.
+                if (!(SqlUtil.stripOrderModifiers(key) instanceof SqlIdentifier id)
+                        || shown.stream().noneMatch(id.toString()::equalsIgnoreCase)) {
+                    key.accept(columns);
                 }
-            });
+            }
         }
     }
 

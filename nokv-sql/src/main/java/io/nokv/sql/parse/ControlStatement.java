@@ -1,35 +1,35 @@
 package io.nokv.sql.parse;
 
-import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.error.SqlState;
+import java.util.Locale;
 
 /** The transaction control statements that the engine executes. The PostgreSQL endpoint builds the others on top of these. */
 public enum ControlStatement {
     BEGIN, BEGIN_READ_ONLY, COMMIT, ROLLBACK;
 
-    /** Returns null for any other statement. Fails with 0A000 for savepoints, chaining and SERIALIZABLE. */
-    public static ControlStatement of(String sql) {
-        return switch (SqlLexer.firstWord(sql)) {
-            case "BEGIN", "START", "COMMIT", "END", "ROLLBACK", "ABORT", "SAVEPOINT", "RELEASE", "SET" ->
-                of(SessionCommand.of(sql));
-            default -> null;
-        };
-    }
-
-    private static ControlStatement of(SessionCommand command) {
+    /** Returns the statement for a command. Fails with 0A000 for the commands that only the PostgreSQL endpoint executes. */
+    public static ControlStatement of(SessionCommand command) {
         return switch (command) {
             case SessionCommand.Begin begin -> begin(begin);
             case SessionCommand.End end when end.chain() ->
                 throw SqlState.NOT_SUPPORTED.failure("AND CHAIN is not supported over JDBC; use BEGIN");
             case SessionCommand.End end -> end.commit() ? COMMIT : ROLLBACK;
-            case SessionCommand.Assign set -> {
-                if (set.assignments().getFirst().name().equals("TimeZone")) {
-                    throw SqlState.NOT_SUPPORTED
-                            .failure("the time zone belongs to the connection: set its property timeZone");
-                }
-                yield null;
-            }
-            default -> throw SqlState.NOT_SUPPORTED.failure("savepoints are not supported");
+            case SessionCommand.Assign set when set.assignments().getFirst().name().equals("TimeZone") ->
+                throw SqlState.NOT_SUPPORTED
+                        .failure("the time zone belongs to the connection: set its property timeZone");
+            case SessionCommand.Savepoint _,SessionCommand.Release _,SessionCommand.RollbackTo _ ->
+                throw SqlState.NOT_SUPPORTED.failure("savepoints are not supported");
+            default -> throw SqlState.NOT_SUPPORTED
+                    .failure(name(command) + " is not supported over JDBC; use a PostgreSQL client");
+        };
+    }
+
+    private static String name(SessionCommand command) {
+        return switch (command) {
+            case SessionCommand.Assign assign -> assign.tag();
+            case SessionCommand.ResetAll _ -> "RESET";
+            case SessionCommand.Cursor _ -> "a cursor";
+            default -> command.getClass().getSimpleName().toUpperCase(Locale.ROOT);
         };
     }
 

@@ -47,7 +47,7 @@ public final class FunctionOperator extends SqlFunction implements SqlTableFunct
     }
 
     /** Null when no table function that can be called has this name. */
-    static FunctionOperator find(String name) {
+    public static FunctionOperator find(String name) {
         FunctionOperator found = BY_NAME.get(name);
         return found == null || found.function.isView() ? null : found;
     }

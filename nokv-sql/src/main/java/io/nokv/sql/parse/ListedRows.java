@@ -32,7 +32,7 @@ import org.apache.calcite.sql.util.SqlShuttle;
  * query, and what was a call is its column. {@code unnest} in FROM is a query over the same rows.
  */
 final class ListedRows extends SqlShuttle {
-    /** What {@link PostgresClauses} writes for UNNEST outside of FROM, where it is a word of the grammar. */
+    /** What the parser writes for UNNEST outside of FROM, where it is a word of the grammar. */
     static final String UNNEST = "NOKV_UNNEST";
 
     private static final String SERIES = "GENERATE_SERIES";

@@ -4,6 +4,7 @@ import io.nokv.sql.expr.ArrayComparison;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.calcite.rel.type.RelDataType;
@@ -21,7 +22,7 @@ import org.apache.calcite.sql.util.ReflectiveSqlOperatorTable;
  * The operators a statement may name: the standard ones without those that reach outside or that nobody executes here
  * (JSON, XML, spatial, streaming windows, pattern matching, sequences) or mean something else in PostgreSQL (^), some well-known others by name, and our own.
  */
-final class OperatorTable extends ReflectiveSqlOperatorTable {
+public final class OperatorTable extends ReflectiveSqlOperatorTable {
     private static final Set<String> LEFT_OUT = Set.of("SYSTEM_USER", "CURRENT_PATH", "CURRENT_ROLE", "RAND",
             "RAND_INTEGER", "TUMBLE", "HOP", "SESSION", "TUMBLE_START", "TUMBLE_END", "HOP_START", "HOP_END",
             "SESSION_START", "SESSION_END", "TYPEOF", "VARIANTNULL", "CONVERT", "TRANSLATE", "CLASSIFIER",
@@ -44,8 +45,16 @@ final class OperatorTable extends ReflectiveSqlOperatorTable {
     private static final Set<String> AGGREGATES = INSTANCE.getOperatorList().stream().filter(SqlOperator::isAggregator)
             .map(SqlOperator::getName).collect(Collectors.toUnmodifiableSet());
 
+    private static final Map<String, List<SqlOperator>> BY_NAME = INSTANCE.getOperatorList().stream()
+            .collect(Collectors.groupingBy(operator -> operator.getName().toLowerCase(Locale.ROOT)));
+
     private OperatorTable() {
         setOperators(buildIndex(operators()));
+    }
+
+    /** Returns the functions and operators with a name in lower case, or with a symbol. */
+    public static List<SqlOperator> named(String name) {
+        return BY_NAME.getOrDefault(name, List.of());
     }
 
     /** Also before the validator has looked the function up. */

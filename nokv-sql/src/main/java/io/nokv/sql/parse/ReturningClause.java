@@ -20,22 +20,18 @@ import org.apache.calcite.sql.SqlUpdate;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.util.SqlBasicVisitor;
-import org.apache.calcite.sql.util.SqlShuttle;
 
 /** The RETURNING of a change as a query of one row by its key. */
 public final class ReturningClause {
     private ReturningClause() {}
 
     /**
-     * @param clause the list behind RETURNING, as a SELECT without a FROM
+     * @param query the list behind RETURNING, as a SELECT without a FROM
      * @param change as it was parsed
-     * @param parameters how many the change has; those of the clause follow, then one for each column of the key
+     * @param parameters how many the whole statement has; one for each column of the key follows them
      */
-    public static ChangeRewriter.Rewritten query(SqlNode clause, SqlNode change, int parameters) {
-        if (!(clause instanceof SqlSelect select) || select.getFrom() != null || select.isDistinct()) {
-            throw SqlState.SYNTAX_ERROR.failure("syntax error: RETURNING takes a list of expressions" + at(clause));
-        }
-        requirePlain(select);
+    public static ChangeRewriter.Rewritten query(SqlSelect query, SqlNode change, int parameters) {
+        requirePlain(query);
         SqlNode target = switch (change) {
             case SqlInsert insert -> insert.getTargetTable();
             case SqlUpdate update -> update.getTargetTable();
@@ -44,14 +40,13 @@ public final class ReturningClause {
         SqlIdentifier alias = switch (change) {
             case SqlUpdate update -> update.getAlias();
             case SqlDelete delete -> delete.getAlias();
-            default -> null;
+            default -> target instanceof SqlCall as ? as.operand(1) : null;
         };
         NamespaceTable table = ChangeRewriter.table(target);
         if (table.changesAtOnce()) {
-            throw SqlState.NOT_SUPPORTED.failure("changes of " + table.tableName() + " return no rows" + at(clause));
+            throw SqlState.NOT_SUPPORTED.failure("changes of " + table.tableName() + " return no rows" + at(query));
         }
-        Parameters shifted = new Parameters(parameters);
-        SqlSelect query = (SqlSelect) select.accept(shifted);
+
         SqlParserPos pos = target.getParserPosition();
         SqlIdentifier name = alias == null ? new SqlIdentifier(table.tableName(), pos) : alias;
         SqlIdentifier everywhere = new SqlIdentifier(List.of(Catalog.ALL_MOUNTS, table.tableName()), pos);
@@ -60,7 +55,7 @@ public final class ReturningClause {
         for (TableColumn column : table.columns().subList(0, table.keyColumns())) {
             key.add(SqlStdOperatorTable.EQUALS.createCall(pos,
                     new SqlIdentifier(List.of(name.getSimple(), column.name()), pos),
-                    new SqlDynamicParam(shifted.next + key.size(), pos)));
+                    new SqlDynamicParam(parameters + key.size(), pos)));
         }
         query.setWhere(key.stream().reduce((a, b) -> SqlStdOperatorTable.AND.createCall(pos, a, b)).orElseThrow());
         return new ChangeRewriter.Rewritten(new TreeRewriter().rewrite(query), null);
@@ -81,22 +76,5 @@ public final class ReturningClause {
                 return super.visit(call);
             }
         });
-    }
-
-    private static final class Parameters extends SqlShuttle {
-        private final int first;
-        private int next;
-
-        Parameters(int first) {
-            this.first = first;
-            this.next = first;
-        }
-
-        @Override
-        public SqlNode visit(SqlDynamicParam parameter) {
-            int index = first + parameter.getIndex();
-            next = Math.max(next, index + 1);
-            return new SqlDynamicParam(index, parameter.getParserPosition());
-        }
     }
 }

@@ -23,12 +23,12 @@ import org.apache.calcite.sql.type.ReturnTypes;
 import org.apache.calcite.util.Litmus;
 
 /**
- * DISTINCT ON and WITH TIES, which choose among the sorted rows. {@link PostgresClauses} leaves marks; here they become a part
+ * DISTINCT ON and WITH TIES, which choose among the sorted rows. The parser leaves marks; here they become a part
  * of FETCH, {@link #OF_SORTED}, that the planner gives to the sort.
  */
 public final class RowChoice {
-    static final String DISTINCT_ON = "NOKV_DISTINCT_ON";
-    static final String WITH_TIES = "NOKV_WITH_TIES";
+    public static final String DISTINCT_ON = "NOKV_DISTINCT_ON";
+    public static final String WITH_TIES = "NOKV_WITH_TIES";
 
     /** (how many leading keys of the order are distinct, whether ties of the last row follow, how many rows or NULL) */
     public static final SqlFunction OF_SORTED = new SqlFunction("NOKV_OF_SORTED", SqlKind.OTHER_FUNCTION,

@@ -1,21 +1,10 @@
 package io.nokv.sql.parse;
 
-import io.nokv.sql.api.SqlFailure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A statement that acts on the session: on its transaction, settings, cursors or prepared statements. It needs no plan. */
-public sealed interface SessionCommand {
-    /**
-     * Classifies and parses one statement.
-     *
-     * @return null if the statement is not a session command
-     * @throws SqlFailure 42601 for a syntax error, 0A000 for a form that only PostgreSQL supports
-     */
-    static @Nullable SessionCommand of(String sql) {
-        return SessionCommandParser.parse(sql);
-    }
-
+public sealed interface SessionCommand extends ParsedStatement {
     /** Returns whether the command may run in a failed transaction. */
     default boolean endsFailure() {
         return this instanceof End || this instanceof RollbackTo;
@@ -50,6 +39,15 @@ public sealed interface SessionCommand {
 
     /** DISCARD. The target is ALL, PLANS, SEQUENCES or TEMP. */
     record Discard(String target) implements SessionCommand {}
+
+    /** UNLISTEN. No session can listen, so it has no effect. */
+    record Unlisten() implements SessionCommand {}
+
+    /** PREPARE. The types of the parameters and the statement are text. */
+    record Prepare(String name, List<String> types, String statement) implements SessionCommand {}
+
+    /** EXECUTE. Each argument is the text of an expression. */
+    record Execute(String name, List<String> arguments) implements SessionCommand {}
 
     /** DEALLOCATE. The name is null for DEALLOCATE ALL. */
     record Deallocate(@Nullable String name) implements SessionCommand {}

@@ -1,6 +1,5 @@
 package io.nokv.sql.parse;
 
-import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TypeSystem;
 import io.nokv.sql.error.SqlState;
@@ -10,8 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
-import org.apache.calcite.avatica.util.Casing;
-import org.apache.calcite.avatica.util.Quoting;
 import org.apache.calcite.config.CalciteConnectionConfigImpl;
 import org.apache.calcite.config.CalciteConnectionProperty;
 import org.apache.calcite.config.CalciteSystemProperty;
@@ -26,22 +23,14 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
-import org.apache.calcite.sql.parser.SqlParseException;
-import org.apache.calcite.sql.parser.SqlParser;
-import org.apache.calcite.sql.parser.SqlParserImplFactory;
-import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.validate.SqlConformanceEnum;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorImpl;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
 
-/** Calcite's parser and validator as this engine wants them. */
+/** Calcite's validator and catalog as this engine wants them. */
 public final class SqlGrammar {
-    private static final SqlParser.Config PARSER = SqlParser.config()
-            .withQuoting(Quoting.DOUBLE_QUOTE).withUnquotedCasing(Casing.TO_LOWER).withQuotedCasing(Casing.UNCHANGED)
-            .withCaseSensitive(false).withConformance(SqlConformanceEnum.LENIENT).withIdentifierMaxLength(1024);
-
     private final RelDataTypeFactory types;
     private final CalciteCatalogReader catalog;
 
@@ -69,51 +58,6 @@ public final class SqlGrammar {
 
     public CalciteCatalogReader catalog() {
         return catalog;
-    }
-
-    /**
-     * A tree, not yet validated.
-     *
-     * @param deadline throws when the parser has had its time
-     */
-    public SqlNode parse(String sql, Runnable deadline) throws SqlParseException {
-        try {
-            return parse(sql, reader -> StrictTokens.parser(reader, deadline));
-        } catch (SqlParseException strict) {
-            SqlNode tree;
-            try {
-                String translated = PostgresClauses.translated(sql);
-                // Reserves few words and knows some of PostgreSQL's operators, for twice the time.
-                tree = parse(translated, reader -> TolerantTokens.parser(reader, deadline));
-            } catch (SqlParseException tolerant) {
-                // What was translated is longer than what was written.
-                boolean within = tolerant.getPos() != null && tolerant.getPos().getColumnNum() <= sql.length();
-                throw within && isBehind(tolerant, strict) ? tolerant : strict;
-            }
-            if (tree.isA(SqlKind.QUERY) || tree.isA(SqlKind.DML) || tree.getKind() == SqlKind.EXPLAIN) {
-                return tree;
-            }
-            throw strict;
-        }
-    }
-
-    private static SqlNode parse(String sql, SqlParserImplFactory parser) throws SqlParseException {
-        try {
-            return SqlParser.create(sql, PARSER.withParserFactory(parser)).parseStmt();
-        } catch (SqlParseException e) {
-            if (e.getCause() instanceof SqlFailure refused) {
-                throw refused;
-            }
-            throw e;
-        }
-    }
-
-    /** Whoever came further knows better what is wrong. */
-    private static boolean isBehind(SqlParseException one, SqlParseException other) {
-        SqlParserPos a = one.getPos();
-        SqlParserPos b = other.getPos();
-        return a != null && b != null && (a.getLineNum() > b.getLineNum()
-                || a.getLineNum() == b.getLineNum() && a.getColumnNum() > b.getColumnNum());
     }
 
     /**
@@ -169,6 +113,18 @@ public final class SqlGrammar {
                 setValidatedNodeType(rows, typeFactory.createSqlType(SqlTypeName.BIGINT));
             }
             super.validateWhereClause(select);
+        }
+
+        @Override
+        protected void validateHavingClause(SqlSelect select) {
+            InputColumns.qualifyInHaving(select, this);
+            super.validateHavingClause(select);
+        }
+
+        @Override
+        protected void validateOrderList(SqlSelect select) {
+            InputColumns.qualifyInOrderBy(select, this);
+            super.validateOrderList(select);
         }
 
         @Override

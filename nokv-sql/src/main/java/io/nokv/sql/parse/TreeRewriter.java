@@ -26,9 +26,9 @@ import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlSnapshot;
-import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlUnknownLiteral;
 import org.apache.calcite.sql.SqlUnresolvedFunction;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
@@ -53,8 +53,11 @@ final class TreeRewriter extends SqlShuttle {
             SqlKind.LESS_THAN_OR_EQUAL, SqlKind.GREATER_THAN, SqlKind.GREATER_THAN_OR_EQUAL, SqlKind.BETWEEN,
             SqlKind.IN, SqlKind.NOT_IN);
 
+    private SqlNode root;
+
     /** 54001 when the tree is too deep. */
     SqlNode rewrite(SqlNode tree) {
+        root = tree;
         SqlNode rewritten = tree.accept(this);
         requireDepth(rewritten, 0);
         return rewritten;
@@ -62,7 +65,7 @@ final class TreeRewriter extends SqlShuttle {
 
     @Override
     public SqlNode visit(SqlCall written) {
-        SqlCall parsed = ListedRows.joined(ExpandedArray.joined(written));
+        SqlCall parsed = ListedRows.joined(ExpandedArray.joined(CommaJoins.flattened(OutputNames.resolved(written))));
         SqlNode recursive = RecursiveQuery.rewritten(parsed, this);
         if (recursive != null) {
             return recursive;
@@ -108,20 +111,8 @@ final class TreeRewriter extends SqlShuttle {
                 && ((SqlCall) copy).operand(2) instanceof SqlCharStringLiteral escape) {
             return escaped((SqlCall) copy, escape);
         }
-        if (copy.getKind() == SqlKind.AS && ((SqlCall) copy).operandCount() == 2
-                && ((SqlCall) copy).operand(0) instanceof SqlCall table
-                && table.getKind() == SqlKind.COLLECTION_TABLE && table.operand(0) instanceof SqlCall function
-                && function.getOperator() instanceof FunctionOperator ours
-                && ours.function() == TableFunction.GENERATE_SERIES) {
-            // As in PostgreSQL, where the name of the table is that of its only column, too.
-            SqlNode name = ((SqlCall) copy).operand(1);
-            return SqlStdOperatorTable.AS.createCall(copy.getParserPosition(), table, name, name);
-        }
-        if (copy.getKind() == SqlKind.AS && ((SqlCall) copy).operand(0) instanceof SqlCall table
-                && table.getKind() == SqlKind.COLLECTION_TABLE
-                && table.operand(0) instanceof SqlCall function
-                && CatalogFunctions.has(function.getOperator().getName())) {
-            return oneRow((SqlCall) copy, function);
+        if (copy.getKind() == SqlKind.AS) {
+            return namedFunction((SqlCall) copy);
         }
         if (copy instanceof SqlSelect select) {
             OuterColumns.hide(select);
@@ -141,14 +132,33 @@ final class TreeRewriter extends SqlShuttle {
         return copy;
     }
 
+    /** As in PostgreSQL, the alias of a function in FROM also names its only column. Returns any other AS unchanged. */
+    private SqlNode namedFunction(SqlCall as) {
+        boolean lateral = as.operand(0).getKind() == SqlKind.LATERAL;
+        SqlNode source = lateral ? as.<SqlCall>operand(0).operand(0) : as.operand(0);
+        if (!(source instanceof SqlCall table) || table.getKind() != SqlKind.COLLECTION_TABLE
+                || !(table.operand(0) instanceof SqlCall function)) {
+            return as;
+        }
+        if (as.operandCount() == 2 && function.getOperator() instanceof FunctionOperator ours
+                && ours.function() == TableFunction.GENERATE_SERIES) {
+            // Release 0.2.0 kept the function's name after LATERAL, and statements may rely on that.
+            return lateral && OutputNames.mentions(root, "generate_series")
+                    ? as
+                    : SqlStdOperatorTable.AS.createCall(as.getParserPosition(), as.operand(0), as.operand(1),
+                            as.operand(1));
+        }
+        return CatalogFunctions.has(function.getOperator().getName()) ? oneRow(as, function, lateral) : as;
+    }
+
     /** As in PostgreSQL, a scalar function in FROM is one row, whose column has the name of the table unless it is given one. */
-    private static SqlNode oneRow(SqlCall as, SqlCall function) {
+    private static SqlNode oneRow(SqlCall as, SqlCall function, boolean lateral) {
         SqlParserPos pos = as.getParserPosition();
         SqlNode value = new SqlUnresolvedFunction(new SqlIdentifier(function.getOperator().getName(), pos), null, null,
                 null, null,
                 SqlFunctionCategory.USER_DEFINED_FUNCTION).createCall(pos, function.getOperandList());
-        return SqlStdOperatorTable.AS.createCall(pos,
-                SqlStdOperatorTable.VALUES.createCall(pos, SqlStdOperatorTable.ROW.createCall(pos, value)),
+        SqlNode row = SqlStdOperatorTable.VALUES.createCall(pos, SqlStdOperatorTable.ROW.createCall(pos, value));
+        return SqlStdOperatorTable.AS.createCall(pos, lateral ? SqlStdOperatorTable.LATERAL.createCall(pos, row) : row,
                 as.operand(1), as.getOperandList().getLast());
     }
 

@@ -1,14 +1,13 @@
 package io.nokv.sql.plan;
 
 import io.nokv.sql.error.SqlErrors;
-import io.nokv.sql.parse.StatementText;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
  * Calcite goes down into a statement by recursion, and how deep it gets depends on the caller's stack and on what is compiled
- * by then. What is within the limits of {@link StatementText} has room here in any case.
+ * by then. What is within the limits of the parser has room here in any case.
  */
 final class LargeStack {
     private static final long BYTES = 64L << 20;

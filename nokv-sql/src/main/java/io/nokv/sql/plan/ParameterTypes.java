@@ -1,6 +1,7 @@
 package io.nokv.sql.plan;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
@@ -27,6 +28,24 @@ final class ParameterTypes extends SqlBasicVisitor<Void> {
         return List.copyOf(found.types);
     }
 
+    /** Returns the types of a statement that has two parts. The second list has an entry for every parameter. */
+    static List<Column.Type> merged(List<Column.Type> first, List<Column.Type> second) {
+        List<Column.Type> types = new ArrayList<>(second);
+        for (int i = 0; i < first.size(); i++) {
+            set(types, i, first.get(i));
+        }
+        return types;
+    }
+
+    private static void set(List<Column.Type> types, int index, Column.Type type) {
+        if (types.get(index) == Column.Type.NULL) {
+            types.set(index, type);
+        } else if (type != Column.Type.NULL && type != types.get(index)) {
+            throw SqlState.INDETERMINATE_PARAMETER.failure("inconsistent types deduced for parameter $" + (index + 1)
+                    + ": " + types.get(index) + " and " + type);
+        }
+    }
+
     @Override
     public Void visit(SqlDynamicParam parameter) {
         while (types.size() <= parameter.getIndex()) {
@@ -34,7 +53,7 @@ final class ParameterTypes extends SqlBasicVisitor<Void> {
         }
         RelDataType type = validator.getValidatedNodeTypeIfKnown(parameter);
         if (type != null) {
-            types.set(parameter.getIndex(), ResultColumns.shown(type));
+            set(types, parameter.getIndex(), ResultColumns.shown(type));
         }
         return null;
     }

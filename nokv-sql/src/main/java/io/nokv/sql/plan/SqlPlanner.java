@@ -15,10 +15,13 @@ import io.nokv.sql.parse.ChangeRewriter;
 import io.nokv.sql.parse.ControlStatement;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.GivenRows;
+import io.nokv.sql.parse.IndexStatement;
+import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.ReturningClause;
+import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.SqlGrammar;
-import io.nokv.sql.parse.StatementText;
-import java.util.ArrayList;
+import io.nokv.sql.parse.UserStatement;
+import io.nokv.sql.parse.syntax.StatementParser;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.calcite.plan.Contexts;
@@ -29,12 +32,11 @@ import org.apache.calcite.plan.hep.HepProgram;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelRoot;
 import org.apache.calcite.rel.type.RelDataType;
-import org.apache.calcite.sql.SqlExplain;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.SqlWithItem;
-import org.apache.calcite.sql.parser.SqlParseException;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.apache.calcite.util.CancelFlag;
@@ -75,41 +77,25 @@ public final class SqlPlanner {
      */
     public PlannedStatement plan(String sql, BooleanSupplier cancelled) {
         try {
-            StatementText text = StatementText.of(sql);
-            ControlStatement control = ControlStatement.of(sql);
-            if (control != null) {
-                return new PlannedStatement(sql, List.of(), List.of(), null, OuterSlots.NONE, null, null, null, control,
-                        false);
-            }
             OneStatement statement = new OneStatement(sql, cancelled);
-            PlannedStatement planned = LargeStack.call(() -> plan(text, statement));
-            warm = true;
+            PlannedStatement planned = LargeStack.call(statement::plan);
+            if (planned.control() == null) {
+                warm = true;
+            }
             return planned;
         } catch (Exception | StackOverflowError | AssertionError e) {
             throw SqlErrors.of(e);
         }
     }
 
-    /** Parses a query or change without resolving its names. Every failure is a SqlFailure. */
+    /** Parses a statement without resolving its names. Every failure is a SqlFailure. */
     public void checkSyntax(String sql, BooleanSupplier cancelled) {
         try {
-            StatementText text = StatementText.of(sql);
             Deadline deadline = new Deadline(cancelled);
-            LargeStack.call(() -> grammar.parse(text.body(), deadline::check));
-            if (text.returning() != null) {
-                LargeStack.call(() -> grammar.parse(text.returning(), deadline::check));
-            }
+            LargeStack.call(() -> StatementParser.parse(sql, deadline::check));
         } catch (Exception | StackOverflowError | AssertionError e) {
             throw SqlErrors.of(e);
         }
-    }
-
-    private PlannedStatement plan(StatementText text, OneStatement statement) throws SqlParseException {
-        SqlNode tree = grammar.parse(text.body(), statement.deadline::check);
-        SqlNode returning = text.returning() == null
-                ? null
-                : grammar.parse(text.returning(), statement.deadline::check);
-        return text.explained() != null ? statement.explain(tree, text.explained()) : statement.plan(tree, returning);
     }
 
     private final class Deadline extends CancelFlag {
@@ -151,11 +137,27 @@ public final class SqlPlanner {
             this.deadline = new Deadline(cancelled);
         }
 
+        PlannedStatement plan() {
+            return switch (StatementParser.parse(sql, deadline::check)) {
+                case ParsedStatement.Planned parsed -> {
+                    int unused = parsed.parameters().nextClearBit(0);
+                    if (unused < parsed.parameters().length()) {
+                        throw SqlState.INDETERMINATE_PARAMETER
+                                .failure("could not determine data type of parameter $" + (unused + 1));
+                    }
+                    yield parsed.explain() != null
+                            ? explain(parsed.tree(), parsed.explain())
+                            : plan(parsed.tree(), parsed.returning(), parsed.parameters().length());
+                }
+                case SessionCommand command -> new PlannedStatement(sql, List.of(), List.of(), null, OuterSlots.NONE,
+                        null, null, null, ControlStatement.of(command), false);
+                case UserStatement _,IndexStatement _ ->
+                    throw new IllegalArgumentException("the statement needs no plan");
+            };
+        }
+
         /** @param returning what stands behind the RETURNING of a change, or null */
-        PlannedStatement plan(SqlNode tree, SqlNode returning) {
-            if (tree instanceof SqlExplain explain) {
-                return explain(explain.getExplicandum(), ExplainOptions.PLAIN);
-            }
+        private PlannedStatement plan(SqlNode tree, SqlSelect returning, int parameterCount) {
             ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(tree);
             Converted converted = planned(rewritten);
             Operator operator = converted.plan.operator();
@@ -170,10 +172,9 @@ public final class SqlPlanner {
                 return new PlannedStatement(sql, List.of(), converted.parameters, operator, converted.lowering.slots(),
                         change, converted.changedMount, null, null, converted.brief);
             }
-            int given = converted.parameters.size();
-            Converted row = convert(ReturningClause.query(returning, tree, given));
-            List<Column.Type> parameters = new ArrayList<>(converted.parameters);
-            parameters.addAll(row.parameters.subList(given, row.parameters.size() - change.table().keyColumns()));
+            Converted row = convert(ReturningClause.query(returning, tree, parameterCount));
+            List<Column.Type> parameters = ParameterTypes.merged(converted.parameters,
+                    row.parameters.subList(0, parameterCount));
             List<Column> columns = columns(row, returning);
             return new PlannedStatement(sql, columns, List.copyOf(parameters), operator, converted.lowering.slots(),
                     change, converted.changedMount, ResultColumns.conform(row.plan.operator(), columns), null, false);

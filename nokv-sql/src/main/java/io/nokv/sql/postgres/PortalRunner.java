@@ -7,7 +7,7 @@ import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
-import io.nokv.sql.parse.StatementText;
+import io.nokv.sql.parse.syntax.StatementParser;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -148,6 +148,9 @@ final class PortalRunner {
                 yield null;
             }
             case SessionCommand.Discard discard -> discard(discard.target());
+            case SessionCommand.Unlisten _ -> new Completed("UNLISTEN");
+            case SessionCommand.Prepare _,SessionCommand.Execute _ -> throw SqlState.NOT_SUPPORTED
+                    .failure("PREPARE and EXECUTE are not supported; use the prepared statements of the driver");
             case SessionCommand.Deallocate deallocate -> deallocate(deallocate.name());
             case SessionCommand.Cursor(CursorStatement.Declare declare) -> declare(declare, portal);
             case SessionCommand.Cursor(CursorStatement.Fetch fetch) -> fetch(fetch, portal, maxRows);
@@ -270,7 +273,7 @@ final class PortalRunner {
         Statement insert = preparer.insertOf(statement);
         transaction.requireWritable("COPY FROM");
         CopyIn rows = new CopyIn(statement, preparer.sql().catalog(), Objects.requireNonNull(insert.prepared()),
-                StatementText.MAX_BYTES, batch -> transaction.insert(insert, batch));
+                StatementParser.MAX_BYTES, batch -> transaction.insert(insert, batch));
         Reply.copyBegins(out.buffer(), 'G', rows.columns(), rows.isBinary());
         return new Copying(rows);
     }

@@ -11,12 +11,21 @@ import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
+import io.nokv.sql.parse.syntax.StatementParser;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The factory for a session's {@link Statement}s. It parses and plans, but executes nothing. */
 record Preparer(SqlSession sql, Transaction transaction, Portals portals) {
     static final int[] NO_TYPES = {};
+    private static final Set<String> DEFERRED = Stream
+            .of(SqlState.NOT_SUPPORTED, SqlState.UNDEFINED_TABLE, SqlState.UNDEFINED_FUNCTION,
+                    SqlState.UNDEFINED_PARAMETER,
+                    SqlState.INVALID_PARAMETER, SqlState.INVALID_TEXT, SqlState.NUMERIC_OUT_OF_RANGE)
+            .map(SqlState::code).collect(Collectors.toUnmodifiableSet());
 
     /** Prepares the text of a Parse message, which has at most one statement. */
     Statement prepareMessage(String text, int[] declared) {
@@ -37,9 +46,9 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals) {
     Statement prepare(String text, int[] declared) {
         SessionCommand command;
         try {
-            command = SessionCommand.of(text);
+            command = StatementParser.sessionCommand(text);
         } catch (SqlFailure e) {
-            if (isUnsupported(e)) {
+            if (isDeferred(e)) {
                 transaction.requireNotFailed();
             }
             throw e;
@@ -66,20 +75,21 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals) {
     /** Checks the syntax of a statement without preparing it. An unsupported statement fails only when its turn comes. */
     void checkSyntax(String text) {
         try {
-            SessionCommand command = SessionCommand.of(text);
+            SessionCommand command = StatementParser.sessionCommand(text);
             String query = command == null ? text : queryOf(command);
             if (query != null) {
                 sql.checkSyntax(query);
             }
         } catch (SqlFailure e) {
-            if (!isUnsupported(e)) {
+            if (!isDeferred(e)) {
                 throw e;
             }
         }
     }
 
-    private static boolean isUnsupported(SqlFailure failure) {
-        return failure.sqlState().equals(SqlState.NOT_SUPPORTED.code());
+    /** Returns whether PostgreSQL reports an error of the parser only when it analyzes the statement. */
+    private static boolean isDeferred(SqlFailure failure) {
+        return DEFERRED.contains(failure.sqlState());
     }
 
     /** Returns the query inside DECLARE or COPY TO, or null. */

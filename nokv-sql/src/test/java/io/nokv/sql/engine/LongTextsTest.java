@@ -62,8 +62,8 @@ final class LongTextsTest {
         assertEquals(2L, sql.value(from + "name IN (" + each(10_000, i -> "'n" + i + "'", ", ") + ", 'b', 'c')"));
         assertEquals(5000L, sql.value("SELECT count(*) FROM (VALUES " + each(5000, i -> "(" + i + ")", ", ") + ") t"));
         assertEquals(10_000, ((String) sql.value("SELECT " + times(10_000, "'x'", " || "))).length());
-        // || binds as tightly as *, also among many.
-        assertEquals("925",
+        // || binds less tightly than *, also among many.
+        assertEquals("2125",
                 sql.value("SELECT " + times(40, "''", " || ") + " || 2 || 3 * 4 || 5 || " + times(40, "''", " || ")));
     }
 
@@ -78,12 +78,9 @@ final class LongTextsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"SELECT 1 UNION ALL ", "SELECT NOT ", "SELECT - ", "SELECT a.", "SELECT (",
-            "SELECT 1 IS NULL ",
-            "SELECT a.b JOIN ", "SELECT 1 - 1-", "SELECT CASE WHEN ", "SELECT 1 IN (1) IN "})
-    void whateverRepeatsWithoutEnd(String start) {
-        String part = start.substring("SELECT ".length());
-        String repeated = start.startsWith("SELECT 1 UNION") ? start : part;
+    @ValueSource(strings = {"1 UNION ALL SELECT ", "NOT ", "- ", "a.", "(", "1 IS NULL = ", "1 - 1-", "CASE WHEN ",
+            "1 IN (1) = ", "1 BETWEEN ", "a[1]."})
+    void whateverRepeatsWithoutEnd(String repeated) {
         assertEquals("54001", sql.state("SELECT " + repeated.repeat((1 << 20) / repeated.length() - 10)));
     }
 

@@ -9,6 +9,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.parse.CursorStatement.Close;
 import io.nokv.sql.parse.CursorStatement.Declare;
 import io.nokv.sql.parse.CursorStatement.Fetch;
+import io.nokv.sql.parse.syntax.StatementParser;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,9 +19,9 @@ class CursorStatementTest {
     @Test
     void eachIsRead() {
         Map.of("DECLARE \"My c\" NO SCROLL CURSOR WITHOUT HOLD FOR SELECT 1;",
-                new Declare("My c", false, false, "SELECT 1;"),
-                "declare C binary insensitive cursor with hold for select 'a''b'", new Declare("c", true, true,
-                        "select 'a''b'"),
+                new Declare("My c", false, false, " ".repeat(49) + "SELECT 1"),
+                "declare C binary insensitive cursor with hold for select 'a''b'",
+                new Declare("c", true, true, " ".repeat(50) + "select 'a''b'"),
                 "CLOSE ALL", new Close(null), "CLOSE c", new Close("c")).forEach(CursorStatementTest::assertRead);
         Map.of("c", 1L, "FROM c", 1L, "NEXT IN c", 1L, "FORWARD c", 1L, "5 c", 5L, "FORWARD 7 FROM c", 7L, "ALL c", ALL,
                 "FORWARD ALL IN c", ALL, "RELATIVE 1 c", 1L).forEach((way, rows) -> {
@@ -34,7 +35,7 @@ class CursorStatementTest {
     }
 
     private static void assertRead(String sql, CursorStatement expected) {
-        assertEquals(expected, CursorStatement.of(sql), sql);
+        assertEquals(new SessionCommand.Cursor(expected), StatementParser.parse(sql), sql);
     }
 
     @Test
@@ -42,6 +43,6 @@ class CursorStatementTest {
         Map.of("DECLARE c CURSOR", "42601", "DECLARE c SCROLL CURSOR FOR SELECT 1", "0A000", "FETCH 1", "42601",
                 "FETCH c d", "42601", "FETCH RELATIVE 3 c", "0A000", "CLOSE", "42601")
                 .forEach((sql, state) -> assertEquals(
-                        state, assertThrows(SqlFailure.class, () -> CursorStatement.of(sql), sql).sqlState(), sql));
+                        state, assertThrows(SqlFailure.class, () -> StatementParser.parse(sql), sql).sqlState(), sql));
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.parse.syntax.StatementParser;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -49,17 +50,16 @@ class UserStatementTest {
                 Map.entry("REVOKE SELECT ON MOUNT m FROM a", new UserStatement.Revoke(null, M, List.of("a"))),
                 Map.entry("REVOKE INSERT, UPDATE, DELETE ON MOUNT m FROM a",
                         new UserStatement.Revoke(Privilege.READ, M, List.of("a"))));
-        expected.forEach((sql, statement) -> assertEquals(statement, UserStatement.of(sql), sql));
+        expected.forEach((sql, statement) -> assertEquals(statement, StatementParser.definition(sql), sql));
     }
 
     @Test
     void othersAreLeftAlone() {
         for (String sql : List.of("SELECT 1", "  SELECT 1", "", "  ", "DELETE FROM entries",
-                "CREATE VIEW user AS SELECT 1",
-                "DROP TABLE user", "-- GRANT\nSELECT 1", "(SELECT 1)", "COMMIT")) {
-            assertNull(UserStatement.of(sql), sql);
+                "-- GRANT\nSELECT 1", "(SELECT 1)", "COMMIT")) {
+            assertNull(StatementParser.definition(sql), sql);
         }
-        assertNull(UserStatement.of(null));
+        assertNull(StatementParser.definition(null));
     }
 
     @Test
@@ -72,12 +72,12 @@ class UserStatementTest {
                 Map.entry("ALTER USER a RENAME TO b", "0A000"), Map.entry("DROP USER a b", "42601"),
                 Map.entry("GRANT SELECT ON entries TO a", "0A000"), Map.entry("GRANT INSERT ON MOUNT m TO a", "0A000"),
                 Map.entry("GRANT a TO b WITH ADMIN OPTION", "0A000"), Map.entry("GRANT SELECT TO b FROM c", "42601"),
-                Map.entry("REVOKE ADMIN OPTION FOR a FROM b", "42601"),
-                Map.entry("GRANT SELECT ON MOUNT m TO a WITH GRANT OPTION", "42601"),
+                Map.entry("REVOKE ADMIN OPTION FOR a FROM b", "0A000"),
+                Map.entry("GRANT SELECT ON MOUNT m TO a WITH GRANT OPTION", "0A000"),
                 Map.entry("REVOKE INSERT ON MOUNT m FROM a", "0A000"), Map.entry("GRANT", "42601"),
                 Map.entry("DROP USER a; DROP USER b", "42601"));
         states.forEach((sql, state) -> {
-            SqlFailure refused = assertThrows(SqlFailure.class, () -> UserStatement.of(sql), sql);
+            SqlFailure refused = assertThrows(SqlFailure.class, () -> StatementParser.definition(sql), sql);
             assertEquals(state, refused.sqlState(), sql);
             assertFalse(refused.getMessage().contains("hidden"), refused.getMessage());
         });

@@ -7,7 +7,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.parse.CopyStatement;
+import io.nokv.sql.parse.SessionCommand;
+import io.nokv.sql.parse.syntax.StatementParser;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ class CopyTest {
             "(FORMAT csv, QUOTE '''', ESCAPE '%')", "(FORMAT csv, FORCE_QUOTE *)", "(DELIMITER '|', NULL 'nix')");
 
     private static CopyFormat format(String options) {
-        return CopyFormat.of(CopyStatement.of("COPY t FROM STDIN " + options).options());
+        return CopyFormat.of(
+                ((SessionCommand.Copy) StatementParser.parse("COPY t FROM STDIN " + options)).statement().options());
     }
 
     private static Column column(String label) {
@@ -136,6 +138,6 @@ class CopyTest {
             assertEquals(refused[1], assertThrows(SqlFailure.class, () -> format(refused[0])).sqlState(), refused[0]);
         }
         assertEquals("0A000",
-                assertThrows(SqlFailure.class, () -> CopyStatement.of("COPY t FROM '/etc/passwd'")).sqlState());
+                assertThrows(SqlFailure.class, () -> StatementParser.parse("COPY t FROM '/etc/passwd'")).sqlState());
     }
 }

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamespaceLimits;
-import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
@@ -16,7 +16,7 @@ import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.change.Changes;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.http.EndpointOptions;
-import io.nokv.sql.parse.StatementText;
+import io.nokv.sql.parse.syntax.StatementParser;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -34,7 +34,7 @@ class LimitsReferenceTest {
                 "a transaction has at most " + count(NamespaceLimits.MAX_STEPS) + " steps",
                 "a gRPC message " + mib(GrpcServerOptions.defaults().maxRequestBytes()),
                 "a JDBC request " + mib(EndpointOptions.defaults().maxRequestBytes()),
-                "a SQL text " + mib(StatementText.MAX_BYTES))) {
+                "a SQL text " + mib(StatementParser.MAX_BYTES))) {
             assertTrue(limits.contains(sentence), "README.md does not say: " + sentence);
         }
         assertEquals(3_600_000, KvOptions.defaults().retentionMillis());
@@ -51,7 +51,7 @@ class LimitsReferenceTest {
         MetaOptions sessions = MetaOptions.defaults();
         EndpointOptions endpoint = EndpointOptions.defaults();
         Map<String, String> expected = new TreeMap<>();
-        expected.put("a statement", mib(StatementText.MAX_BYTES) + " of UTF-8");
+        expected.put("a statement", mib(StatementParser.MAX_BYTES) + " of UTF-8");
         expected.put("rows that a statement changes", count(Changes.MAX_ROWS));
         expected.put("memory of a statement for sorting, grouping, joining", mib(MemoryBudget.DEFAULT_BYTES));
         expected.put("request to the server", "jdbc.maxRequestBytes, " + mib(endpoint.maxRequestBytes()));

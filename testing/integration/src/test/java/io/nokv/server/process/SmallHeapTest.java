@@ -18,7 +18,7 @@ import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.http.EndpointOptions;
-import io.nokv.sql.parse.StatementText;
+import io.nokv.sql.parse.syntax.StatementParser;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -246,7 +246,7 @@ class SmallHeapTest {
     private static void statementTexts(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             String one = "SELECT 1 --";
-            int pad = StatementText.MAX_BYTES - one.length();
+            int pad = StatementParser.MAX_BYTES - one.length();
             assertTrue(statement.executeQuery(one + "x".repeat(pad)).next());
             refused("54000", () -> statement.executeQuery(one + "x".repeat(pad + 1)));
             refused("54000", () -> statement.executeQuery(one + "x".repeat(10 * pad)));

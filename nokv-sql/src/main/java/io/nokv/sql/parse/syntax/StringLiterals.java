@@ -1,4 +1,4 @@
-package io.nokv.sql.parse;
+package io.nokv.sql.parse.syntax;
 
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.SqlFailure;

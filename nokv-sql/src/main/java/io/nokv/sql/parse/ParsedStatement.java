@@ -1,0 +1,20 @@
+package io.nokv.sql.parse;
+
+import java.util.BitSet;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlSelect;
+import org.jspecify.annotations.Nullable;
+
+/** A statement as the parser returns it. */
+public sealed interface ParsedStatement permits ParsedStatement.Planned, SessionCommand, UserStatement, IndexStatement {
+    /**
+     * A query or a change, which needs a plan. Validation modifies the trees, so they can be planned only once.
+     *
+     * @param returning the list of RETURNING, as a SELECT without FROM
+     * @param explain null unless the statement is under EXPLAIN
+     * @param parameters the indexes of the parameters that occur, from 0
+     */
+    record Planned(SqlNode tree, @Nullable SqlSelect returning, @Nullable ExplainOptions explain, BitSet parameters)
+            implements
+                ParsedStatement {}
+}

@@ -1,0 +1,142 @@
+package io.nokv.sql.parse;
+
+import io.nokv.sql.error.SqlState;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.calcite.avatica.util.TimeUnit;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.sql.SqlBasicTypeNameSpec;
+import org.apache.calcite.sql.SqlCollectionTypeNameSpec;
+import org.apache.calcite.sql.SqlDataTypeSpec;
+import org.apache.calcite.sql.SqlIntervalQualifier;
+import org.apache.calcite.sql.SqlLiteral;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlOperator;
+import org.apache.calcite.sql.SqlTypeNameSpec;
+import org.apache.calcite.sql.SqlUserDefinedTypeNameSpec;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.parser.SqlParserPos;
+import org.apache.calcite.sql.type.SqlTypeName;
+import org.jspecify.annotations.Nullable;
+
+/** The resolver for type names. Every cast and typed literal passes through it. */
+public final class TypeNames {
+    private static final Map<String, SqlTypeName> BASIC = Map.ofEntries(Map.entry("bool", SqlTypeName.BOOLEAN),
+            Map.entry("tinyint", SqlTypeName.TINYINT), Map.entry("int2", SqlTypeName.SMALLINT),
+            Map.entry("int4", SqlTypeName.INTEGER), Map.entry("int8", SqlTypeName.BIGINT),
+            Map.entry("oid", SqlTypeName.BIGINT), Map.entry("float4", SqlTypeName.REAL),
+            Map.entry("float", SqlTypeName.FLOAT), Map.entry("float8", SqlTypeName.DOUBLE),
+            Map.entry("numeric", SqlTypeName.DECIMAL), Map.entry("text", SqlTypeName.VARCHAR),
+            Map.entry("varchar", SqlTypeName.VARCHAR), Map.entry("name", SqlTypeName.VARCHAR),
+            Map.entry("unknown", SqlTypeName.VARCHAR), Map.entry("bpchar", SqlTypeName.CHAR),
+            Map.entry("char", SqlTypeName.CHAR), Map.entry("bytea", SqlTypeName.VARBINARY),
+            Map.entry("binary", SqlTypeName.BINARY), Map.entry("date", SqlTypeName.DATE),
+            Map.entry("time", SqlTypeName.TIME), Map.entry("timestamp", SqlTypeName.TIMESTAMP),
+            Map.entry("timestamptz", SqlTypeName.TIMESTAMP_TZ), Map.entry("any", SqlTypeName.ANY));
+    /** PostgreSQL's types that NoKV lacks. */
+    private static final Set<String> UNSUPPORTED = Set.of("uuid", "xml", "money", "bit", "varbit", "timetz", "inet",
+            "cidr", "macaddr", "macaddr8", "point", "line", "lseg", "box", "path", "polygon", "circle", "tsvector",
+            "tsquery", "jsonpath", "tid", "pg_lsn", "pg_snapshot", "txid_snapshot", "refcursor", "record", "int4range",
+            "int8range", "numrange", "tsrange", "tstzrange", "daterange", "int4multirange", "int8multirange",
+            "nummultirange", "tsmultirange", "tstzmultirange", "datemultirange");
+    private static final Set<String> OTHERS = Set.of("interval", "json", "jsonb", "regclass", "regtype", "regproc",
+            "regprocedure", "regnamespace", "regrole", "regoper", "regoperator", "regconfig", "xid", "int2vector",
+            "oidvector");
+    private static final Pattern ONE_UNIT = Pattern
+            .compile("\\s*([+-]?\\d{1,8})\\s*(SECOND|MINUTE|HOUR|DAY|WEEK|MONTH|YEAR)S?\\s*");
+
+    private TypeNames() {}
+
+    /** Returns whether a name before a string is a type. After the columns {@code name} and {@code path} the string is an alias. */
+    public static boolean startsLiteral(String name) {
+        return (BASIC.containsKey(name) || OTHERS.contains(name) || UNSUPPORTED.contains(name)) && !name.equals("name")
+                && !name.equals("path") && !name.equals("any");
+    }
+
+    /**
+     * Returns the expression that converts a value. If the operator table has a function named {@code ::type}, the cast is a call of it.
+     *
+     * @throws SqlFailure 0A000 for a type that only PostgreSQL has
+     */
+    public static SqlNode cast(SqlNode value, TypeName type, SqlParserPos position) {
+        if (type.dimensions() == 0) {
+            List<SqlOperator> functions = OperatorTable.named("::" + type.name());
+            if (!functions.isEmpty()) {
+                return functions.getFirst().createCall(position, value);
+            }
+            SqlNode catalogName = CatalogNames.cast(value, type.name(), position);
+            if (catalogName != null) {
+                return catalogName;
+            }
+            if (type.name().equals("interval")) {
+                return SqlStdOperatorTable.CAST.createCall(position, value, type.fields() != null
+                        ? type.fields()
+                        : new SqlIntervalQualifier(TimeUnit.SECOND, null, type.position()));
+            }
+        }
+        SqlTypeNameSpec spec = element(type);
+        if (type.dimensions() > 0) {
+            spec = new SqlCollectionTypeNameSpec(spec, SqlTypeName.ARRAY, type.position());
+        }
+        return SqlStdOperatorTable.CAST.createCall(position, value, new SqlDataTypeSpec(spec, type.position()));
+    }
+
+    /** Returns the expression for {@code type 'text'}. The parser handles an interval with fields itself. */
+    public static SqlNode literal(TypeName type, String text, SqlParserPos position) {
+        SqlNode literal = !type.modifiers().isEmpty() ? null : switch (type.name()) {
+            case "date", "time", "timestamp" ->
+                SqlLiteral.createUnknown(type.name().toUpperCase(Locale.ROOT), text, position);
+            case "timestamptz" -> SqlLiteral.createUnknown("TIMESTAMP WITH TIME ZONE", text, position);
+            case "numeric" -> text.strip().matches("[+-]?\\d{1,38}(\\.\\d{1,38})?")
+                    ? SqlLiteral.createExactNumeric(new BigDecimal(text.strip()).toPlainString(), position)
+                    : null;
+            case "interval" -> intervalOfOneUnit(text, position);
+            default -> null;
+        };
+        return literal != null ? literal : cast(SqlLiteral.createCharString(text, position), type, position);
+    }
+
+    private static @Nullable SqlNode intervalOfOneUnit(String text, SqlParserPos position) {
+        Matcher amount = ONE_UNIT.matcher(text.toUpperCase(Locale.ROOT));
+        if (!amount.matches()) {
+            return null;
+        }
+        boolean weeks = amount.group(2).equals("WEEK");
+        TimeUnit unit = weeks ? TimeUnit.DAY : TimeUnit.valueOf(amount.group(2));
+        return SqlLiteral.createInterval(1, Long.toString(Long.parseLong(amount.group(1)) * (weeks ? 7 : 1)),
+                new SqlIntervalQualifier(unit, 9, null, RelDataType.PRECISION_NOT_SPECIFIED, position), position);
+    }
+
+    private static SqlTypeNameSpec element(TypeName type) {
+        SqlParserPos position = type.position();
+        String where = " (line " + position.getLineNum() + ", column " + position.getColumnNum() + ")";
+        if (UNSUPPORTED.contains(type.name())) {
+            throw SqlState.NOT_SUPPORTED.failure("type " + type.name() + " is not supported" + where);
+        }
+        List<Integer> modifiers = type.modifiers();
+        SqlTypeName basic = type.name().equals("bpchar") && modifiers.isEmpty()
+                ? SqlTypeName.VARCHAR
+                : BASIC.get(type.name());
+        if (basic == null) {
+            return new SqlUserDefinedTypeNameSpec(type.name(), position);
+        }
+        int allowed = basic == SqlTypeName.DECIMAL
+                ? 2
+                : SqlTypeName.STRING_TYPES.contains(basic) || type.name().startsWith("time") ? 1 : 0;
+        if (modifiers.size() > allowed) {
+            throw SqlState.SYNTAX_ERROR.failure("syntax error: too many modifiers for type " + type.name() + where);
+        }
+        if (!modifiers.isEmpty() && modifiers.getFirst() < (type.name().startsWith("time") ? 0 : 1)) {
+            throw SqlState.INVALID_PARAMETER.failure(
+                    "invalid length or precision " + modifiers.getFirst() + " for type " + type.name() + where);
+        }
+        return new SqlBasicTypeNameSpec(basic,
+                modifiers.isEmpty() ? RelDataType.PRECISION_NOT_SPECIFIED : modifiers.getFirst(),
+                modifiers.size() < 2 ? RelDataType.SCALE_NOT_SPECIFIED : modifiers.get(1), position);
+    }
+}

@@ -1,0 +1,142 @@
+package io.nokv.sql.parse.syntax;
+
+import io.nokv.sql.parse.ExplainOptions;
+import io.nokv.sql.parse.ParsedStatement;
+import java.util.List;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlDelete;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlInsert;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlUpdate;
+import org.apache.calcite.sql.parser.SqlParserPos;
+import org.jspecify.annotations.Nullable;
+
+/** The parser for INSERT, UPDATE, DELETE and their RETURNING. */
+final class ChangeParser {
+    private final TokenStream in;
+    private final QueryParser queries;
+
+    ChangeParser(TokenStream in, QueryParser queries) {
+        this.in = in;
+        this.queries = queries;
+    }
+
+    /** Reads a change from its first keyword. */
+    ParsedStatement.Planned change(@Nullable ExplainOptions explain) {
+        in.beginChange();
+        SqlParserPos start = in.position();
+        SqlNode change = switch (in.next().key()) {
+            case "INSERT" -> insert(start);
+            case "UPDATE" -> update(start);
+            default -> delete(start);
+        };
+        SqlParserPos position = in.position();
+        SqlSelect returning = null;
+        if (in.accept("RETURNING")) {
+            in.acceptUnlisted("ALL");
+            returning = Calls.select(position, queries.selects().items(), null);
+        }
+        return new ParsedStatement.Planned(change, returning, explain, in.parameters());
+    }
+
+    private SqlNode insert(SqlParserPos start) {
+        in.expect("INTO");
+        SqlNode table = in.tableName();
+        if (in.acceptUnlisted("AS")) {
+            table = Calls.as(table, in.label());
+        }
+        SqlNodeList columns = null;
+        if (in.is("(") && !in.is(1, "(") && !queries.startsQuery(1)) {
+            columns = columns();
+        }
+        // There are no identity columns to override.
+        if (in.acceptUnlisted("OVERRIDING")) {
+            if (!in.accept("SYSTEM")) {
+                in.expect("USER");
+            }
+            in.expect("VALUE");
+        }
+        in.reject("DEFAULT", "VALUES");
+        SqlNode source = queries.query(true);
+        in.reject("ON", "CONFLICT");
+        return new SqlInsert(in.span(start), new SqlNodeList(start), table, source, columns);
+    }
+
+    private SqlNodeList columns() {
+        SqlParserPos start = in.position();
+        in.expect("(");
+        List<SqlNode> columns = in.list(this::column);
+        in.expect(")");
+        return new SqlNodeList(columns, in.span(start));
+    }
+
+    private SqlNode column() {
+        if (!in.isName(0)) {
+            throw in.error("a column name");
+        }
+        SqlIdentifier column = in.qualifiedName();
+        if (in.is("[")) {
+            throw in.unsupported("assignment to an array element");
+        }
+        return column;
+    }
+
+    private SqlNode update(SqlParserPos start) {
+        SqlIdentifier table = queries.selects().from().table();
+        SqlIdentifier alias = in.is("SET") ? null : alias();
+        in.expect("SET");
+        SqlNodeList columns = new SqlNodeList(in.position());
+        SqlNodeList values = new SqlNodeList(in.position());
+        do {
+            assignment(columns, values);
+        } while (in.accept(","));
+        if (in.is("FROM")) {
+            throw in.unsupported("UPDATE ... FROM");
+        }
+        SqlNode where = where();
+        return new SqlUpdate(in.span(start), table, columns, values, where, null, alias);
+    }
+
+    private void assignment(SqlNodeList columns, SqlNodeList values) {
+        if (!in.is("(")) {
+            columns.add(column());
+            in.expect("=");
+            values.add(queries.valueOrDefault());
+            return;
+        }
+        SqlNodeList targets = columns();
+        in.expect("=");
+        if (in.is("(") && queries.startsQuery(1)) {
+            throw in.unsupported("SET (columns) = (subquery)");
+        }
+        SqlCall row = queries.row(true);
+        if (row.operandCount() != targets.size()) {
+            throw in.invalid("the number of columns does not match the number of values", row.getParserPosition());
+        }
+        columns.addAll(targets);
+        values.addAll(row.getOperandList());
+    }
+
+    private SqlNode delete(SqlParserPos start) {
+        in.expect("FROM");
+        SqlIdentifier table = queries.selects().from().table();
+        SqlIdentifier alias = alias();
+        if (in.is("USING")) {
+            throw in.unsupported("DELETE ... USING");
+        }
+        SqlNode where = where();
+        return new SqlDelete(in.span(start), table, where, null, alias);
+    }
+
+    private @Nullable SqlIdentifier alias() {
+        return in.accept("AS") || queries.selects().from().isBareAlias() ? in.label() : null;
+    }
+
+    private @Nullable SqlNode where() {
+        in.reject("WHERE", "CURRENT", "OF");
+        return in.accept("WHERE") ? queries.expressions().condition() : null;
+    }
+}

@@ -1,0 +1,294 @@
+package io.nokv.sql.parse.syntax;
+
+import io.nokv.sql.parse.FunctionOperator;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.apache.calcite.sql.JoinConditionType;
+import org.apache.calcite.sql.JoinType;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlFunctionCategory;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlJoin;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlLiteral;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlSnapshot;
+import org.apache.calcite.sql.SqlWindow;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.parser.SqlParserPos;
+import org.jspecify.annotations.Nullable;
+
+/** The parser for FROM: tables, functions, subqueries and joins. JOIN binds more tightly than the comma. */
+final class FromParser {
+    private final TokenStream in;
+    private final ExpressionParser expressions;
+    private final QueryParser queries;
+    private final PivotParser pivots;
+
+    /** The state of one FROM clause. */
+    private static final class Clause {
+        int items;
+        int joins;
+        /** The names that functions without an alias have taken. */
+        final Set<String> functions = new HashSet<>();
+    }
+
+    FromParser(TokenStream in, ExpressionParser expressions, QueryParser queries) {
+        this.in = in;
+        this.expressions = expressions;
+        this.queries = queries;
+        this.pivots = new PivotParser(in, expressions, queries);
+    }
+
+    SqlNode tables() {
+        Clause clause = new Clause();
+        SqlNode tables = joined(item(clause, false), clause);
+        while (in.accept(",")) {
+            SqlParserPos position = in.position();
+            tables = join(position, tables, JoinType.COMMA, joined(item(clause, false), clause), null);
+        }
+        return tables;
+    }
+
+    /** Reads the name of a table. Tables have no descendants, so ONLY and * have no effect. */
+    SqlIdentifier table() {
+        boolean parenthesized = in.acceptUnlisted("ONLY", "(");
+        if (in.is("ONLY") && in.isName(1) && !Keywords.SOFT_CLAUSES.contains(in.peek(1).key())) {
+            in.next();
+        }
+        SqlIdentifier name = in.tableName();
+        if (parenthesized) {
+            in.expect(")");
+        }
+        in.acceptUnlisted("*");
+        return name;
+    }
+
+    /** Returns whether the next word is an alias without AS. */
+    boolean isBareAlias() {
+        if (Keywords.SOFT_CLAUSES.contains(in.key())) {
+            return (in.endsItem(1) || in.is(1, "JOIN")) && !(in.is("RETURNING") && in.isInChange());
+        }
+        return in.isName(0);
+    }
+
+    // ---- joins ------------------------------------------------------------------------------------------------
+
+    private boolean startsJoin() {
+        return switch (in.key()) {
+            case "JOIN", "INNER", "LEFT", "RIGHT", "FULL", "CROSS", "NATURAL", "OUTER" -> true;
+            default -> false;
+        };
+    }
+
+    private SqlNode joined(SqlNode first, Clause clause) {
+        SqlNode left = first;
+        while (startsJoin()) {
+            in.limit(++clause.joins, QueryParser.MAX_IN_A_ROW, "joins in a row");
+            left = join(left, clause);
+        }
+        in.couldBe("JOIN");
+        return left;
+    }
+
+    private SqlNode join(SqlNode left, Clause clause) {
+        SqlParserPos position = in.position();
+        if (in.acceptUnlisted("CROSS", "APPLY")) {
+            return join(position, left, JoinType.CROSS, item(clause, true), null);
+        }
+        if (in.acceptUnlisted("OUTER", "APPLY")) {
+            return join(position, left, JoinType.LEFT, item(clause, true), SqlLiteral.createBoolean(true, position));
+        }
+        boolean natural = in.accept("NATURAL");
+        JoinType type = joinType(natural);
+        SqlNode right = item(clause, false);
+        if (natural || type == JoinType.CROSS) {
+            return new SqlJoin(position, left, SqlLiteral.createBoolean(natural, position), type.symbol(position),
+                    right,
+                    JoinConditionType.NONE.symbol(position), null);
+        }
+        // In a JOIN b JOIN c ON x ON y, the right operand is a join.
+        right = joined(right, clause);
+        if (in.accept("ON")) {
+            return join(position, left, type, right, expressions.condition());
+        }
+        in.expect("USING");
+        SqlNodeList columns = in.nameList();
+        if (in.is("AS")) {
+            throw in.unsupported("an alias for USING");
+        }
+        return new SqlJoin(position, left, SqlLiteral.createBoolean(false, position), type.symbol(position), right,
+                JoinConditionType.USING.symbol(position), columns);
+    }
+
+    private JoinType joinType(boolean natural) {
+        JoinType type = JoinType.INNER;
+        if (in.is("LEFT") || in.is("RIGHT") || in.is("FULL")) {
+            type = JoinType.valueOf(in.next().key());
+            in.accept("OUTER");
+        } else if (!natural && in.acceptUnlisted("CROSS")) {
+            type = JoinType.CROSS;
+        } else {
+            in.accept("INNER");
+        }
+        in.expect("JOIN");
+        return type;
+    }
+
+    private static SqlJoin join(SqlParserPos position, SqlNode left, JoinType type, SqlNode right,
+            @Nullable SqlNode condition) {
+        return new SqlJoin(position, left, SqlLiteral.createBoolean(false, position), type.symbol(position), right,
+                (condition == null ? JoinConditionType.NONE : JoinConditionType.ON).symbol(position), condition);
+    }
+
+    // ---- items ------------------------------------------------------------------------------------------------
+
+    /** @param applied whether the item is lateral because it follows APPLY */
+    private SqlNode item(Clause clause, boolean applied) {
+        SqlParserPos start = in.position();
+        if (in.acceptUnlisted("{", "OJ")) {
+            SqlNode join = joined(item(clause, false), clause);
+            in.expect("}");
+            return join;
+        }
+        boolean lateral = in.acceptUnlisted("LATERAL") || applied;
+        in.reject("ROWS", "FROM", "(");
+        SqlNode item;
+        if (in.is("(")) {
+            item = aliased(pivots.pivoted(lateral(parenthesized(clause), lateral, start)), null);
+        } else if (in.acceptUnlisted("TABLE", "(")) {
+            in.acceptUnlisted("SPECIFIC");
+            item = function(in.tableName(), true, lateral, clause);
+        } else {
+            SqlIdentifier name = table();
+            item = in.is("(") ? function(name, false, lateral, clause) : aliased(pivots.pivoted(versioned(name)), null);
+        }
+        clause.items++;
+        in.reject("TABLESAMPLE");
+        in.reject("MATCH_RECOGNIZE");
+        return item;
+    }
+
+    private static SqlNode lateral(SqlNode item, boolean lateral, SqlParserPos position) {
+        return lateral && !(item instanceof SqlJoin) ? SqlStdOperatorTable.LATERAL.createCall(position, item) : item;
+    }
+
+    private SqlNode versioned(SqlIdentifier table) {
+        if (!in.acceptUnlisted("FOR", "SYSTEM_TIME")) {
+            return table;
+        }
+        in.expect("AS", "OF");
+        SqlNode time = expressions.expression();
+        return new SqlSnapshot(in.span(table.getParserPosition()), table, time);
+    }
+
+    /** Reads a query or a join in parentheses. */
+    private SqlNode parenthesized(Clause clause) {
+        in.expect("(");
+        SqlNode inner;
+        if (queries.startsQuery(0)) {
+            inner = queries.query();
+        } else {
+            inner = joined(item(clause, false), clause);
+            if (inner.isA(SqlKind.QUERY)) {
+                inner = queries.continued(inner);
+            } else if (!(inner instanceof SqlJoin)) {
+                throw in.error("JOIN");
+            }
+        }
+        in.expect(")");
+        return inner;
+    }
+
+    /** @param wrapped whether the call is inside {@code TABLE(...)} */
+    private SqlNode function(SqlIdentifier written, boolean wrapped, boolean explicitlyLateral, Clause clause) {
+        SqlIdentifier name = Calls.unqualified(written);
+        SqlParserPos start = written.getParserPosition().withQuoting(false);
+        String function = name.names.getLast();
+        if (function.equals("xmltable") || function.equals("json_table")) {
+            throw in.unsupported(function.toUpperCase(Locale.ROOT), start);
+        }
+        if (function.equals("pg_get_keywords") && FunctionOperator.find(function) == null && !wrapped
+                && in.acceptUnlisted("(", ")")) {
+            return aliased(new SqlIdentifier(List.of("pg_catalog", function), start), null);
+        }
+        int references = expressions.operands().columnReferences();
+        SqlCall call = expressions.operands().functions().arguments(name, start,
+                SqlFunctionCategory.USER_DEFINED_TABLE_FUNCTION);
+        if (wrapped) {
+            in.expect(")");
+        }
+        if (call.getKind() == SqlKind.WITHIN_GROUP || call.getFunctionQuantifier() != null) {
+            throw in.invalid("a function in FROM takes neither DISTINCT nor ORDER BY", start);
+        }
+        boolean numbered = in.acceptUnlisted("WITH", "ORDINALITY");
+        if (function.equals("unnest") && call.operandCount() > 0) {
+            return aliased((numbered ? SqlStdOperatorTable.UNNEST_WITH_ORDINALITY : SqlStdOperatorTable.UNNEST)
+                    .createCall(in.span(start), call.getOperandList()), null);
+        }
+        boolean lateral = explicitlyLateral
+                || (clause.items > 0 && expressions.operands().columnReferences() > references);
+        SqlNode rows = SqlStdOperatorTable.COLLECTION_TABLE.createCall(in.span(start), call);
+        SqlIdentifier ownName = new SqlIdentifier(function, start);
+        if (numbered) {
+            return numbered(rows, ownName, lateral);
+        }
+        return aliased(pivots.pivoted(lateral(rows, lateral, start)), clause.functions.add(function) ? ownName : null);
+    }
+
+    /** Reads the alias of a function WITH ORDINALITY, and returns a subquery that numbers the function's rows. */
+    private SqlNode numbered(SqlNode rows, SqlIdentifier ownName, boolean lateral) {
+        SqlParserPos position = rows.getParserPosition();
+        List<SqlNode> alias = alias();
+        SqlIdentifier table = alias.isEmpty() ? ownName : (SqlIdentifier) alias.getFirst();
+        SqlWindow window = SqlWindow.create(null, null, SqlNodeList.EMPTY, SqlNodeList.EMPTY,
+                SqlLiteral.createBoolean(false, position), null, null, null, SqlWindow.createExcludeNoOthers(position),
+                position);
+        SqlNode number = SqlStdOperatorTable.OVER.createCall(position, Calls.function("row_number", position), window);
+        SqlNode query = Calls.select(position,
+                List.of(SqlIdentifier.star(position), Calls.as(number, new SqlIdentifier("ordinality", position))),
+                Calls.as(rows, table));
+        return withAlias(lateral(query, lateral, position), alias.isEmpty() ? List.of(table) : alias);
+    }
+
+    private SqlNode aliased(SqlNode item, @Nullable SqlIdentifier defaultName) {
+        List<SqlNode> alias = alias();
+        if (alias.isEmpty()) {
+            return defaultName == null ? item : Calls.as(item, defaultName);
+        }
+        // Calcite has no alias for a join.
+        SqlParserPos position = item.getParserPosition();
+        return withAlias(
+                item instanceof SqlJoin ? Calls.select(position, List.of(SqlIdentifier.star(position)), item) : item,
+                alias);
+    }
+
+    private SqlNode withAlias(SqlNode item, List<SqlNode> alias) {
+        List<SqlNode> operands = new ArrayList<>(List.of(item));
+        operands.addAll(alias);
+        return SqlStdOperatorTable.AS.createCall(in.span(item.getParserPosition()), operands);
+    }
+
+    /** Reads an optional alias. Returns the name of the table and then those of its columns. */
+    private List<SqlNode> alias() {
+        if (!in.accept("AS") && !isBareAlias()) {
+            return List.of();
+        }
+        boolean definitions = in.is("(");
+        List<SqlNode> names = new ArrayList<>(definitions ? List.of() : List.of(in.label()));
+        if (in.is("(") && in.isName(1) && in.isName(2)) {
+            throw in.unsupported("a column definition list");
+        }
+        if (definitions) {
+            throw in.error("a name");
+        }
+        if (in.is("(")) {
+            names.addAll(in.nameList());
+        }
+        return names;
+    }
+}

@@ -1,0 +1,174 @@
+package io.nokv.sql.parse.syntax;
+
+import io.nokv.sql.parse.ColumnName;
+import io.nokv.sql.parse.OperatorTable;
+import io.nokv.sql.parse.TypeNames;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlFunctionCategory;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlLiteral;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlOperator;
+import org.apache.calcite.sql.SqlSelectKeyword;
+import org.apache.calcite.sql.SqlSyntax;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.parser.SqlParserPos;
+
+/** The parser for function calls, with the clauses of aggregates and window functions. */
+final class FunctionParser {
+    /** The functions of JDBC that have another name in SQL. */
+    private static final Map<String, String> JDBC_NAMES = Map.of("UCASE", "upper", "LCASE", "lower", "LOG", "ln",
+            "CHAR", "chr", "IFNULL", "coalesce", "CURDATE", "current_date", "CURTIME", "current_time");
+    /** The aggregates whose result does not depend on the order of their input. */
+    private static final Set<String> UNORDERED = Set.of("count", "sum", "avg", "min", "max", "bool_and", "bool_or",
+            "every");
+
+    private final TokenStream in;
+    private final ExpressionParser expressions;
+    private final QueryParser queries;
+    private final TypeParser types;
+    private final KeywordFunctions keywordFunctions;
+    private final WindowParser windows;
+
+    FunctionParser(TokenStream in, ExpressionParser expressions, QueryParser queries, TypeParser types) {
+        this.in = in;
+        this.expressions = expressions;
+        this.queries = queries;
+        this.types = types;
+        this.keywordFunctions = new KeywordFunctions(in, expressions, types);
+        this.windows = new WindowParser(in, expressions, queries);
+    }
+
+    WindowParser windows() {
+        return windows;
+    }
+
+    /** Reads a call in an expression, from the parenthesis after its name. */
+    SqlNode call(SqlIdentifier written) {
+        SqlIdentifier name = Calls.unqualified(written);
+        SqlParserPos start = written.getParserPosition().withQuoting(false);
+        if (name.isSimple()) {
+            SqlNode special = keywordFunctions.call(name.getSimple(), start);
+            if (special != null) {
+                return special;
+            }
+            if (name.getSimple().equals("unnest")) {
+                name = new SqlIdentifier("nokv_unnest", start);
+            } else if (name.getSimple().equals("version") && !written.isSimple()
+                    && !OperatorTable.named("pg_version").isEmpty()) {
+                name = new SqlIdentifier("pg_version", start);
+            }
+        }
+        return withClauses(arguments(name, start, SqlFunctionCategory.USER_DEFINED_FUNCTION));
+    }
+
+    /** Reads the arguments of a function in parentheses, with DISTINCT and ORDER BY. */
+    SqlCall arguments(SqlIdentifier name, SqlParserPos start, SqlFunctionCategory category) {
+        in.expect("(");
+        SqlLiteral quantifier = null;
+        if (in.is("DISTINCT") || in.is("ALL")) {
+            quantifier = SqlSelectKeyword.valueOf(in.key()).symbol(in.next().position());
+        }
+        List<SqlNode> arguments = new ArrayList<>();
+        if (quantifier == null && in.isAhead("*", ")")) {
+            arguments.add(SqlIdentifier.star(in.next().position()));
+        } else if (quantifier != null || !in.is(")")) {
+            arguments.addAll(in.list(this::argument));
+        }
+        SqlNodeList order = !arguments.isEmpty() && in.is("ORDER") ? queries.orderBy() : null;
+        String simpleName = name.isSimple() ? name.getSimple() : "";
+        if (!in.is(")") && !in.isEnd() && simpleName.startsWith("json")
+                && KeywordFunctions.JSON_CLAUSES.contains(in.key())) {
+            throw in.unsupported("the SQL/JSON syntax of " + simpleName.toUpperCase(Locale.ROOT));
+        }
+        in.expect(")");
+        SqlOperator ordered = OperatorTable.named(simpleName).stream()
+                .filter(operator -> operator.getSyntax() == SqlSyntax.ORDERED_FUNCTION).findFirst().orElse(null);
+        if (ordered != null && order != null) {
+            arguments.add(order);
+        }
+        SqlCall call = (ordered != null && !arguments.isEmpty() ? ordered : Calls.unresolved(name, category))
+                .createCall(quantifier, in.span(start), arguments);
+        return order == null || ordered != null || UNORDERED.contains(simpleName)
+                ? call
+                : SqlStdOperatorTable.WITHIN_GROUP.createCall(in.span(start), call, order);
+    }
+
+    private SqlNode argument() {
+        if (in.is("VARIADIC") && (in.is(1, "ARRAY") || expressions.operands().startsOperand(1))) {
+            throw in.unsupported("VARIADIC");
+        }
+        if (in.peek().isName() && (in.isSymbols(1, "=>") || in.isSymbols(1, ":="))) {
+            SqlIdentifier name = in.label();
+            in.skip(2);
+            return SqlStdOperatorTable.ARGUMENT_ASSIGNMENT.createCall(in.span(name.getParserPosition()),
+                    expressions.expression(), name);
+        }
+        SqlNode argument = queries.startsQuery(0) ? queries.query() : expressions.expression();
+        if (ColumnName.isStar(argument)) {
+            throw in.unsupported("a whole row as an argument", argument.getParserPosition());
+        }
+        return argument;
+    }
+
+    private SqlNode withClauses(SqlCall function) {
+        SqlParserPos start = function.getParserPosition();
+        SqlNode call = function;
+        if (in.acceptUnlisted("IGNORE", "NULLS")) {
+            call = SqlStdOperatorTable.IGNORE_NULLS.createCall(in.span(start), call);
+        } else if (in.acceptUnlisted("RESPECT", "NULLS")) {
+            call = SqlStdOperatorTable.RESPECT_NULLS.createCall(in.span(start), call);
+        }
+        in.reject("WITHIN", "DISTINCT");
+        if (in.acceptUnlisted("WITHIN", "GROUP", "(")) {
+            SqlNodeList order = queries.orderBy();
+            in.expect(")");
+            call = SqlStdOperatorTable.WITHIN_GROUP.createCall(in.span(start), call, order);
+        }
+        if (in.acceptUnlisted("FILTER", "(")) {
+            in.expect("WHERE");
+            SqlNode condition = expressions.condition();
+            in.expect(")");
+            call = SqlStdOperatorTable.FILTER.createCall(in.span(start), call, condition);
+        }
+        if (in.acceptUnlisted("OVER")) {
+            SqlNode window = in.isName(0) ? in.identifier() : windows.window();
+            call = SqlStdOperatorTable.OVER.createCall(in.span(start), call, window);
+        }
+        return call;
+    }
+
+    /** Reads the function of the JDBC escape {@code {fn ...}}. */
+    SqlNode jdbcCall() {
+        SqlParserPos start = in.position();
+        String key = in.is(1, "(") ? in.key() : "";
+        String renamed = JDBC_NAMES.get(key);
+        if (renamed != null) {
+            in.next();
+            return call(new SqlIdentifier(renamed, start));
+        }
+        if (!Set.of("LOCATE", "CONVERT", "SPACE", "DATABASE").contains(key)) {
+            return expressions.expression();
+        }
+        in.skip(2);
+        SqlNode call = switch (key) {
+            case "LOCATE" -> SqlStdOperatorTable.POSITION.createCall(start, expressions.expressions());
+            case "SPACE" ->
+                Calls.function("repeat", start, SqlLiteral.createCharString(" ", start), expressions.expression());
+            case "CONVERT" -> {
+                SqlNode value = expressions.expression();
+                in.expect(",");
+                yield TypeNames.cast(value, types.jdbcType(), start);
+            }
+            default -> new SqlIdentifier("current_catalog", start);
+        };
+        in.expect(")");
+        return call;
+    }
+}

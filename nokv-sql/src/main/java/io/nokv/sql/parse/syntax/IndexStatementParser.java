@@ -1,0 +1,93 @@
+package io.nokv.sql.parse.syntax;
+
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.IndexStatement;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlCharStringLiteral;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlNode;
+
+/** The parser for CREATE INDEX and DROP INDEX. */
+final class IndexStatementParser {
+    private final TokenStream in;
+
+    IndexStatementParser(TokenStream in) {
+        this.in = in;
+    }
+
+    IndexStatement statement() {
+        boolean creates = in.accept("CREATE");
+        if (!creates) {
+            in.expect("DROP");
+        } else if (in.is("UNIQUE")) {
+            throw unsupported();
+        }
+        in.expect("INDEX");
+        in.accept("CONCURRENTLY");
+        return creates ? create() : drop();
+    }
+
+    private IndexStatement drop() {
+        boolean ifExists = in.accept("IF", "EXISTS");
+        List<String> names = in.list(this::unqualifiedName);
+        if (!in.accept("RESTRICT")) {
+            in.accept("CASCADE");
+        }
+        return new IndexStatement.Drop(names, ifExists);
+    }
+
+    private String unqualifiedName() {
+        String name = in.name();
+        return in.acceptUnlisted(".") ? in.name() : name;
+    }
+
+    private IndexStatement create() {
+        boolean ifNotExists = in.accept("IF", "NOT", "EXISTS");
+        String name = in.is("ON") ? null : in.name();
+        in.expect("ON");
+        in.acceptUnlisted("ONLY");
+        if (!unqualifiedName().equals("xattrs") || (in.accept("USING") && !in.name().equals("btree"))) {
+            throw unsupported();
+        }
+        in.expect("(");
+        String column = in.is("(") ? "" : in.name();
+        if ((!column.equals("value") && !column.equals("text")) || !in.accept(")")) {
+            throw unsupported();
+        }
+        if (in.isEnd() || Set.of("INCLUDE", "NULLS", "WITH", "TABLESPACE").contains(in.key())) {
+            throw unsupported();
+        }
+        in.expect("WHERE");
+        Map<String, String> equalities = new HashMap<>();
+        collect(new QueryParser(in).expressions().expression(), equalities);
+        if (!equalities.containsKey("name")) {
+            throw unsupported();
+        }
+        return new IndexStatement.Create(name, ifNotExists, equalities.get("mount"), equalities.get("name"), column);
+    }
+
+    /** Collects the values of a conjunction that compares {@code name} and {@code mount} with strings. */
+    private static void collect(SqlNode condition, Map<String, String> equalities) {
+        if (condition instanceof SqlCall and && and.getKind() == SqlKind.AND) {
+            and.getOperandList().forEach(term -> collect(term, equalities));
+        } else if (condition instanceof SqlCall equals && equals.getKind() == SqlKind.EQUALS
+                && equals.operand(0) instanceof SqlIdentifier column
+                && Set.of("name", "mount").contains(column.toString())
+                && equals.operand(1) instanceof SqlCharStringLiteral value) {
+            equalities.put(column.toString(), value.getValueAs(String.class));
+        } else {
+            throw unsupported();
+        }
+    }
+
+    private static SqlFailure unsupported() {
+        return SqlState.NOT_SUPPORTED.failure("an index is over the values of one extended attribute:"
+                + " CREATE INDEX ON xattrs (value) WHERE name = 'user.label'");
+    }
+}

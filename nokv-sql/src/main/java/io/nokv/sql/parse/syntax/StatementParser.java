@@ -1,0 +1,124 @@
+package io.nokv.sql.parse.syntax;
+
+import io.nokv.jdbc.lexer.SqlLexer;
+import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.ExplainOptions;
+import io.nokv.sql.parse.ParsedStatement;
+import io.nokv.sql.parse.SessionCommand;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entry point of the parser. A table maps the first keyword of each statement to the rule that reads it. Thread-safe.
+ *
+ * <p>
+ * All methods fail with 42601 for a syntax error, 0A000 for a construct that NoKV lacks, and 54000 or 54001 for a statement that exceeds a
+ * limit.
+ */
+public final class StatementParser {
+    public static final int MAX_BYTES = 1 << 20;
+
+    private static final Set<String> DEFINITIONS = Set.of("CREATE", "ALTER", "DROP", "GRANT", "REVOKE");
+
+    private StatementParser() {}
+
+    /**
+     * Parses one statement, which may end with a semicolon.
+     *
+     * @param deadline runs for each token, and throws to end parsing
+     */
+    public static ParsedStatement parse(@Nullable String sql, Runnable deadline) {
+        if (sql == null) {
+            throw SqlState.SYNTAX_ERROR.failure("the statement is missing");
+        }
+        if (sql.length() > MAX_BYTES
+                || (sql.length() > MAX_BYTES / 3 && sql.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES)) {
+            throw SqlState.LIMIT_EXCEEDED.failure("statement exceeds the limit of " + MAX_BYTES + " bytes");
+        }
+        TokenStream in = new TokenStream(sql, deadline);
+        if (in.isEnd()) {
+            throw SqlState.SYNTAX_ERROR.failure("the statement is empty");
+        }
+        ParsedStatement statement = statement(in);
+        in.expectEnd();
+        return statement;
+    }
+
+    public static ParsedStatement parse(@Nullable String sql) {
+        return parse(sql, () -> {});
+    }
+
+    /** Parses a session command. Returns null for any other statement, of which it reads only the first word. */
+    public static @Nullable SessionCommand sessionCommand(String sql) {
+        return SessionCommandParser.RULES.containsKey(SqlLexer.firstWord(sql))
+                && parse(sql) instanceof SessionCommand command
+                        ? command
+                        : null;
+    }
+
+    /** Parses a statement about users or indexes. Returns null for any other statement, of which it reads only the first word. */
+    public static @Nullable ParsedStatement definition(@Nullable String sql) {
+        return sql != null && DEFINITIONS.contains(SqlLexer.firstWord(sql)) ? parse(sql) : null;
+    }
+
+    private static ParsedStatement statement(TokenStream in) {
+        if (in.acceptUnlisted("SHOW", "TABLES")) {
+            return parse("SELECT table_name FROM information_schema.tables WHERE table_schema = CURRENT_SCHEMA"
+                    + " ORDER BY table_name");
+        }
+        UnsupportedStatements.reject(in);
+        Function<TokenStream, SessionCommand> command = SessionCommandParser.RULES.get(in.key());
+        if (command != null) {
+            return command.apply(in);
+        }
+        return switch (in.key()) {
+            case "CREATE", "ALTER", "DROP" -> in.is(1, "INDEX") || in.is(1, "UNIQUE")
+                    ? new IndexStatementParser(in).statement()
+                    : new UserStatementParser(in).definition();
+            case "GRANT", "REVOKE" -> new UserStatementParser(in).privileges();
+            case "EXPLAIN" -> {
+                ExplainOptions options = new ExplainParser(in).options();
+                UnsupportedStatements.reject(in);
+                if (in.is("EXECUTE") || in.is("DECLARE")) {
+                    throw in.unsupported("EXPLAIN " + in.key());
+                }
+                yield planned(in, options, "a query, INSERT, UPDATE or DELETE");
+            }
+            case "DESCRIBE", "DESC" -> describe(in);
+            default -> planned(in, null, "a statement");
+        };
+    }
+
+    private static ParsedStatement planned(TokenStream in, @Nullable ExplainOptions explain, String expected) {
+        QueryParser queries = new QueryParser(in);
+        return switch (in.key()) {
+            case "INSERT", "UPDATE", "DELETE" -> new ChangeParser(in, queries).change(explain);
+            case "SELECT", "WITH", "VALUES", "VALUE", "TABLE", "(" ->
+                new ParsedStatement.Planned(queries.query(), null, explain, in.parameters());
+            default -> throw in.error(expected);
+        };
+    }
+
+    /** Reads DESCRIBE of a table, which lists its columns, or of a statement, which explains it. */
+    private static ParsedStatement describe(TokenStream in) {
+        in.next();
+        in.acceptUnlisted("TABLE");
+        if (!in.isName(0) || !(in.peek(1).kind() == Token.Kind.END || in.is(1, "."))) {
+            in.acceptUnlisted("STATEMENT");
+            return planned(in, ExplainOptions.PLAIN, "a table name or a statement");
+        }
+        List<String> names = in.tableName().names;
+        String schema = names.size() == 1 ? Catalog.SCHEMA : names.getFirst();
+        if (names.size() > 2 || !Catalog.has(schema, names.getLast())) {
+            throw SqlState.UNDEFINED_TABLE.failure("Object '" + names.getLast() + "' not found");
+        }
+        return parse("SELECT column_name, data_type, character_maximum_length, is_nullable"
+                + " FROM information_schema.columns WHERE lower(table_schema) = '" + schema.toLowerCase(Locale.ROOT)
+                + "' AND table_name = '" + names.getLast().toLowerCase(Locale.ROOT) + "' ORDER BY ordinal_position");
+    }
+}

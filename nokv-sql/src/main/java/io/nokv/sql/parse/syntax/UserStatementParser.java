@@ -1,0 +1,177 @@
+package io.nokv.sql.parse.syntax;
+
+import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Privilege;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.UserStatement;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import org.apache.calcite.sql.parser.SqlParserPos;
+
+/** The parser for statements about users, roles and privileges. Its errors never show the text, which may contain a password. */
+final class UserStatementParser {
+    private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE");
+    /** Options that describe every user. */
+    private static final Set<String> DEFAULT_OPTIONS = Keywords
+            .words("ENCRYPTED INHERIT NOCREATEDB NOCREATEROLE NOREPLICATION NOBYPASSRLS");
+    private static final Set<String> UNSUPPORTED_OPTIONS = Keywords
+            .words("""
+                    CREATEDB CREATEROLE NOINHERIT REPLICATION BYPASSRLS CONNECTION VALID IN ROLE ADMIN USER SYSID UNENCRYPTED RENAME SET
+                    RESET""");
+
+    private final TokenStream in;
+
+    UserStatementParser(TokenStream in) {
+        this.in = in;
+    }
+
+    /** Reads CREATE, ALTER or DROP of a user or role, or DROP OWNED. */
+    UserStatement definition() {
+        String verb = in.next().key();
+        if (verb.equals("DROP") && in.accept("OWNED")) {
+            in.expect("BY");
+            List<String> users = in.list(in::name);
+            skipDropBehavior();
+            return new UserStatement.DropOwned(users);
+        }
+        boolean role = in.accept("ROLE");
+        if (!role) {
+            in.couldBe("INDEX");
+            in.expect("USER");
+        }
+        in.hideText();
+        if (verb.equals("DROP")) {
+            boolean ifExists = in.accept("IF", "EXISTS");
+            return new UserStatement.Drop(in.list(in::name), ifExists);
+        }
+        return withOptions(verb.equals("CREATE"), role, in.name());
+    }
+
+    private UserStatement withOptions(boolean creates, boolean role, String name) {
+        in.accept("WITH");
+        String password = null;
+        Boolean superuser = null;
+        Boolean login = null;
+        boolean namesIdentity = false;
+        Identity identity = null;
+        while (!in.isEnd()) {
+            String option = in.key();
+            if (UNSUPPORTED_OPTIONS.contains(option) || in.isAhead("PASSWORD", "NULL")) {
+                throw SqlState.NOT_SUPPORTED.failure("the user option " + (in.is("PASSWORD") ? "PASSWORD NULL" : option)
+                        + " is not supported; use PASSWORD, SUPERUSER, NOSUPERUSER, LOGIN, NOLOGIN,"
+                        + " UID n GID n [GROUPS (n, ...)] or NOUID");
+            }
+            if (in.accept("PASSWORD")) {
+                password = in.string();
+            } else if (in.accept("SUPERUSER") || in.accept("NOSUPERUSER")) {
+                superuser = option.equals("SUPERUSER");
+            } else if (in.accept("LOGIN") || in.accept("NOLOGIN")) {
+                login = option.equals("LOGIN");
+            } else if (in.accept("UID") || in.accept("NOUID")) {
+                namesIdentity = true;
+                identity = option.equals("UID") ? identity() : null;
+            } else if (DEFAULT_OPTIONS.contains(option)) {
+                in.next();
+            } else {
+                throw in.error();
+            }
+        }
+        UserStatement rest = creates
+                ? new UserStatement.Create(name, password, Boolean.TRUE.equals(superuser),
+                        login == null ? !role : login)
+                : new UserStatement.Alter(name, password, superuser, login);
+        return namesIdentity ? new UserStatement.WithIdentity(rest, name, identity) : rest;
+    }
+
+    private Identity identity() {
+        int uid = id();
+        in.expect("GID");
+        int gid = id();
+        Set<Integer> groups = new TreeSet<>();
+        if (in.accept("GROUPS")) {
+            in.expect("(");
+            groups.addAll(in.list(this::id));
+            in.expect(")");
+        }
+        if (groups.size() > Identity.MAX_GROUPS) {
+            throw SqlState.INVALID_PARAMETER.failure("a user has at most " + Identity.MAX_GROUPS + " groups");
+        }
+        return new Identity(uid, gid, groups, 0);
+    }
+
+    private int id() {
+        SqlParserPos position = in.position();
+        Long number = in.integer();
+        if (number == null || number >>> Integer.SIZE != 0) {
+            throw in.invalid("expected a number up to 4294967295", position);
+        }
+        return number.intValue();
+    }
+
+    /** Reads GRANT or REVOKE. */
+    UserStatement privileges() {
+        boolean grants = in.next().key().equals("GRANT");
+        if (in.is(1, "OPTION") && in.is(2, "FOR")) {
+            throw in.unsupported("REVOKE " + in.key() + " OPTION FOR");
+        }
+        List<String> names = in.list(() -> in.acceptUnlisted("ALL", "PRIVILEGES") ? "all" : in.name());
+        if (in.is("(")) {
+            throw in.unsupported("a privilege on columns");
+        }
+        if (!in.accept("ON")) {
+            return new UserStatement.Membership(names, grantees(grants), grants);
+        }
+        Set<String> named = privilegeSet(names);
+        boolean changes = named.containsAll(CHANGES);
+        if ((!changes && named.stream().anyMatch(CHANGES::contains)) || (grants && !named.contains("SELECT"))) {
+            throw SqlState.NOT_SUPPORTED
+                    .failure("INSERT, UPDATE and DELETE are granted together, and with SELECT: GRANT ALL");
+        }
+        boolean directories = in.accept("DIRECTORY") || in.accept("SUBTREE");
+        if (!directories && !in.accept("MOUNT")) {
+            throw SqlState.NOT_SUPPORTED.failure("privileges are granted ON MOUNT name or ON DIRECTORY '/path'");
+        }
+        UserStatement.Places places = new UserStatement.Places(directories,
+                in.list(() -> directories ? in.string() : in.name()));
+        List<String> users = grantees(grants);
+        return grants
+                ? new UserStatement.Grant(changes ? Privilege.WRITE : Privilege.READ, places, users)
+                : new UserStatement.Revoke(named.contains("SELECT") ? null : Privilege.READ, places, users);
+    }
+
+    private static Set<String> privilegeSet(List<String> names) {
+        Set<String> named = new TreeSet<>();
+        for (String name : names) {
+            String privilege = name.toUpperCase(Locale.ROOT);
+            if (privilege.equals("ALL")) {
+                named.add("SELECT");
+                named.addAll(CHANGES);
+            } else if (privilege.equals("SELECT") || CHANGES.contains(privilege)) {
+                named.add(privilege);
+            } else {
+                throw SqlState.NOT_SUPPORTED
+                        .failure("privileges are SELECT, ALL, or INSERT, UPDATE and DELETE together");
+            }
+        }
+        return named;
+    }
+
+    private List<String> grantees(boolean grants) {
+        in.expect(grants ? "TO" : "FROM");
+        List<String> users = in.list(in::name);
+        if (in.is("WITH") && in.peek(1).isName()) {
+            throw in.unsupported("WITH " + in.peek(1).key() + " OPTION");
+        }
+        in.reject("GRANTED", "BY");
+        skipDropBehavior();
+        return users;
+    }
+
+    private void skipDropBehavior() {
+        if (!in.accept("RESTRICT")) {
+            in.accept("CASCADE");
+        }
+    }
+}
