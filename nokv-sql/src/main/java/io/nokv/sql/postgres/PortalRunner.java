@@ -38,6 +38,7 @@ final class PortalRunner {
     private final EngineSession engine;
     private final Preparer preparer;
     private final PreparedStatements statements;
+    private final PrepareCommands prepareCommands;
     private final Portals portals;
     private final Output out;
 
@@ -47,6 +48,7 @@ final class PortalRunner {
         this.engine = engine;
         this.preparer = preparer;
         this.statements = statements;
+        this.prepareCommands = new PrepareCommands(preparer, transaction, statements);
         this.portals = portals;
         this.out = out;
     }
@@ -149,8 +151,11 @@ final class PortalRunner {
             }
             case SessionCommand.Discard discard -> discard(discard.target());
             case SessionCommand.Unlisten _ -> new Completed("UNLISTEN");
-            case SessionCommand.Prepare _,SessionCommand.Execute _ -> throw SqlState.NOT_SUPPORTED
-                    .failure("PREPARE and EXECUTE are not supported; use the prepared statements of the driver");
+            case SessionCommand.Prepare prepare -> complete("PREPARE", () -> prepareCommands.prepare(prepare));
+            case SessionCommand.Execute execute -> {
+                prepareCommands.execute(execute, portal, last);
+                yield null;
+            }
             case SessionCommand.Deallocate deallocate -> deallocate(deallocate.name());
             case SessionCommand.Cursor(CursorStatement.Declare declare) -> declare(declare, portal);
             case SessionCommand.Cursor(CursorStatement.Fetch fetch) -> fetch(fetch, portal, maxRows);

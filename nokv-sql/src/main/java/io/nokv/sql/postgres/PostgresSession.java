@@ -15,6 +15,7 @@ import io.nokv.sql.parse.SessionCommand;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -38,6 +39,9 @@ final class PostgresSession implements AutoCloseable {
     private boolean idle = true;
     /** The remaining statements of a simple query. */
     private final ArrayDeque<String> script = new ArrayDeque<>();
+    private String scriptText = "";
+    /** The offset in {@link #scriptText} after the statement that ran last. */
+    private int scriptOffset;
     private boolean severalStatements;
     /** Null unless the client is sending rows. */
     private volatile CopyIn copying;
@@ -52,7 +56,7 @@ final class PostgresSession implements AutoCloseable {
         this.engine = new EngineSession(sql, clock);
         this.transaction = new Transaction(engine, portals, settings,
                 (sqlState, message) -> Reply.fields(out.buffer(), 'N', ErrorFields.warning(sqlState, message)));
-        this.preparer = new Preparer(sql, transaction, portals);
+        this.preparer = new Preparer(sql, transaction, portals, statements);
         this.runner = new PortalRunner(transaction, engine, preparer, statements, portals, out);
     }
 
@@ -205,10 +209,17 @@ final class PostgresSession implements AutoCloseable {
 
     /** Aborts the transaction and writes the error. */
     private void fail(Throwable failure, String text) {
+        fail(failure, text, 0);
+    }
+
+    /** @param offset the number of characters before the statement in the client's message */
+    private void fail(Throwable failure, String text, int offset) {
         script.clear();
         copying = null;
         transaction.fail();
-        Reply.fields(out.buffer(), 'E', ErrorFields.of(failure, "ERROR", text));
+        Map<Character, String> fields = ErrorFields.of(failure, "ERROR", text);
+        fields.computeIfPresent('P', (_, position) -> Integer.toString(Integer.parseInt(position) + offset));
+        Reply.fields(out.buffer(), 'E', fields);
     }
 
     /** Sends the error of an extended query at once, because the client's Flush is among the messages that are discarded. */
@@ -250,20 +261,24 @@ final class PostgresSession implements AutoCloseable {
         String current = null;
         try {
             statements.remove("");
+            scriptText = text;
+            scriptOffset = 0;
             script.addAll(SqlLexer.split(text));
             severalStatements = script.size() > 1;
             if (severalStatements) {
                 // A syntax error anywhere keeps all statements from running.
                 for (String statement : script) {
+                    advance(statement);
                     current = statement;
                     preparer.checkSyntax(statement);
                 }
+                scriptOffset = 0;
             } else if (script.isEmpty()) {
                 transaction.finish();
                 Reply.plain(out.buffer(), 'I');
             }
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-            fail(e, current);
+            failInScript(e, current);
         }
         runScript();
     }
@@ -274,17 +289,29 @@ final class PostgresSession implements AutoCloseable {
         try {
             while (!script.isEmpty() && copying == null) {
                 current = script.removeFirst();
+                advance(current);
                 if (severalStatements) {
                     transaction.beginImplicit();
                 }
                 runSimple(preparer.prepare(current, Preparer.NO_TYPES));
             }
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError e) {
-            fail(e, current);
+            failInScript(e, current);
         }
         if (copying == null) {
+            scriptText = "";
             ready();
         }
+    }
+
+    private void advance(String statement) {
+        scriptOffset = scriptText.indexOf(statement, scriptOffset) + statement.length();
+    }
+
+    /** Fails with a position that counts from the start of the whole query string. */
+    private void failInScript(Throwable failure, String statement) {
+        fail(failure, statement,
+                statement == null ? 0 : scriptText.codePointCount(0, scriptOffset - statement.length()));
     }
 
     private void runSimple(Statement statement) {

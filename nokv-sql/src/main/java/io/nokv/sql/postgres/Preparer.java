@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The factory for a session's {@link Statement}s. It parses and plans, but executes nothing. */
-record Preparer(SqlSession sql, Transaction transaction, Portals portals) {
+record Preparer(SqlSession sql, Transaction transaction, Portals portals, PreparedStatements statements) {
     static final int[] NO_TYPES = {};
     private static final Set<String> DEFERRED = Stream
             .of(SqlState.NOT_SUPPORTED, SqlState.UNDEFINED_TABLE, SqlState.UNDEFINED_FUNCTION,
@@ -29,13 +29,13 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals) {
 
     /** Prepares the text of a Parse message, which has at most one statement. */
     Statement prepareMessage(String text, int[] declared) {
-        List<String> statements = SqlLexer.split(text);
-        if (statements.size() > 1) {
+        List<String> parts = SqlLexer.split(text);
+        if (parts.size() > 1) {
             throw SqlState.SYNTAX_ERROR.failure("cannot insert multiple commands into a prepared statement");
         }
-        return statements.isEmpty()
+        return parts.isEmpty()
                 ? new Statement(text, "", null, null, List.of(), declared, null)
-                : prepare(statements.getFirst(), declared);
+                : prepare(parts.getFirst(), declared);
     }
 
     /**
@@ -61,6 +61,12 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals) {
         if (command == null) {
             return plan(text, verb, declared);
         }
+        if (command instanceof SessionCommand.Execute execute) {
+            // EXECUTE has the columns and the command tag of the statement that it runs.
+            Statement target = statements.get(execute.name());
+            return new Statement(text, target.verb(), command, null, target.columns(), types(List.of(), declared),
+                    null);
+        }
         String query = queryOf(command);
         if (query == null) {
             return new Statement(text, verb, command, null, columns(command), types(List.of(), declared), null);
@@ -76,7 +82,11 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals) {
     void checkSyntax(String text) {
         try {
             SessionCommand command = StatementParser.sessionCommand(text);
-            String query = command == null ? text : queryOf(command);
+            String query = switch (command) {
+                case null -> text;
+                case SessionCommand.Prepare prepare -> prepare.statement();
+                default -> queryOf(command);
+            };
             if (query != null) {
                 sql.checkSyntax(query);
             }

@@ -25,6 +25,7 @@ record Statement(String sql, String verb, @Nullable SessionCommand command, @Nul
     /** Returns whether an execution may take longer than some microseconds. */
     boolean mayTakeLong(boolean inTransaction) {
         return command instanceof SessionCommand.Cursor || command instanceof SessionCommand.Copy
+                || command instanceof SessionCommand.Prepare || command instanceof SessionCommand.Execute
                 || (prepared != null && (inTransaction || !prepared.isBrief()));
     }
 

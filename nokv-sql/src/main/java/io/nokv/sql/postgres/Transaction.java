@@ -135,7 +135,8 @@ final class Transaction {
         return switch (command) {
             case null -> true;
             case SessionCommand.Cursor cursor -> !(cursor.statement() instanceof CursorStatement.Fetch);
-            case SessionCommand.Copy _,SessionCommand.Deallocate _,SessionCommand.Discard _ -> true;
+            case SessionCommand.Copy _,SessionCommand.Deallocate _,SessionCommand.Discard _,SessionCommand.Prepare _,SessionCommand.Execute _ ->
+                true;
             default -> false;
         };
     }

@@ -47,7 +47,7 @@ final class SqlScriptTest {
     @ValueSource(strings = {"access.iq", "queries.iq", "joins.iq", "expressions.iq", "functions.iq", "changes.iq",
             "errors.iq", "names.iq", "windows.iq", "postgres.iq", "words.iq", "subqueries.iq", "values.iq",
             "mounts.iq", "catalog.iq", "returning.iq", "arrays.iq", "clauses.iq", "recursive.iq", "xattrs.iq",
-            "indexes.iq", "quotas.iq", "origins.iq"})
+            "indexes.iq", "quotas.iq", "origins.iq", "grammar.iq", "calcite.iq"})
     void answersAsWritten(String script) throws IOException {
         String wanted = Files.readString(SCRIPTS.resolve(script));
         StringBuilder actual = new StringBuilder();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.ThreadScheduler;
@@ -113,6 +114,48 @@ class PostgresSessionTest {
     private String rows(String text) throws IOException {
         return client.send('Q', text).untilReady().stream().filter(message -> "DE".indexOf(message.charAt(0)) >= 0)
                 .map(message -> brief(message).substring(2)).collect(Collectors.joining(" "));
+    }
+
+    // ---- PREPARE and EXECUTE ----------------------------------------------------------------------------------
+
+    @Test
+    void executeRunsAPreparedStatementWithItsOwnTag() throws IOException {
+        assertEquals("C PREPARE, Z I", query("PREPARE add (text, bigint) AS"
+                + " INSERT INTO entries (parent, name, size) VALUES (INODE_OF('/'), $1, $2)"));
+        assertEquals("C INSERT 0 1, Z I", query("EXECUTE add ('n' || 'ew', 6.5)"));
+        query("PREPARE find AS SELECT name, size FROM entries WHERE size >= $1 OR size = -$1 ORDER BY name");
+        assertEquals("T, D new 7, C SELECT 1, Z I", query("EXECUTE find ('7')"));
+        assertEquals("T, C SELECT 0, Z I", query("EXECUTE find (NULL)"));
+        assertEquals("1, 2, D keep 0, D new 7, C SELECT 2, Z I", extended("EXECUTE find (0)"));
+        assertEquals("E 42601, Z I", query("EXECUTE find"));
+        assertEquals("E 22P02, Z I", query("EXECUTE find ('many')"));
+        assertEquals("E 42P05, Z I", query("PREPARE find AS SELECT 1"));
+        assertEquals("C DEALLOCATE, E 26000, Z I", query("DEALLOCATE find; EXECUTE find (1)"));
+    }
+
+    @Test
+    void executeIsPartOfTheTransactionAndPrepareIsNot() throws IOException {
+        query("BEGIN; PREPARE remove AS " + DELETE + " RETURNING name");
+        assertEquals("keep", rows("EXECUTE remove"));
+        query("ROLLBACK; BEGIN READ ONLY");
+        assertEquals("25006", rows("EXECUTE remove"));
+        assertEquals("25P02", rows("EXECUTE remove"));
+        query("ROLLBACK");
+        assertEquals("2, D keep, C DELETE 1, Z I", execute("remove"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT 'é';\nSELECT 1 + oops oops oops", "SELECT 1; SELECT 1; SELECT oops",
+            "PREPARE p AS\n SELECT oops", "COPY (SELECT oops) TO STDOUT", "DECLARE c CURSOR FOR SELECT oops"})
+    void anErrorHasItsPositionInTheQueryString(String text) throws IOException {
+        client.send('Q', text);
+        String message = client.next();
+        while (!message.startsWith("E ")) {
+            message = client.next();
+        }
+        String fields = new String(client.lastBody(), ISO_8859_1);
+        assertTrue(fields.contains("\0P" + (text.lastIndexOf("oops") + 1) + "\0"), fields);
+        client.untilReady();
     }
 
     // ---- transactions -----------------------------------------------------------------------------------------
@@ -268,7 +311,7 @@ class PostgresSessionTest {
             "SET work_mem = '1GB'", "SET quote_all_identifiers = on", "SET password_encryption = md5",
             "SET backslash_quote = off",
             "SET tcp_keepalives_idle = 5", "SET DateStyle = German", "SET TIME ZONE 'CET-1CEST,M3.5.0,M10.5.0/3'",
-            "SET TIME ZONE 20", "PREPARE p AS SELECT 1", "EXECUTE p", "SET TRANSACTION SNAPSHOT '1'",
+            "SET TIME ZONE 20", "PREPARE TRANSACTION 't'", "LISTEN c", "SET TRANSACTION SNAPSHOT '1'",
             "COPY entries (name) FROM STDIN (FREEZE)",
             "COPY entries (name) FROM STDIN (FORMAT csv, FORCE_QUOTE *)",
             "COPY entries TO STDOUT (FORMAT binary, ENCODING 'LATIN1')"})

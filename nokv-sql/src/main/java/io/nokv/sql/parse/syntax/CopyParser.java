@@ -45,7 +45,10 @@ final class CopyParser {
             throw SqlState.NOT_SUPPORTED.failure("COPY with a file or program of the server is not supported; use "
                     + (from ? "FROM STDIN" : "TO STDOUT") + ", or \\copy in psql");
         }
-        in.expect(from ? "STDIN" : "STDOUT");
+        // PostgreSQL accepts either word for both directions.
+        if (!in.acceptUnlisted(from ? "STDOUT" : "STDIN")) {
+            in.expect(from ? "STDIN" : "STDOUT");
+        }
         in.accept("WITH");
         if (in.accept("(")) {
             do {

@@ -95,7 +95,8 @@ final class ExpressionParser {
 
     /** Returns whether a token is the last word of a select item, and so may be its alias. */
     boolean isAlias(int ahead) {
-        return in.depth() == itemDepth && in.peek(ahead).isName() && in.endsItem(ahead + 1);
+        return in.depth() == itemDepth && (in.peek(ahead).isName() || in.peek(ahead).kind() == Token.Kind.STRING)
+                && in.endsItem(ahead + 1);
     }
 
     /** Reads an expression whose operators all have a higher precedence than {@code level}. */

@@ -156,7 +156,9 @@ final class FromParser {
             return join;
         }
         boolean lateral = in.acceptUnlisted("LATERAL") || applied;
-        in.reject("ROWS", "FROM", "(");
+        if (in.isAhead("ROWS", "FROM", "(")) {
+            throw in.unsupported("ROWS FROM");
+        }
         SqlNode item;
         if (in.is("(")) {
             item = aliased(pivots.pivoted(lateral(parenthesized(clause), lateral, start)), null);

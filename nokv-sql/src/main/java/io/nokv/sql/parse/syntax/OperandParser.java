@@ -2,6 +2,7 @@ package io.nokv.sql.parse.syntax;
 
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.TypeName;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,6 +22,8 @@ import org.apache.calcite.sql.parser.SqlParserPos;
 /** The parser for the operands of an expression: literals, parameters, columns, constructors, CASE and parentheses, with their subscripts. */
 final class OperandParser {
     private static final int MAX_WHEN_CLAUSES = 1_000;
+    /** The largest exponent of PostgreSQL's NUMERIC. */
+    private static final BigInteger MAX_EXPONENT = BigInteger.valueOf(131_071);
 
     private final TokenStream in;
     private final ExpressionParser expressions;
@@ -99,22 +102,24 @@ final class OperandParser {
 
     private static SqlNode number(Token token) {
         String digits = token.value();
-        if (digits.indexOf('e') < 0 && digits.indexOf('E') < 0) {
+        int e = Math.max(digits.indexOf('e'), digits.indexOf('E'));
+        if (e < 0) {
             return SqlLiteral.createExactNumeric(digits, token.position());
         }
-        double value = Double.parseDouble(digits);
-        boolean isZero = digits.chars().takeWhile(c -> c != 'e' && c != 'E').allMatch(c -> c == '0' || c == '.');
-        if (Double.isInfinite(value) || (value == 0 && !isZero)) {
+        if (new BigInteger(digits.substring(e + 1)).abs().compareTo(MAX_EXPONENT) > 0) {
             throw SqlState.NUMERIC_OUT_OF_RANGE
-                    .failure("number is out of range for type DOUBLE" + TokenStream.locate(token.position()));
+                    .failure("the exponent of a number is out of range" + TokenStream.locate(token.position()));
         }
-        return SqlLiteral.createApproxNumeric(isZero ? "0e0" : digits, token.position());
+        return SqlLiteral.createApproxNumeric(digits, token.position());
     }
 
     private SqlNode bytes(Token token) {
         String digits = token.value();
-        if (digits.length() % 2 != 0 || !digits.chars().allMatch(HexFormat::isHexDigit)) {
-            throw in.invalid("X'...' takes an even number of hexadecimal digits", token.position());
+        if (!digits.chars().allMatch(HexFormat::isHexDigit)) {
+            throw in.invalid("X'...' takes hexadecimal digits", token.position());
+        }
+        if (digits.length() % 2 != 0) {
+            throw in.unsupported("a bit string that is not whole bytes", token.position());
         }
         return SqlLiteral.createBinaryString(HexFormat.of().parseHex(digits), token.position());
     }
@@ -149,7 +154,10 @@ final class OperandParser {
     }
 
     private SqlNode columnOrCall() {
-        if (types.isLiteral()) {
+        // In a select list, a string after one of these columns is its alias.
+        boolean typedAsColumn = (in.is("NAME") || in.is("PATH")) && in.peek(1).kind() == Token.Kind.STRING
+                && !expressions.isAlias(1);
+        if (typedAsColumn || types.isLiteral()) {
             return types.literal();
         }
         in.reject("COLLATION", "FOR");

@@ -81,7 +81,7 @@ final class SelectParser {
     /** Returns the item that replaces an empty select list where only the number of rows matters. */
     private SqlNode noColumns(SqlParserPos start) {
         if (!expressions.operands().isInExists()) {
-            throw in.isEnd() ? in.error("an expression") : in.unsupported("SELECT without columns", start);
+            throw in.unsupported("SELECT without columns", start);
         }
         return Calls.integer(1, start);
     }

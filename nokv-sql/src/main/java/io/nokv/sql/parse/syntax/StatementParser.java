@@ -2,6 +2,7 @@ package io.nokv.sql.parse.syntax;
 
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.ParsedStatement;
@@ -44,9 +45,14 @@ public final class StatementParser {
         if (in.isEnd()) {
             throw SqlState.SYNTAX_ERROR.failure("the statement is empty");
         }
-        ParsedStatement statement = statement(in);
-        in.expectEnd();
-        return statement;
+        try {
+            ParsedStatement statement = statement(in);
+            in.expectEnd();
+            return statement;
+        } catch (StackOverflowError e) {
+            // The limits bound the recursion, but a small stack may not hold it. The planner then retries on a large one.
+            throw SqlErrors.of(e);
+        }
     }
 
     public static ParsedStatement parse(@Nullable String sql) {

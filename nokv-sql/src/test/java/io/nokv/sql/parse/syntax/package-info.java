@@ -1,0 +1,2 @@
+/** Tests of the parser. */
+package io.nokv.sql.parse.syntax;
