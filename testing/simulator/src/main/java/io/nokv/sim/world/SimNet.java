@@ -51,6 +51,7 @@ public final class SimNet implements Net {
     private final TreeMap<Pair, Link> links = new TreeMap<>();
     private final TreeMap<Pair, Boolean> cuts = new TreeMap<>();
     private Link usual = Link.good();
+    private long sent;
 
     SimNet(World world, SimEntropy random) {
         this.world = world;
@@ -105,6 +106,21 @@ public final class SimNet implements Net {
         return cuts.containsKey(new Pair(from, to));
     }
 
+    /** Draws the delay of a message on a connection that retransmits what the link loses. */
+    public long reliableDelayNanos(long from, long to) {
+        Link link = links.getOrDefault(new Pair(from, to), usual);
+        long nanos = random.around(link.delayMeanNanos);
+        while (link.loss < 1 && random.chance(link.loss)) {
+            nanos += 2 * link.delayMeanNanos + random.around(link.delayMeanNanos);
+        }
+        return nanos;
+    }
+
+    /** Returns how many messages have been sent. */
+    public long sent() {
+        return sent;
+    }
+
     /** Ends the cut in this direction. */
     public void mend(long from, long to) {
         cuts.remove(new Pair(from, to));
@@ -121,6 +137,7 @@ public final class SimNet implements Net {
     public void send(long fromNode, long toNode, Lane lane, byte[] message) {
         Pair pair = new Pair(fromNode, toNode);
         Link link = links.getOrDefault(pair, usual);
+        sent++;
         boolean lost = cuts.containsKey(pair) || random.chance(link.loss);
         int copies = lost ? 0 : random.chance(link.duplication) ? 2 : 1;
         world.note("send", fromNode, toNode, copies);

@@ -2,6 +2,8 @@ package io.nokv.sim.world;
 
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.Vfs;
+import java.util.ArrayList;
+import java.util.List;
 
 /** One life of one process: from {@link World#boot} until {@link #kill} or the end of the run. */
 public final class SimNode {
@@ -13,6 +15,7 @@ public final class SimNode {
     private final SimScheduler scheduler;
     private final Vfs vfs;
     private final SimProcessor processor;
+    private final List<Runnable> onKill = new ArrayList<>();
     private boolean alive = true;
     private boolean frozen;
 
@@ -92,6 +95,11 @@ public final class SimNode {
         }
     }
 
+    /** Runs {@code action}, which must not wait, when the process is killed. */
+    public void whenKilled(Runnable action) {
+        onKill.add(action);
+    }
+
     public boolean isFrozen() {
         return frozen;
     }
@@ -103,6 +111,7 @@ public final class SimNode {
     public void kill() {
         if (alive) {
             alive = false;
+            onKill.forEach(Runnable::run);
             world.kill(this);
         }
     }

@@ -54,6 +54,7 @@ public final class World {
     private HeldLocks heldLocks;
     private long locksEvery;
     private long waits;
+    private Consumer<SimNode> afterStep = _ -> {};
     private SimProcessor.ServiceTime serviceTime;
 
     /** A world whose knobs are drawn from the seed. */
@@ -144,6 +145,11 @@ public final class World {
         locksEvery = n;
     }
 
+    /** Calls {@code action} with the node of each step, after the step. It must not wait, but may kill a node. */
+    public void afterEachStep(Consumer<SimNode> action) {
+        afterStep = action;
+    }
+
     /** Folds an event of the test itself into the trace. */
     public void note(String what, long a, long b, long c) {
         trace.add(nowNanos, what, a, b, c);
@@ -203,6 +209,7 @@ public final class World {
             flow.dead = true;
             flows.remove(flow);
         }
+        afterStep.accept(flow.node);
     }
 
     private Flow takeOne() {

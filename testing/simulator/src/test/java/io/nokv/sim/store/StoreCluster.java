@@ -29,6 +29,9 @@ public final class StoreCluster {
     static final int REGISTERS = 6;
     private static final int ELECTION_TICKS = 10;
 
+    /** A fixed number of machines, and their options. */
+    public record Shape(int machines, RaftStoreOptions options) {}
+
     private final World world;
     private final PlantedStoreBug bug;
     private final RaftStoreOptions options;
@@ -79,6 +82,18 @@ public final class StoreCluster {
             StoreMachine machine = new StoreMachine(id, this);
             machine.drift(random.between(-1, 1) * replica.maxClockDriftPpm());
             machines.add(machine);
+        }
+    }
+
+    /** Creates machines with exact clocks, and draws nothing from the seed. */
+    public StoreCluster(World world, Shape shape, BiFunction<StoreMachine, SimNode, StoreUser> users) {
+        this.world = world;
+        this.users = users;
+        this.bug = null;
+        this.options = shape.options;
+        this.syncNanos = 0;
+        for (int i = 0; i < shape.machines; i++) {
+            add();
         }
     }
 

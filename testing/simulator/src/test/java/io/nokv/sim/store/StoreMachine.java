@@ -80,7 +80,7 @@ public final class StoreMachine {
         lost = true;
     }
 
-    boolean isLost() {
+    public boolean isLost() {
         return lost;
     }
 
@@ -121,7 +121,7 @@ public final class StoreMachine {
     }
 
     /** What was not synced is lost, in part or wholly; now and then only the process dies. */
-    void crash() {
+    public void crash() {
         if (node == null) {
             return;
         }
@@ -137,7 +137,7 @@ public final class StoreMachine {
     }
 
     /** Its process stands still for {@code nanos}, unless it is gone before; now and then the machine sleeps, and its monotonic clock does too. */
-    void pause(long nanos) {
+    public void pause(long nanos) {
         SimNode life = node;
         if (life == null) {
             return;
