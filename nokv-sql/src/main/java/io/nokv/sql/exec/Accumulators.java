@@ -80,8 +80,11 @@ public final class Accumulators {
         };
     }
 
-    /** @param whenEmpty NULL, or 0 for $SUM0 */
-    public static Supplier<Accumulator> sum(Object whenEmpty) {
+    /**
+    * @param whenEmpty NULL, or 0 for $SUM0
+    * @param unbounded whether the sum is a NUMERIC, which may exceed a BIGINT
+    */
+    public static Supplier<Accumulator> sum(Object whenEmpty, boolean unbounded) {
         return () -> new Accumulator() {
             private boolean seen;
             private long whole;
@@ -126,7 +129,10 @@ public final class Accumulators {
             private void addWhole(long value) {
                 long sum = whole + value;
                 if (((whole ^ sum) & (value ^ sum)) < 0) {
-                    throw tooLarge();
+                    if (!unbounded) {
+                        throw tooLarge();
+                    }
+                    other = BigDecimal.valueOf(whole).add(BigDecimal.valueOf(value));
                 }
                 whole = sum;
                 seen = true;

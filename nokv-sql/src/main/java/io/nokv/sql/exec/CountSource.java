@@ -48,7 +48,7 @@ final class CountSource implements Source {
     }
 
     private DirectoryCount added(DirectoryCount count) {
-        Accumulators.Accumulator sum = Accumulators.sum(0L).get();
+        Accumulators.Accumulator sum = Accumulators.sum(0L, false).get();
         try (Rows<Entry> entries = view.scanEntries(mount, EntryRange.of(count.directory()), true)) {
             for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
                 x.tick();

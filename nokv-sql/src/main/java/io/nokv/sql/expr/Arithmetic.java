@@ -1,8 +1,10 @@
 package io.nokv.sql.expr;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
-import java.math.MathContext;
+import java.math.BigInteger;
 import java.math.RoundingMode;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.SqlKind;
@@ -10,38 +12,53 @@ import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 
 /** Arithmetic that never wraps around: a result that does not fit is SQLSTATE 22003. */
-final class Arithmetic {
-    private static final MathContext DECIMAL_DIGITS = new MathContext(38, RoundingMode.HALF_UP);
-
+public final class Arithmetic {
+    /** PostgreSQL's limits for the digits before and after the point. */
+    private static final int MAX_WHOLE_DIGITS = 131_072;
+    private static final int MAX_SCALE = 16_383;
+    private static final int MAX_QUOTIENT_SCALE = 1_000;
     private static final int QUOTIENT_DIGITS = 16;
 
     private Arithmetic() {}
 
     /** a op b, null when either is. {@code type} is the type of the result. */
-    static Expr binary(SqlKind kind, RelDataType type, Expr a, Expr b) {
+    public static Expr binary(SqlKind kind, RelDataType type, Expr a, Expr b) {
+        if (NamedType.idOf(type) == Column.Type.REAL) {
+            return strict(a, b,
+                    (x, y) -> Casts.toReal(onDoubles(kind, ((Number) x).doubleValue(), ((Number) y).doubleValue())));
+        }
         if (SqlTypeUtil.isApproximateNumeric(type)) {
             return strict(a, b, (x, y) -> onDoubles(kind, ((Number) x).doubleValue(), ((Number) y).doubleValue()));
         }
         if (SqlTypeUtil.isDecimal(type)) {
             return strict(a, b, (x, y) -> onDecimals(kind, Values.decimal((Number) x), Values.decimal((Number) y)));
         }
-        if (type.getSqlTypeName() == SqlTypeName.BIGINT || SqlTypeUtil.isInterval(type)) {
+        if (type.getSqlTypeName() == SqlTypeName.BIGINT) {
             return strict(a, b, (x, y) -> onLongs(kind, (Number) x, (Number) y));
         }
         return strict(a, b, (x, y) -> fit(type, onLongs(kind, (Number) x, (Number) y)));
     }
 
-    static Expr negate(RelDataType type, Expr a) {
-        return strict(a, x -> switch (x) {
-            case Double d -> -d;
-            case BigDecimal d -> d.negate();
-            case Long l -> exact(kindOf("-"), () -> Math.negateExact(l));
-            default -> fit(type, -((Number) x).longValue());
-        });
+    public static Expr negate(RelDataType type, Expr a) {
+        return strict(a, x -> negate(type, (Number) x));
+    }
+
+    public static Expr abs(RelDataType type, Expr a) {
+        return strict(a,
+                x -> x instanceof Double d ? Math.abs(d) : Values.compare(x, 0) < 0 ? negate(type, (Number) x) : x);
+    }
+
+    private static Object negate(RelDataType type, Number x) {
+        if (SqlTypeUtil.isApproximateNumeric(type)) {
+            return -x.doubleValue();
+        }
+        return SqlTypeUtil.isDecimal(type)
+                ? Values.decimal(x).negate()
+                : fit(type, exact(SqlKind.MINUS, () -> Math.negateExact(x.longValue())));
     }
 
     /** A whole number as the class of {@code type}; 22003 when it does not fit. */
-    static Object fit(RelDataType type, long value) {
+    public static Object fit(RelDataType type, long value) {
         return switch (type.getSqlTypeName()) {
             case TINYINT -> bounded(value, Byte.MIN_VALUE, Byte.MAX_VALUE, "TINYINT");
             case SMALLINT -> bounded(value, Short.MIN_VALUE, Short.MAX_VALUE, "SMALLINT");
@@ -51,7 +68,7 @@ final class Arithmetic {
         };
     }
 
-    static Object bounded(long value, long min, long max, String type) {
+    public static Object bounded(long value, long min, long max, String type) {
         if (value < min || value > max) {
             throw SqlState.NUMERIC_OUT_OF_RANGE.failure(value + " does not fit into " + type);
         }
@@ -88,32 +105,54 @@ final class Arithmetic {
             case PLUS -> a + b;
             case MINUS -> a - b;
             case TIMES -> a * b;
-            case DIVIDE -> a / nonZero(b);
+            case DIVIDE -> Double.isNaN(a) ? a : a / nonZero(b);
             case MOD -> a % nonZero(b);
             default -> throw new AssertionError(kind);
         };
-        if (Double.isInfinite(result) && !Double.isInfinite(a) && !Double.isInfinite(b)) {
+        boolean underflow = result == 0 && a != 0 && b != 0 && (kind == SqlKind.TIMES || kind == SqlKind.DIVIDE);
+        if ((underflow || Double.isInfinite(result)) && !Double.isInfinite(a) && !Double.isInfinite(b)) {
             throw SqlState.NUMERIC_OUT_OF_RANGE.failure("the result of " + kind.sql + " does not fit into DOUBLE");
         }
         return result;
     }
 
     private static BigDecimal onDecimals(SqlKind kind, BigDecimal a, BigDecimal b) {
-        if ((kind == SqlKind.DIVIDE || kind == SqlKind.MOD) && b.signum() == 0) {
-            throw divisionByZero();
-        }
-        BigDecimal result = switch (kind) {
+        return checked(switch (kind) {
             case PLUS -> a.add(b);
             case MINUS -> a.subtract(b);
             case TIMES -> a.multiply(b);
-            case DIVIDE -> a.divide(b, quotientScale(a, b), RoundingMode.HALF_UP);
-            case MOD -> a.remainder(b);
+            case DIVIDE -> divide(a, b);
+            case MOD -> a.subtract(a.divide(nonZero(b), 0, RoundingMode.DOWN).multiply(b));
             default -> throw new AssertionError(kind);
-        };
-        if (result.precision() - result.scale() > 38) {
-            throw SqlState.NUMERIC_OUT_OF_RANGE.failure("the result of " + kind.sql + " has more than 38 digits");
+        });
+    }
+
+    /** Returns a NUMERIC with a scale in the valid range, or fails with 22003 if it is too large. */
+    public static BigDecimal checked(BigDecimal value) {
+        if (value.signum() != 0 && (long) value.precision() - value.scale() > MAX_WHOLE_DIGITS) {
+            throw SqlState.NUMERIC_OUT_OF_RANGE
+                    .failure("a NUMERIC has at most " + MAX_WHOLE_DIGITS + " digits before the point");
         }
-        return result.precision() > 38 ? result.round(DECIMAL_DIGITS) : result;
+        return value.setScale(Math.clamp(value.scale(), 0, MAX_SCALE), RoundingMode.HALF_UP);
+    }
+
+    /** Divides with the scale that PostgreSQL chooses. */
+    public static BigDecimal divide(BigDecimal a, BigDecimal b) {
+        return a.divide(nonZero(b), Math.min(quotientScale(a, b), MAX_QUOTIENT_SCALE), RoundingMode.HALF_UP);
+    }
+
+    /** Returns the square root, rounded to {@code scale}. */
+    public static BigDecimal sqrt(BigDecimal x, int scale) {
+        BigInteger root = x.movePointRight(2 * (scale + 1)).toBigInteger().sqrt();
+        return new BigDecimal(root, scale + 1).setScale(scale, RoundingMode.HALF_UP);
+    }
+
+    /** Returns the divisor, or fails with 22012 if it is zero. */
+    public static BigDecimal nonZero(BigDecimal divisor) {
+        if (divisor.signum() == 0) {
+            throw divisionByZero();
+        }
+        return divisor;
     }
 
     /**
@@ -128,7 +167,7 @@ final class Arithmetic {
         return Math.max(Math.max(QUOTIENT_DIGITS - 4 * groups, 0), Math.max(a.scale(), b.scale()));
     }
 
-    private static int leadingGroup(BigDecimal value) {
+    public static int leadingGroup(BigDecimal value) {
         return value.signum() == 0 ? 0 : Math.floorDiv(value.precision() - value.scale() - 1, 4);
     }
 
@@ -156,10 +195,6 @@ final class Arithmetic {
 
     private interface LongResult {
         long get();
-    }
-
-    private static SqlKind kindOf(String sign) {
-        return sign.equals("-") ? SqlKind.MINUS : SqlKind.PLUS;
     }
 
     private static Long exact(SqlKind kind, LongResult result) {

@@ -1,5 +1,6 @@
 package io.nokv.sql.expr;
 
+import io.nokv.sql.type.Dialect;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -92,7 +93,7 @@ public final class ArrayComparison extends SqlFunction implements SelfCompiled {
     private static Reader reader(Expr array, RelDataType type, RelDataType textType) {
         Casts.Cast cast = SqlTypeUtil.isIntType(type)
                 ? (text, _) -> Casts.parseWhole((String) text, "BIGINT")
-                : Casts.of(textType, type);
+                : Casts.of(textType, type, Dialect.NOKV);
         boolean zoned = Casts.usesZone(textType, type);
         Elements[] last = new Elements[1];
         return (row, frame) -> {

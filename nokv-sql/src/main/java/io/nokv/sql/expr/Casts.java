@@ -1,18 +1,24 @@
 package io.nokv.sql.expr;
 
+import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.type.DataType;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.Interval;
+import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
-import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 
@@ -22,82 +28,144 @@ public final class Casts {
     private static final Pattern DECIMAL = Pattern.compile("[+-]?([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][+-]?[0-9]+)?");
     /** Digits of a DOUBLE that a DECIMAL takes over. */
     private static final MathContext DOUBLE_DIGITS = new MathContext(15, RoundingMode.HALF_EVEN);
+    private static final MathContext REAL_DIGITS = new MathContext(6, RoundingMode.HALF_EVEN);
+    private static final int MAX_EXPONENT = 150_000;
 
     private Casts() {}
 
-    interface Cast {
-        /** @param zone of the session; not looked at unless {@link #usesZone} */
+    /** The conversion of a value that is not null. */
+    public interface Cast {
+        /** Converts a value. The zone is the session's if the cast {@link #usesZone}. */
         Object of(Object value, ZoneId zone);
     }
 
-    /** Whether the value depends on the session's zone: between instants and what calendars and clocks show. */
-    static boolean usesZone(RelDataType from, RelDataType to) {
-        return isInstant(from) != isInstant(to);
+    /** Returns whether the result can depend on the session's zone. */
+    public static boolean usesZone(RelDataType from, RelDataType to) {
+        return hasInstants(from) != hasInstants(to);
     }
 
-    static boolean isInstant(RelDataType type) {
+    static boolean hasInstants(RelDataType type) {
+        return isInstant(type) || type.getComponentType() != null && hasInstants(type.getComponentType());
+    }
+
+    public static boolean isInstant(RelDataType type) {
         return type.getSqlTypeName() == SqlTypeName.TIMESTAMP
                 || type.getSqlTypeName() == SqlTypeName.TIMESTAMP_WITH_LOCAL_TIME_ZONE;
     }
 
-    /** From a value of {@code from} to one of {@code to}; not for null. */
-    static Cast of(RelDataType from, RelDataType to) {
-        SqlTypeName target = to.getSqlTypeName();
-        if (isInstant(from) && isInstant(to) || from.getSqlTypeName() == target && SqlTypeUtil.isDatetime(from)) {
-            return (value, _) -> value;
+    /** Returns the expression that casts {@code value}, which {@code operand} computes. A constant is converted once. */
+    public static Expr compile(RexNode operand, Expr value, RelDataType to, Dialect dialect) {
+        Cast cast = of(operand.getType(), to, dialect);
+        boolean zoned = usesZone(operand.getType(), to);
+        if (!(operand instanceof RexLiteral literal)) {
+            return apply(cast, value, zoned);
         }
-        if (isOpaque(from) || isOpaque(to)) {
-            return ofOpaque(from, to);
+        Object constant = ExprCompiler.value(literal);
+        if (constant == null) {
+            return (_, _) -> null;
         }
-        if (SqlTypeUtil.isInterval(to)) {
-            return (value, _) -> value instanceof String s ? refuse(s, "INTERVAL") : whole((Number) value);
-        }
-        return switch (target) {
-            case TINYINT, SMALLINT, INTEGER, BIGINT ->
-                (value, _) -> Arithmetic.fit(to, toWhole(value, target.getName()));
-            case DECIMAL -> (value, _) -> toDecimal(value, to);
-            case FLOAT, REAL, DOUBLE -> (value, _) -> toDouble(value);
-            case BOOLEAN -> (value, _) -> toBoolean(value);
-            case CHAR, VARCHAR -> (value, zone) -> fitText(toText(value, from, zone), to);
-            case BINARY, VARBINARY -> (value, _) -> value instanceof String s
-                    ? s.getBytes(StandardCharsets.UTF_8)
-                    : value;
-            case DATE -> (value, zone) -> value instanceof String s
-                    ? (Integer) TimeText.date(s)
-                    : (Integer) LocalTimes.date((Long) value, zone);
-            case TIME -> (value, zone) -> value instanceof String s
-                    ? (Integer) TimeText.time(s)
-                    : (Integer) LocalTimes.timeOfDay((Long) value, zone);
-            case TIMESTAMP, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> toInstant(from);
-            case ANY, NULL -> (value, _) -> value;
-            default -> throw SqlState.NOT_SUPPORTED.failure("CAST to " + to + " is not supported");
+        Zoned converted = new Zoned(zone -> cast.of(constant, zone));
+        return zoned ? converted : (_, _) -> converted.in(ZoneOffset.UTC);
+    }
+
+    /** Returns the expression for the text that CONCAT makes of a value. */
+    public static Expr output(RelDataType type, Expr value, Dialect dialect) {
+        DataType source = DataTypes.of(type);
+        return apply(dialect == Dialect.POSTGRESQL ? source::format : toText(type, dialect), value, hasInstants(type));
+    }
+
+    private static Expr apply(Cast cast, Expr value, boolean zoned) {
+        return (row, frame) -> {
+            Object x = value.eval(row, frame);
+            return x == null ? null : cast.of(x, zoned ? frame.zone() : ZoneOffset.UTC);
         };
     }
 
-    private static boolean isOpaque(RelDataType type) {
-        return type.getSqlTypeName() == SqlTypeName.OTHER || type.getSqlTypeName() == SqlTypeName.ARRAY;
-    }
-
-    /** Converts through the text form. */
-    private static Cast ofOpaque(RelDataType from, RelDataType to) {
+    /** Returns the conversion between two types. */
+    public static Cast of(RelDataType from, RelDataType to, Dialect dialect) {
         DataType source = DataTypes.of(from);
         DataType target = DataTypes.of(to);
-        return source.id() == target.id()
-                ? (value, _) -> value
-                : (value, zone) -> target.parse(source.format(value, zone), zone == null ? ZoneOffset.UTC : zone);
+        if (to.getSqlTypeName() == SqlTypeName.ANY || source.id() == Column.Type.NULL
+                || target.id() == Column.Type.NULL) {
+            return (value, _) -> value;
+        }
+        if (SqlTypeUtil.inCharFamily(to)) {
+            Cast text = toText(from,
+                    NamedType.variantOf(to) == NamedType.Variant.PADDED && SqlTypeUtil.inCharFamily(from)
+                            ? Dialect.NOKV
+                            : dialect);
+            return to.getPrecision() < 0
+                    ? text
+                    : (value, zone) -> fitText((String) text.of(value, zone), to.getPrecision(),
+                            to.getSqlTypeName() == SqlTypeName.CHAR);
+        }
+        if (SqlTypeUtil.isDecimal(to) && to.getPrecision() > 0) {
+            return (value, _) -> fitDecimal(toDecimal(value), to.getPrecision(), to.getScale());
+        }
+        if (SqlTypeUtil.inCharFamily(from)) {
+            return target.id() == Column.Type.VARBINARY
+                    ? (value, _) -> toBytes((String) value)
+                    : (value, zone) -> target.parse((String) value, zone);
+        }
+        return source.id() == target.id() ? (value, _) -> value : between(source, target, to);
     }
 
-    private static Cast toInstant(RelDataType from) {
-        return switch (from.getSqlTypeName()) {
-            case CHAR, VARCHAR -> (value, zone) -> LocalTimes.parse((String) value, zone);
-            case DATE -> (value, zone) -> LocalTimes.startOf((Integer) value, zone);
-            case TIME -> throw SqlState.DATATYPE_MISMATCH.failure("a TIME has no date and cannot become a TIMESTAMP");
-            default -> (value, _) -> ((Number) value).longValue();
+    private static Cast between(DataType source, DataType target, RelDataType to) {
+        Column.Type from = source.id();
+        if (from.element() != null || from == Column.Type.JSON || from == Column.Type.JSONB) {
+            return SqlTypeUtil.isIntType(to)
+                    ? (value, zone) -> Arithmetic.fit(to,
+                            toWhole(toDecimal(source.format(value, zone)), target.id().name()))
+                    : (value, zone) -> target.parse(source.format(value, zone), zone);
+        }
+        return switch (target.id()) {
+            case SMALLINT, INTEGER, BIGINT, OID -> (value, _) -> Arithmetic.fit(to, toWhole(value, target.id().name()));
+            case DECIMAL -> from == Column.Type.REAL
+                    ? (value, _) -> toDecimal(((Number) value).doubleValue(), REAL_DIGITS)
+                    : (value, _) -> toDecimal(value);
+            case REAL -> (value, _) -> toReal(toDouble(value));
+            case DOUBLE -> (value, _) -> toDouble(value);
+            case BOOLEAN -> (value, _) -> toBoolean(value);
+            case INTERVAL -> (value, _) -> new Interval(0, 0, (Integer) value * 1_000L);
+            case DATE -> (value, zone) -> LocalTimes.date((Long) value, zone);
+            case TIME -> (value, zone) -> value instanceof Interval interval
+                    ? DateTimes.timeOfDay(interval.micros())
+                    : LocalTimes.timeOfDay((Long) value, zone);
+            case TIMESTAMP, LOCAL_TIMESTAMP -> switch (from) {
+                case DATE -> (value, zone) -> DateTimes.checked(LocalTimes.startOf((Integer) value, zone));
+                case LOCAL_TIMESTAMP -> (value, zone) -> LocalTimes.ofWall((Long) value, zone);
+                case TIMESTAMP -> (value, zone) -> LocalTimes.wall((Long) value, zone);
+                case TIME ->
+                    throw SqlState.DATATYPE_MISMATCH.failure("a TIME has no date and cannot become a TIMESTAMP");
+                default -> (value, _) -> DateTimes.checked(((Number) value).longValue());
+            };
+            default -> throw SqlState.DATATYPE_MISMATCH.failure("cannot cast type " + from + " to " + target.id());
         };
     }
 
-    private static Long whole(Number n) {
-        return n.longValue();
+    /** Reads PostgreSQL's forms of a bytea. A text with a backslash that starts no escape stands for its UTF-8. */
+    private static byte[] toBytes(String text) {
+        try {
+            return ValueText.parseBytes(text);
+        } catch (SqlFailure _) {
+            return text.getBytes(StandardCharsets.UTF_8);
+        }
+    }
+
+    private static Cast toText(RelDataType from, Dialect dialect) {
+        DataType type = DataTypes.of(from);
+        boolean postgres = dialect == Dialect.POSTGRESQL;
+        return switch (NamedType.variantOf(from)) {
+            case MILLIS -> (value, _) -> Long.toString(((Interval) value).millis());
+            case MONTHS -> (value, _) -> Integer.toString(((Interval) value).months());
+            case PADDED -> (value, _) -> postgres ? Texts.trim((String) value, " ", false, true) : value;
+            default -> switch (type.id()) {
+                case BOOLEAN -> (value, _) -> value.toString();
+                case DOUBLE -> postgres ? type::format : (value, _) -> Double.toString(((Number) value).doubleValue());
+                case TIMESTAMP -> postgres ? type::format : (value, zone) -> LocalTimes.text((Long) value, zone);
+                default -> type::format;
+            };
+        };
     }
 
     private static long toWhole(Object value, String type) {
@@ -126,41 +194,55 @@ public final class Casts {
         }
     }
 
-    private static BigDecimal toDecimal(Object value, RelDataType to) {
-        BigDecimal exact = switch (value) {
+    static BigDecimal toDecimal(Object value) {
+        return switch (value) {
             case String s -> parseDecimal(s, "DECIMAL");
-            case Double d when Double.isNaN(d) || Double.isInfinite(d) ->
-                throw SqlState.NUMERIC_OUT_OF_RANGE.failure(d + " does not fit into DECIMAL");
-            case Double d -> new BigDecimal(d).round(DOUBLE_DIGITS);
+            case Double d -> toDecimal(d, DOUBLE_DIGITS);
             case Boolean b -> b ? BigDecimal.ONE : BigDecimal.ZERO;
             default -> Values.decimal((Number) value);
         };
-        BigDecimal scaled = exact.setScale(to.getScale(), RoundingMode.HALF_UP);
-        if (scaled.precision() > to.getPrecision()) {
-            throw SqlState.NUMERIC_OUT_OF_RANGE.failure(exact.toPlainString() + " does not fit into DECIMAL("
-                    + to.getPrecision() + ", " + to.getScale() + ")");
+    }
+
+    private static BigDecimal toDecimal(double value, MathContext digits) {
+        if (!Double.isFinite(value)) {
+            throw SqlState.NUMERIC_OUT_OF_RANGE.failure(value + " does not fit into DECIMAL");
         }
-        return scaled;
+        return Arithmetic.checked(new BigDecimal(value).round(digits).stripTrailingZeros());
+    }
+
+    /** Rounds to a DECIMAL(precision, scale), or fails with 22003 if too many digits remain. */
+    public static BigDecimal fitDecimal(BigDecimal value, int precision, int scale) {
+        BigDecimal scaled = value.setScale(scale, RoundingMode.HALF_UP);
+        if (scaled.precision() > precision) {
+            throw SqlState.NUMERIC_OUT_OF_RANGE
+                    .failure(shorten(value.toPlainString()) + " does not fit into DECIMAL(" + precision + ", " + scale
+                            + ")");
+        }
+        return Arithmetic.checked(scaled);
     }
 
     static BigDecimal parseDecimal(String text, String type) {
         String digits = text.strip();
-        if (!DECIMAL.matcher(digits).matches()) {
+        if (digits.length() > MAX_EXPONENT || !DECIMAL.matcher(digits).matches()) {
             throw invalid(text, type);
         }
         try {
             BigDecimal value = new BigDecimal(digits);
-            if (Math.abs((long) value.scale()) > 400) {
+            if (Math.abs((long) value.scale()) > MAX_EXPONENT) {
                 throw SqlState.NUMERIC_OUT_OF_RANGE.failure("'" + shorten(text) + "' does not fit into " + type);
             }
-            return value;
+            return Arithmetic.checked(value);
         } catch (NumberFormatException _) {
             throw SqlState.NUMERIC_OUT_OF_RANGE.failure("'" + shorten(text) + "' does not fit into " + type);
         }
     }
 
     private static Double toDouble(Object value) {
-        return value instanceof String s ? parseDouble(s) : (Double) ((Number) value).doubleValue();
+        double result = value instanceof Boolean flag ? flag ? 1 : 0 : ((Number) value).doubleValue();
+        if (value instanceof BigDecimal exact && (Double.isInfinite(result) || result == 0 && exact.signum() != 0)) {
+            throw SqlState.NUMERIC_OUT_OF_RANGE.failure(shorten(exact.toString()) + " does not fit into DOUBLE");
+        }
+        return result;
     }
 
     /** Rounds to the precision of a REAL, or fails with 22003 if the value is outside its range. */
@@ -209,40 +291,27 @@ public final class Casts {
         };
     }
 
-    private static String fitText(String text, RelDataType to) {
-        int limit = to.getPrecision();
-        if (limit < 0) {
-            return text;
-        }
+    /** Cuts a text to {@code limit} characters, or with {@code padded} fills it with blanks up to them. */
+    public static String fitText(String text, int limit, boolean padded) {
         int length = text.codePointCount(0, text.length());
         if (length > limit) {
             return text.substring(0, text.offsetByCodePoints(0, limit));
         }
-        return to.getSqlTypeName() == SqlTypeName.CHAR && length < limit ? text + " ".repeat(limit - length) : text;
+        return padded && length < limit ? text + " ".repeat(limit - length) : text;
     }
 
-    /** A value as CAST to VARCHAR shows it; a TIMESTAMP in {@code zone}. */
+    /** Returns a value as EXPLAIN shows it. */
     public static String toText(Object value, RelDataType from, ZoneId zone) {
-        return switch (from.getSqlTypeName()) {
-            case BOOLEAN -> value.toString();
-            case DATE -> TimeText.ofDate(LocalDate.ofEpochDay((Integer) value));
-            case TIME -> TimeText.ofTime((Integer) value);
-            case TIMESTAMP, TIMESTAMP_WITH_LOCAL_TIME_ZONE -> LocalTimes.text((Long) value, zone);
-            case DECIMAL -> ((BigDecimal) value).toPlainString();
-            case BINARY, VARBINARY -> HexFormat.of().formatHex((byte[]) value);
-            default -> value.toString();
-        };
-    }
-
-    private static Object refuse(String text, String type) {
-        throw invalid(text, type);
+        return value instanceof byte[] bytes
+                ? HexFormat.of().formatHex(bytes)
+                : (String) toText(from, Dialect.NOKV).of(value, zone);
     }
 
     private static RuntimeException invalid(String text, String type) {
         return SqlState.INVALID_TEXT.failure("'" + shorten(text) + "' is no " + type);
     }
 
-    static String shorten(String text) {
+    public static String shorten(String text) {
         return text.length() <= 64 ? text : text.substring(0, 64) + "...";
     }
 }

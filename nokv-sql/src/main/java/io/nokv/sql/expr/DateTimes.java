@@ -1,160 +1,124 @@
 package io.nokv.sql.expr;
 
-import static io.nokv.sql.expr.LocalTimes.ofWall;
-import static io.nokv.sql.expr.LocalTimes.wall;
-
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.Interval;
+import io.nokv.sql.type.TimeField;
 import java.time.DateTimeException;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
+import java.time.YearMonth;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
-import org.apache.calcite.avatica.util.DateTimeUtils;
-import org.apache.calcite.avatica.util.TimeUnitRange;
-import org.apache.calcite.rel.type.RelDataType;
-import org.apache.calcite.sql.type.SqlTypeName;
 
-/**
- * Times and intervals: TIMESTAMP is an instant in milliseconds, DATE is days, TIME milliseconds of the day. Years, months
- * and days are counted on the calendar of the session's zone, hours and less on the clock that never jumps.
- */
-final class DateTimes {
-    private static final long DAY_MILLIS = 86_400_000L;
+/** Calendar arithmetic on instants in milliseconds. Months and days follow the calendar of a zone, and smaller units are elapsed time. */
+public final class DateTimes {
+    public static final long DAY_MILLIS = 86_400_000L;
+    /** 2000-01-01, from which PostgreSQL counts. */
+    public static final long POSTGRES_EPOCH = 10_957 * DAY_MILLIS;
+
+    /** PostgreSQL's ranges, from 4714 BC to the year 294276 for timestamps and 5874897 for dates. */
+    private static final long MIN_DAY = -2_440_588;
+    private static final long END_DAY = 2_145_042_906;
+    private static final long END_TIMESTAMP_DAY = 106_762_940;
 
     private DateTimes() {}
 
-    /** An amount of an interval: months, or milliseconds of which whole days may be days of the calendar. */
-    record Amount(boolean months, boolean days, long value) {
-        static Amount of(RelDataType interval, long value) {
-            return new Amount(SqlTypeName.YEAR_INTERVAL_TYPES.contains(interval.getSqlTypeName()),
-                    Intervals.hasDays(interval), value);
-        }
+    private static SqlFailure outOfRange(String type) {
+        return SqlState.DATETIME_OVERFLOW.failure(type + " out of range");
     }
 
-    /** datetime plus interval. */
-    static Object plus(RelDataType type, Object value, Amount amount, RelDataType result, ZoneId zone) {
+    /** Returns the day, or fails with 22008 if it is not a DATE. */
+    public static int checkedDate(long day) {
+        if (day < MIN_DAY || day >= END_DAY) {
+            throw outOfRange("date");
+        }
+        return (int) day;
+    }
+
+    /** Returns the instant, or fails with 22008 if it is not a TIMESTAMP. */
+    public static long checked(long millis) {
+        if (millis < MIN_DAY * DAY_MILLIS || millis >= END_TIMESTAMP_DAY * DAY_MILLIS) {
+            throw outOfRange("timestamp");
+        }
+        return millis;
+    }
+
+    /** Returns the day of a date. The year -1 is 1 BC. */
+    public static int date(int year, int month, int day) {
         try {
-            if (type.getSqlTypeName() == SqlTypeName.TIME) {
-                return (int) Math.floorMod((Integer) value + amount.value, DAY_MILLIS);
+            if (year != 0) {
+                return checkedDate(LocalDate.of(year < 0 ? year + 1 : year, month, day).toEpochDay());
             }
-            if (type.getSqlTypeName() == SqlTypeName.DATE && result.getSqlTypeName() == SqlTypeName.DATE) {
-                return dateFrom(amount.months
-                        ? addMonths((Integer) value * DAY_MILLIS, amount.value)
-                        : Math.addExact((Integer) value * DAY_MILLIS, amount.value));
-            }
-            long instant = instant(type, value, zone);
-            if (amount.months) {
-                return ofWall(addMonths(wall(instant, zone), amount.value), zone);
-            }
-            long days = amount.days ? amount.value / DAY_MILLIS : 0;
-            long moved = days == 0
-                    ? instant
-                    : ofWall(Math.addExact(wall(instant, zone), days * DAY_MILLIS), zone);
-            return (Long) Math.addExact(moved, amount.value - days * DAY_MILLIS);
-        } catch (ArithmeticException | DateTimeException _) {
-            throw SqlState.NUMERIC_OUT_OF_RANGE.failure("the time is out of range");
+        } catch (DateTimeException _) {
+            throw outOfRange("date field value");
         }
+        throw outOfRange("date field value");
     }
 
-    private static Integer dateFrom(long wall) {
-        if (wall % DAY_MILLIS != 0) {
-            throw SqlState.INVALID_PARAMETER.failure("a DATE has no hours to add to; CAST it to TIMESTAMP");
+    public static long ofEpochSeconds(double seconds) {
+        double micros = Math.rint((seconds - POSTGRES_EPOCH / 1_000.0) * Interval.SECOND);
+        if (!(Math.abs(micros) < 0x1p63)) {
+            throw outOfRange("timestamp");
         }
-        return Math.toIntExact(wall / DAY_MILLIS);
+        return checked(Math.floorDiv((long) micros, 1_000) + POSTGRES_EPOCH);
     }
 
-    private static long addMonths(long wall, long months) {
-        return ofWall(local(wall).plusMonths(months).toInstant(ZoneOffset.UTC).toEpochMilli(), ZoneOffset.UTC);
+    /** Returns the TIME that is so many microseconds after some midnight. */
+    public static int timeOfDay(long micros) {
+        return (int) (Math.floorMod(micros, Interval.DAY) / 1_000);
     }
 
-    private static LocalDateTime local(long wall) {
-        return LocalTimes.local(wall, ZoneOffset.UTC);
-    }
-
-    /** a minus b as an interval: milliseconds, or months. */
-    static Long between(RelDataType aType, Object a, RelDataType bType, Object b, boolean months, ZoneId zone) {
-        boolean instants = Casts.isInstant(aType) || Casts.isInstant(bType);
-        long x = instants ? instant(aType, a, zone) : wallOf(aType, a);
-        long y = instants ? instant(bType, b, zone) : wallOf(bType, b);
-        if (!months) {
-            return x - y;
+    /** Adds the months, then the days, then the time. Digits beyond milliseconds are cut off. */
+    public static long plus(long instant, Interval interval, ZoneId zone) {
+        long result = checked(instant);
+        if (interval.months() != 0) {
+            result = checked(LocalTimes.instant(LocalTimes.local(result, zone).plusMonths(interval.months()), zone));
         }
-        return ChronoUnit.MONTHS.between(local(instants ? wall(y, zone) : y), local(instants ? wall(x, zone) : x));
-    }
-
-    private static long instant(RelDataType type, Object value, ZoneId zone) {
-        return type.getSqlTypeName() == SqlTypeName.DATE
-                ? LocalTimes.startOf((Integer) value, zone)
-                : ((Number) value).longValue();
-    }
-
-    /** Of a DATE or TIME. */
-    private static long wallOf(RelDataType type, Object value) {
-        return type.getSqlTypeName() == SqlTypeName.DATE ? (Integer) value * DAY_MILLIS : ((Number) value).longValue();
-    }
-
-    static Long extract(TimeUnitRange unit, RelDataType type, Object value, ZoneId zone) {
-        if (type.getSqlTypeName() == SqlTypeName.DATE) {
-            return switch (unit) {
-                case HOUR, MINUTE, SECOND, MILLISECOND, MICROSECOND, NANOSECOND -> 0L;
-                case EPOCH -> (Integer) value * 86_400L;
-                default -> ofDate(unit, (Integer) value);
-            };
+        if (interval.days() != 0) {
+            result = checked(LocalTimes.instant(LocalTimes.local(result, zone).plusDays(interval.days()), zone));
         }
-        if (unit == TimeUnitRange.EPOCH) {
-            return Math.floorDiv(((Number) value).longValue(), 1000L);
+        return checked(result + Math.floorDiv(interval.micros(), 1_000));
+    }
+
+    /** Returns {@code a - b} in days of 24 hours and the rest. */
+    public static Interval between(long a, long b) {
+        return Interval.of(0, (a - b) / DAY_MILLIS, (a - b) % DAY_MILLIS * 1_000);
+    }
+
+    /** Returns {@code to - from} in the years, months and days of the calendar. */
+    public static Interval age(long to, long from, ZoneId zone) {
+        LocalDateTime late = LocalTimes.local(Math.max(to, from), zone);
+        LocalDateTime early = LocalTimes.local(Math.min(to, from), zone);
+        long micros = (late.toLocalTime().toNanoOfDay() - early.toLocalTime().toNanoOfDay()) / 1_000;
+        long days = late.getDayOfMonth() - early.getDayOfMonth();
+        long months = 12L * (late.getYear() - early.getYear()) + late.getMonthValue() - early.getMonthValue();
+        if (micros < 0) {
+            micros += Interval.DAY;
+            days--;
         }
-        long millis = Casts.isInstant(type) ? wall((Long) value, zone) : ((Number) value).longValue();
-        long ofDay = Math.floorMod(millis, DAY_MILLIS);
-        return switch (unit) {
-            case HOUR -> ofDay / 3_600_000;
-            case MINUTE -> ofDay / 60_000 % 60;
-            case SECOND -> ofDay / 1000 % 60;
-            case MILLISECOND -> ofDay % 60_000;
-            case MICROSECOND -> ofDay % 60_000 * 1000;
-            case NANOSECOND -> ofDay % 60_000 * 1_000_000;
-            default -> ofDate(unit, Math.floorDiv(millis, DAY_MILLIS));
-        };
+        if (days < 0) {
+            days += YearMonth.from(early).lengthOfMonth();
+            months--;
+        }
+        Interval age = Interval.of(months, days, micros);
+        return to < from ? age.negate() : age;
     }
 
-    /** Sunday is 0 as DOW, as in PostgreSQL. */
-    private static long ofDate(TimeUnitRange unit, long days) {
-        long field = DateTimeUtils.unixDateExtract(unit, days);
-        return unit == TimeUnitRange.DOW ? field - 1 : field;
+    /** Returns the start of the bin that contains {@code time}, among bins of equal length of which one starts at {@code origin}. */
+    public static long bin(Interval stride, long time, long origin) {
+        if (stride.months() != 0 || stride.millis() <= 0 || stride.micros() % 1_000 != 0) {
+            throw SqlState.INVALID_PARAMETER.failure(
+                    "the stride of date_bin must be a positive number of milliseconds without months, not " + stride);
+        }
+        return checked(time - Math.floorMod(time - origin, stride.millis()));
     }
 
-    /** FLOOR and CEIL of a time to a unit. */
-    static Object round(boolean up, TimeUnitRange unit, RelDataType type, Object value, ZoneId zone) {
-        return switch (type.getSqlTypeName()) {
-            case DATE -> (int) (up
-                    ? DateTimeUtils.unixDateCeil(unit, (Integer) value)
-                    : DateTimeUtils.unixDateFloor(unit, (Integer) value));
-            case TIME -> (int) roundMillis(up, unit, (Integer) value);
-            default -> roundInstant(up, unit, (Long) value, zone);
-        };
-    }
-
-    /** Hours and less keep the offset that the clocks have at the instant; days and more are of the calendar. */
-    static Long roundInstant(boolean up, TimeUnitRange unit, long instant, ZoneId zone) {
-        long offset = LocalTimes.offset(instant, zone);
-        return switch (unit) {
-            case HOUR, MINUTE, SECOND, MILLISECOND -> roundMillis(up, unit, instant + offset) - offset;
-            case DAY -> ofWall(roundMillis(up, unit, instant + offset), zone);
-            default -> ofWall(up
-                    ? DateTimeUtils.unixTimestampCeil(unit, instant + offset)
-                    : DateTimeUtils.unixTimestampFloor(unit, instant + offset), zone);
-        };
-    }
-
-    private static long roundMillis(boolean up, TimeUnitRange unit, long millis) {
-        long step = switch (unit) {
-            case DAY -> DAY_MILLIS;
-            case HOUR -> 3_600_000L;
-            case MINUTE -> 60_000L;
-            case SECOND -> 1000L;
-            default -> 1L;
-        };
-        long floor = Math.floorDiv(millis, step) * step;
-        return up && floor != millis ? floor + step : floor;
+    /** Returns the number of whole units from one instant to another. */
+    public static Object unitsBetween(TimeField unit, long from, long to, ZoneId zone) {
+        long units = unit.months() > 0
+                ? ChronoUnit.MONTHS.between(LocalTimes.local(from, zone), LocalTimes.local(to, zone)) / unit.months()
+                : unit == TimeField.MICROSECOND ? (to - from) * 1_000 : (to - from) / (unit.micros() / 1_000);
+        return Arithmetic.bounded(units, Integer.MIN_VALUE, Integer.MAX_VALUE, "INTEGER");
     }
 }

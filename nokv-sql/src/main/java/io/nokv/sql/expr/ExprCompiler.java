@@ -4,13 +4,11 @@ import static io.nokv.sql.expr.Arithmetic.strict;
 
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.Dialect;
 import java.math.BigDecimal;
-import java.time.ZoneId;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
-import org.apache.calcite.avatica.util.TimeUnitRange;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexDynamicParam;
@@ -20,9 +18,6 @@ import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlLikeOperator;
-import org.apache.calcite.sql.fun.SqlTrimFunction;
-import org.apache.calcite.sql.type.SqlTypeName;
-import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.util.Sarg;
 
 /** Compiles expressions of the planner into closures. Used by one thread, at planning time. */
@@ -76,8 +71,8 @@ public final class ExprCompiler {
 
     /** Whether the value of this call may be another one in another zone: it has to do with a TIMESTAMP. */
     public static boolean usesZone(RexCall call) {
-        return Casts.isInstant(call.getType())
-                || call.getOperands().stream().anyMatch(o -> Casts.isInstant(o.getType()));
+        return Casts.hasInstants(call.getType())
+                || call.getOperands().stream().anyMatch(o -> Casts.hasInstants(o.getType()));
     }
 
     /** The value of a literal in this package's representation. */
@@ -86,9 +81,6 @@ public final class ExprCompiler {
             return null;
         }
         RelDataType type = literal.getType();
-        if (SqlTypeUtil.isInterval(type)) {
-            return literal.getValueAs(BigDecimal.class).longValue();
-        }
         return switch (type.getSqlTypeName()) {
             case BOOLEAN -> literal.getValueAs(Boolean.class);
             case TINYINT, SMALLINT, INTEGER -> literal.getValueAs(Integer.class);
@@ -126,24 +118,9 @@ public final class ExprCompiler {
             case COALESCE -> Conditions.firstNonNull(compileAll(o).toArray(Expr[]::new));
             case GREATEST_PG, LEAST_PG -> Conditions.extreme(compileAll(o).toArray(Expr[]::new),
                     call.getKind() == SqlKind.GREATEST_PG);
-            case CAST, SAFE_CAST -> cast(call);
-            case REINTERPRET -> compile(o.get(0));
-            case PLUS, MINUS, TIMES, DIVIDE, MOD -> arithmetic(call);
-            case MINUS_PREFIX -> Arithmetic.negate(call.getType(), compile(o.get(0)));
-            case PLUS_PREFIX -> compile(o.get(0));
-            case EXTRACT -> {
-                TimeUnitRange unit = (TimeUnitRange) value((RexLiteral) o.get(0));
-                RelDataType type = o.get(1).getType();
-                yield SqlTypeUtil.isInterval(type)
-                        ? strict(compile(o.get(1)), x -> Intervals.extract(unit, type, ((Number) x).longValue()))
-                        : zoned(compile(o.get(1)), (x, zone) -> DateTimes.extract(unit, type, x, zone), type);
-            }
-            case FLOOR, CEIL -> round(call);
-            case TRIM -> {
-                SqlTrimFunction.Flag flag = (SqlTrimFunction.Flag) value((RexLiteral) o.get(0));
-                yield strict(compile(o.get(1)), compile(o.get(2)), (seed, text) -> Texts.trim((String) text,
-                        (String) seed, flag.getLeft() == 1, flag.getRight() == 1));
-            }
+            case CAST -> Casts.compile(o.get(0), compile(o.get(0)), call.getType(), Dialect.NOKV);
+            case PLUS, MINUS, TIMES, DIVIDE, MOD ->
+                Arithmetic.binary(call.getKind(), call.getType(), compile(o.get(0)), compile(o.get(1)));
             default -> function(call);
         };
     }
@@ -183,69 +160,6 @@ public final class ExprCompiler {
         return maker.make(type, compileAll(call.getOperands()).toArray(Expr[]::new));
     }
 
-    private Expr arithmetic(RexCall call) {
-        RexNode first = call.getOperands().get(0);
-        RexNode second = call.getOperands().get(1);
-        Expr a = compile(first);
-        Expr b = compile(second);
-        boolean aTime = SqlTypeUtil.isDatetime(first.getType());
-        boolean bTime = SqlTypeUtil.isDatetime(second.getType());
-        if (aTime && bTime) {
-            boolean months = SqlTypeName.YEAR_INTERVAL_TYPES.contains(call.getType().getSqlTypeName());
-            return zoned(a, b, (x, y, zone) -> DateTimes.between(first.getType(), x, second.getType(), y, months,
-                    zone), first.getType(), second.getType());
-        }
-        if (aTime || bTime) {
-            RelDataType time = aTime ? first.getType() : second.getType();
-            RelDataType interval = aTime ? second.getType() : first.getType();
-            long sign = call.getKind() == SqlKind.MINUS ? -1 : 1;
-            return zoned(aTime ? a : b, aTime ? b : a, (x, y, zone) -> DateTimes.plus(time, x,
-                    DateTimes.Amount.of(interval, sign * ((Number) y).longValue()), call.getType(), zone),
-                    time, call.getType());
-        }
-        return Arithmetic.binary(call.getKind(), call.getType(), a, b);
-    }
-
-    private interface InZone {
-        Object of(Object value, ZoneId zone);
-    }
-
-    private interface TwoInZone {
-        Object of(Object a, Object b, ZoneId zone);
-    }
-
-    /** Strict. The zone is null unless one of the types is a TIMESTAMP: constants of others are folded without a frame. */
-    private static Expr zoned(Expr a, InZone f, RelDataType... types) {
-        boolean zone = hasInstant(types);
-        return (row, frame) -> {
-            Object x = a.eval(row, frame);
-            return x == null ? null : f.of(x, zone ? frame.zone() : null);
-        };
-    }
-
-    private static Expr zoned(Expr a, Expr b, TwoInZone f, RelDataType... types) {
-        boolean zone = hasInstant(types);
-        return (row, frame) -> {
-            Object x = a.eval(row, frame);
-            Object y = x == null ? null : b.eval(row, frame);
-            return y == null ? null : f.of(x, y, zone ? frame.zone() : null);
-        };
-    }
-
-    private static boolean hasInstant(RelDataType... types) {
-        return Arrays.stream(types).anyMatch(Casts::isInstant);
-    }
-
-    private Expr cast(RexCall call) {
-        RexNode operand = call.getOperands().get(0);
-        Casts.Cast cast = Casts.of(operand.getType(), call.getType());
-        if (operand instanceof RexLiteral literal && Casts.usesZone(operand.getType(), call.getType())) {
-            Object value = value(literal);
-            return value == null ? (_, _) -> null : new Zoned(zone -> cast.of(value, zone));
-        }
-        return zoned(compile(operand), cast::of, operand.getType(), call.getType());
-    }
-
     private Expr like(RexCall call) {
         List<RexNode> o = call.getOperands();
         SqlLikeOperator operator = (SqlLikeOperator) call.getOperator();
@@ -275,21 +189,6 @@ public final class ExprCompiler {
                 v -> Like.of((String) v[1], v.length > 2 ? (String) v[2] : null, ignoreCase)
                         .matches((String) v[0], frame::tick) != negated)
                 .eval(row, frame);
-    }
-
-    private Expr round(RexCall call) {
-        RexNode operand = call.getOperands().get(0);
-        boolean up = call.getKind() == SqlKind.CEIL;
-        if (call.getOperands().size() == 2) {
-            TimeUnitRange unit = (TimeUnitRange) value((RexLiteral) call.getOperands().get(1));
-            return zoned(compile(operand), (x, zone) -> DateTimes.round(up, unit, operand.getType(), x, zone),
-                    operand.getType());
-        }
-        return strict(compile(operand), x -> switch (x) {
-            case Double d -> up ? Math.ceil(d) : Math.floor(d);
-            case BigDecimal d -> d.setScale(0, up ? java.math.RoundingMode.CEILING : java.math.RoundingMode.FLOOR);
-            default -> x;
-        });
     }
 
     private static Expr distinct(Expr a, Expr b, boolean whenDistinct) {

@@ -33,7 +33,7 @@ public final class Like {
         return pattern.length > 1 && pattern[0] == ANY_RUN ? rest.toString() : null;
     }
 
-    /** @param escape null or empty: none. 22025 when it is not one character, or escapes anything but '%', '_' and itself. */
+    /** @param escape null or empty: none. 22025 when it is not one character, or ends the pattern. */
     public static Like of(String pattern, String escape, boolean ignoreCase) {
         boolean escapes = escape != null && !escape.isEmpty();
         if (escapes && escape.codePointCount(0, escape.length()) != 1) {
@@ -47,9 +47,9 @@ public final class Like {
             int c = points[i];
             if (c == mark) {
                 i++;
-                if (i == points.length || points[i] != '%' && points[i] != '_' && points[i] != mark) {
+                if (i == points.length) {
                     throw SqlState.INVALID_ESCAPE.failure(
-                            "the escape character must precede '%', '_' or itself in '" + pattern + "'");
+                            "LIKE pattern must not end with its escape character: '" + pattern + "'");
                 }
                 out[size++] = fold(points[i], ignoreCase);
             } else if (c == '%') {

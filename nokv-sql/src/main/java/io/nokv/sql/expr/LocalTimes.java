@@ -35,7 +35,7 @@ public final class LocalTimes {
     }
 
     /** The instant at which the clocks show {@code wall}. */
-    static long ofWall(long wall, ZoneId zone) {
+    public static long ofWall(long wall, ZoneId zone) {
         return instant(LocalDateTime.ofEpochSecond(Math.floorDiv(wall, 1000L),
                 (int) Math.floorMod(wall, 1000L) * 1_000_000, ZoneOffset.UTC), zone);
     }
@@ -44,7 +44,7 @@ public final class LocalTimes {
         return 1000L * zone.getRules().getOffset(Instant.ofEpochMilli(instant)).getTotalSeconds();
     }
 
-    static int date(long instant, ZoneId zone) {
+    public static int date(long instant, ZoneId zone) {
         return Math.toIntExact(Math.floorDiv(wall(instant, zone), DAY_MILLIS));
     }
 
@@ -53,7 +53,7 @@ public final class LocalTimes {
     }
 
     /** When the day begins; in some zones not at midnight. */
-    static long startOf(int date, ZoneId zone) {
+    public static long startOf(int date, ZoneId zone) {
         return ofWall(date * DAY_MILLIS, zone);
     }
 

@@ -5,7 +5,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 
 /** Numbers as PostgreSQL's to_char shows them: {@code 9 0 . D , G FM S MI SG PR} and other characters as they are. */
-final class NumberFormat {
+public final class NumberFormat {
     private static final String[] REFUSED = {"EEEE", "RN", "TH", "V", "L", "PL"};
 
     private enum Sign {
@@ -27,7 +27,11 @@ final class NumberFormat {
         this.pattern = pattern;
     }
 
-    static String format(BigDecimal number, String pattern) {
+    public static String format(Number value, String pattern) {
+        if (!Double.isFinite(value.doubleValue()) && value instanceof Double) {
+            throw SqlState.NOT_SUPPORTED.failure("to_char of " + value + " is not supported");
+        }
+        BigDecimal number = value instanceof Double real ? Casts.toDecimal(real) : Values.decimal(value);
         NumberFormat format = new NumberFormat(pattern);
         format.measure();
         return Texts.bounded(format.write(number));

@@ -9,11 +9,11 @@ import io.nokv.sql.error.SqlState;
  * Regular expressions, matched in time that is linear in the text whatever the pattern is. Their syntax is that of RE2,
  * which is PostgreSQL's without references back to groups and without looking around.
  */
-final class Patterns {
+public final class Patterns {
     private static final int MAX_PATTERN_CHARS = 1000;
 
     /** The pattern compiled last: mostly it is a literal, and every row has the same. One for each expression. */
-    static final class Cache {
+    public static final class Cache {
         private volatile Compiled last;
 
         Pattern get(String pattern, String flags) {
@@ -56,12 +56,12 @@ final class Patterns {
         }
     }
 
-    static boolean isFound(Cache cache, String text, String pattern, String flags) {
+    public static boolean isFound(Cache cache, String text, String pattern, String flags) {
         return cache.get(pattern, flags).matcher(text).find();
     }
 
     /** The first match, or all with the flag g. In the replacement \1 to \9 are groups and \& is the match. */
-    static String replace(Cache cache, String text, String pattern, String replacement, String flags) {
+    public static String replace(Cache cache, String text, String pattern, String replacement, String flags) {
         Matcher matcher = cache.get(pattern, flags).matcher(text);
         boolean all = flags.indexOf('g') >= 0;
         StringBuilder out = new StringBuilder();
@@ -97,13 +97,13 @@ final class Patterns {
         }
     }
 
-    /** Null when nothing matches. */
-    static String first(Cache cache, String text, String pattern) {
+    /** Returns the first match, or with {@code group} its first group if the pattern has one. Returns null if nothing matches. */
+    public static String first(Cache cache, String text, String pattern, boolean group) {
         Matcher matcher = cache.get(pattern, "").matcher(text);
-        return matcher.find() ? matcher.group() : null;
+        return matcher.find() ? matcher.group(group && matcher.groupCount() > 0 ? 1 : 0) : null;
     }
 
-    static int count(Cache cache, String text, String pattern) {
+    public static int count(Cache cache, String text, String pattern) {
         Matcher matcher = cache.get(pattern, "").matcher(text);
         int count = 0;
         while (matcher.find()) {
@@ -113,7 +113,7 @@ final class Patterns {
     }
 
     /** The regular expression of a pattern of SIMILAR TO, which must match the whole text. */
-    static String ofSimilar(String pattern, String escape) {
+    public static String ofSimilar(String pattern, String escape) {
         int mark = escape.isEmpty() ? -1 : escape.codePointAt(0);
         StringBuilder out = new StringBuilder("^(?:");
         boolean inClass = false;

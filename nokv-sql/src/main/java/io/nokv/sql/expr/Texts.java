@@ -6,9 +6,9 @@ import java.util.BitSet;
 import java.util.function.IntPredicate;
 
 /** Functions on text; positions count characters (code points) from 1. */
-final class Texts {
+public final class Texts {
     /** No function makes a longer text. */
-    static final int MAX_CHARS = 1 << 20;
+    public static final int MAX_CHARS = 1 << 20;
     /** Characters that are looked through faster than a set of them is made. */
     private static final int FEW = 32;
 
@@ -17,12 +17,12 @@ final class Texts {
 
     private Texts() {}
 
-    static RuntimeException tooLong() {
+    public static RuntimeException tooLong() {
         return SqlState.LIMIT_EXCEEDED.failure("a text of more than " + MAX_CHARS + " characters");
     }
 
     /** Of text or bytes, as SQL has it: positions before the start count. */
-    static Object substring(Object value, long from, long length) {
+    public static Object substring(Object value, long from, long length) {
         if (length < 0) {
             throw SqlState.INVALID_PARAMETER.failure("negative length of SUBSTRING: " + length);
         }
@@ -39,24 +39,24 @@ final class Texts {
     }
 
     /** The first characters; of a negative count, all but the last. */
-    static Object left(Object value, long count) {
+    public static Object left(Object value, long count) {
         return substring(value, 1, count >= 0 ? count : Math.max(0, length(value) + Math.max(count, -MAX_COUNT)));
     }
 
     /** The last characters; of a negative count, all but the first. */
-    static Object right(Object value, long count) {
+    public static Object right(Object value, long count) {
         long skipped = count < 0 ? Math.min(-Math.max(count, -MAX_COUNT), MAX_COUNT) : length(value) - count;
         return substring(value, Math.max(0, skipped) + 1, Long.MAX_VALUE);
     }
 
-    static int length(Object value) {
+    public static int length(Object value) {
         return value instanceof byte[] bytes
                 ? bytes.length
                 : ((String) value).codePointCount(0, ((String) value).length());
     }
 
     /** OVERLAY(text, with, from [, length]). */
-    static Object overlay(Object[] v) {
+    public static Object overlay(Object[] v) {
         String with = (String) v[1];
         long from = ((Number) v[2]).longValue();
         long length = v.length > 3 ? ((Number) v[3]).longValue() : with.codePointCount(0, with.length());
@@ -67,7 +67,7 @@ final class Texts {
     }
 
     /** 54000 when it is longer than texts may be. */
-    static String bounded(String text) {
+    public static String bounded(String text) {
         if (text.length() > MAX_CHARS) {
             throw tooLong();
         }
@@ -75,7 +75,7 @@ final class Texts {
     }
 
     /** Makes nothing that is longer than texts may be, not even for a moment. */
-    static String replace(String text, String what, String with) {
+    public static String replace(String text, String what, String with) {
         int at = what.isEmpty() ? -1 : TextSearch.indexOf(text, what, 0);
         if (at < 0) {
             return text;
@@ -89,14 +89,14 @@ final class Texts {
         return append(out, text, from, text.length()).toString();
     }
 
-    static StringBuilder append(StringBuilder out, String text, int from, int to) {
+    public static StringBuilder append(StringBuilder out, String text, int from, int to) {
         if (out.length() + (to - from) > MAX_CHARS) {
             throw tooLong();
         }
         return out.append(text, from, to);
     }
 
-    static Integer position(String what, String text, long from) {
+    public static Integer position(String what, String text, long from) {
         if (from < 1 || from > text.codePointCount(0, text.length()) + 1L) {
             return 0;
         }
@@ -114,7 +114,7 @@ final class Texts {
     }
 
     /** Without the characters of {@code set} at its ends. */
-    static String trim(String text, String set, boolean leading, boolean trailing) {
+    public static String trim(String text, String set, boolean leading, boolean trailing) {
         IntPredicate among = among(set);
         int start = 0;
         int end = text.length();
@@ -128,7 +128,7 @@ final class Texts {
     }
 
     /** The n-th part, or, of a negative n, the n-th from the end. */
-    static String splitPart(String text, String delimiter, long n) {
+    public static String splitPart(String text, String delimiter, long n) {
         if (n == 0) {
             throw SqlState.INVALID_PARAMETER.failure("SPLIT_PART counts from 1, or from -1 at the end; not from 0");
         }

@@ -1,20 +1,19 @@
 package io.nokv.sql.expr;
 
 import io.nokv.sql.error.SqlState;
-import java.time.DayOfWeek;
+import io.nokv.sql.type.Interval;
 import java.time.Instant;
-import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.TextStyle;
 import java.time.temporal.ChronoField;
 import java.time.temporal.IsoFields;
-import java.time.temporal.TemporalAdjusters;
 import java.util.Locale;
-import org.apache.calcite.avatica.util.TimeUnitRange;
+import java.util.function.UnaryOperator;
 
-/** The patterns of TO_CHAR and the units of DATE_TRUNC. */
-final class TimeFormat {
+/** The patterns of TO_CHAR for times and intervals. */
+public final class TimeFormat {
     /** Longer ones first, where one begins another. */
     private static final String[] PATTERNS = {"HH24", "HH12", "HH", "MI", "SS", "MS", "US", "YYYY", "IYYY", "YY",
             "MONTH",
@@ -23,36 +22,30 @@ final class TimeFormat {
 
     private TimeFormat() {}
 
-    /** The beginning of the unit that the instant lies in. Weeks begin on Monday. */
-    static Long truncated(String unit, long instant, ZoneId zone) {
-        if (unit.equalsIgnoreCase("week")) {
-            LocalDate day = LocalTimes.local(instant, zone).toLocalDate();
-            return LocalTimes.instant(day.with(TemporalAdjusters.previousOrSame(DayOfWeek.MONDAY)).atStartOfDay(),
-                    zone);
-        }
-        return DateTimes.roundInstant(false, unit(unit), instant, zone);
+    /** Formats an instant, or a local timestamp if the zone is null. */
+    public static String format(long instant, String format, ZoneId zone) {
+        ZonedDateTime time = Instant.ofEpochMilli(instant).atZone(zone == null ? ZoneOffset.UTC : zone);
+        return format(format, pattern -> zone == null && pattern.equalsIgnoreCase("TZ") ? "" : value(pattern, time));
     }
 
-    private static TimeUnitRange unit(String name) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case "millisecond", "milliseconds" -> TimeUnitRange.MILLISECOND;
-            case "second" -> TimeUnitRange.SECOND;
-            case "minute" -> TimeUnitRange.MINUTE;
-            case "hour" -> TimeUnitRange.HOUR;
-            case "day" -> TimeUnitRange.DAY;
-            case "month" -> TimeUnitRange.MONTH;
-            case "quarter" -> TimeUnitRange.QUARTER;
-            case "year" -> TimeUnitRange.YEAR;
-            case "decade" -> TimeUnitRange.DECADE;
-            case "century" -> TimeUnitRange.CENTURY;
-            case "millennium" -> TimeUnitRange.MILLENNIUM;
-            default -> throw SqlState.INVALID_PARAMETER.failure("unit '" + name
-                    + "' not recognized; there are second, minute, hour, day, week, month, quarter, year and others");
-        };
+    public static String format(Interval interval, String format) {
+        long micros = interval.micros();
+        return format(format, pattern -> switch (pattern) {
+            case "HH24" -> digits(2, micros / Interval.HOUR);
+            case "HH12", "HH" -> digits(2, micros / Interval.HOUR % 12 == 0 ? 12 : micros / Interval.HOUR % 12);
+            case "MI" -> digits(2, micros / Interval.MINUTE % 60);
+            case "SS" -> digits(2, micros / Interval.SECOND % 60);
+            case "MS" -> String.format(Locale.ROOT, "%03d", micros / 1_000 % 1_000);
+            case "US" -> String.format(Locale.ROOT, "%06d", micros % Interval.SECOND);
+            case "YYYY" -> digits(4, interval.months() / 12);
+            case "MM" -> digits(2, interval.months() % 12);
+            case "DD" -> String.format(Locale.ROOT, "%02d", interval.days());
+            default ->
+                throw SqlState.INVALID_DATETIME.failure("the pattern " + pattern + " is not supported for an interval");
+        });
     }
 
-    static String format(long instant, String format, ZoneId zone) {
-        ZonedDateTime time = Instant.ofEpochMilli(instant).atZone(zone);
+    private static String format(String format, UnaryOperator<String> fields) {
         StringBuilder out = new StringBuilder();
         boolean trimmed = false;
         for (int at = 0; at < format.length();) {
@@ -68,7 +61,7 @@ final class TimeFormat {
                 String pattern = pattern(format, at);
                 out.append(pattern == null
                         ? format.substring(at, at + 1)
-                        : trimmed ? trim(value(pattern, time)) : value(pattern, time));
+                        : trimmed ? trim(fields.apply(pattern)) : fields.apply(pattern));
                 trimmed &= pattern == null;
                 at += pattern == null ? 1 : pattern.length();
             }
@@ -93,7 +86,7 @@ final class TimeFormat {
     }
 
     private static String trim(String value) {
-        return value.replaceFirst("^0+(?=\\d)", "").strip();
+        return value.replaceFirst("^(-?)0+(?=\\d)", "$1").strip();
     }
 
     private static String value(String pattern, ZonedDateTime time) {
@@ -143,8 +136,8 @@ final class TimeFormat {
         return whole ? cased + " ".repeat(Math.max(0, 9 - cased.length())) : cased;
     }
 
-    private static String digits(int width, int value) {
-        String text = Integer.toString(value);
-        return "0".repeat(Math.max(0, width - text.length())) + text;
+    private static String digits(int width, long value) {
+        String text = Long.toString(Math.abs(value));
+        return (value < 0 ? "-" : "") + "0".repeat(Math.max(0, width - text.length())) + text;
     }
 }

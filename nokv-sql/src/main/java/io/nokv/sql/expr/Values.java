@@ -119,7 +119,7 @@ public final class Values {
         return n instanceof Long || n instanceof Integer;
     }
 
-    static BigDecimal decimal(Number n) {
+    public static BigDecimal decimal(Number n) {
         return switch (n) {
             case BigDecimal d -> d;
             case Double d -> new BigDecimal(d);

@@ -23,7 +23,10 @@ final class Zoned implements Expr {
 
     @Override
     public Object eval(Object[] row, Frame frame) {
-        ZoneId zone = frame.zone();
+        return in(frame.zone());
+    }
+
+    Object in(ZoneId zone) {
         Known last = known;
         if (last == null || !last.zone.equals(zone)) {
             last = new Known(zone, value.in(zone));

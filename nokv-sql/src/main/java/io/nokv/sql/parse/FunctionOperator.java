@@ -2,6 +2,7 @@ package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
+import io.nokv.sql.typing.ComparisonRules;
 import java.util.List;
 import java.util.TreeMap;
 import org.apache.calcite.rel.type.RelDataType;
@@ -136,17 +137,7 @@ public final class FunctionOperator extends SqlFunction implements SqlTableFunct
      * A text as it is, hidden from Calcite's simplification of ranges, which would order it by UTF-16 units: needed
      * where that order is not ours.
      */
-    public static final SqlFunction OPAQUE_TEXT = new SqlFunction("NOKV_TEXT", SqlKind.OTHER_FUNCTION,
-            ReturnTypes.ARG0, null, OperandTypes.CHARACTER, SqlFunctionCategory.USER_DEFINED_FUNCTION) {
-        @Override
-        public boolean isDynamicFunction() {
-            return true;
-        }
-    };
-
-    /** Characters of a text, or bytes of bytes. */
-    static final SqlFunction LENGTH = new SqlFunction("LENGTH", SqlKind.OTHER_FUNCTION, ReturnTypes.INTEGER_NULLABLE,
-            null, OperandTypes.or(OperandTypes.CHARACTER, OperandTypes.BINARY), SqlFunctionCategory.STRING);
+    public static final SqlFunction OPAQUE_TEXT = ComparisonRules.OPAQUE_TEXT;
 
     private static final class Scalar extends SqlFunction {
         Scalar(String name, SqlTypeName returns, List<SqlTypeFamily> families, List<SqlTypeName> types) {

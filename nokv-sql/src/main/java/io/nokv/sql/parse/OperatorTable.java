@@ -1,6 +1,7 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.expr.ArrayComparison;
+import io.nokv.sql.function.Aggregates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -66,29 +67,25 @@ public final class OperatorTable extends ReflectiveSqlOperatorTable {
         List<SqlOperator> operators = new ArrayList<>();
         for (SqlOperator operator : SqlStdOperatorTable.instance().getOperatorList()) {
             String name = operator.getName();
-            if (!LEFT_OUT.contains(name) && !name.startsWith("JSON") && !name.contains("JSON ")) {
+            if (!LEFT_OUT.contains(name) && Aggregates.all().stream().noneMatch(own -> own.getName().equals(name))
+                    && !name.startsWith("JSON") && !name.contains("JSON ")) {
                 operators.add(operator);
             }
         }
-        operators.addAll(List.of(SqlLibraryOperators.ILIKE, SqlLibraryOperators.NOT_ILIKE, SqlLibraryOperators.LEFT,
-                SqlLibraryOperators.RIGHT, SqlLibraryOperators.STARTS_WITH, SqlLibraryOperators.ENDS_WITH,
-                SqlLibraryOperators.SPLIT_PART, SqlLibraryOperators.REPEAT, SqlLibraryOperators.REVERSE,
-                FunctionOperator.LENGTH,
-                SqlLibraryOperators.GREATEST_PG, SqlLibraryOperators.LEAST_PG, SqlLibraryOperators.NVL,
-                SqlLibraryOperators.SUBSTR_POSTGRESQL, SqlLibraryOperators.CONCAT_FUNCTION_WITH_NULL,
-                SqlLibraryOperators.BOOL_AND, SqlLibraryOperators.BOOL_OR, SqlLibraryOperators.STRING_AGG));
+        operators.addAll(Aggregates.all());
+        operators.addAll(List.of(SqlLibraryOperators.ILIKE, SqlLibraryOperators.NOT_ILIKE, SqlLibraryOperators.BOOL_AND,
+                SqlLibraryOperators.BOOL_OR, SqlLibraryOperators.STRING_AGG));
         operators.add(FunctionOperator.PATH_OF);
         operators.add(FunctionOperator.INODE_OF);
         operators.addAll(FunctionOperator.all());
-        operators.add(FunctionOperator.OPAQUE_TEXT);
+
         operators.add(FunctionOperator.REQUIRED);
         operators.add(NTH_VALUE);
-        operators.addAll(PostgresFunctions.all());
+
         operators.addAll(CatalogFunctions.all());
         operators.addAll(ArrayComparison.all());
         operators.addAll(Percentiles.all());
-        operators.add(ZonedTimes.LOCAL);
-        operators.add(ZonedTimes.INSTANT);
+
         return operators;
     }
 }

@@ -3,8 +3,10 @@ package io.nokv.sql.parse;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TypeSystem;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.function.Builtins;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.TypeFactory;
+import io.nokv.sql.typing.TypedValidator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
@@ -26,7 +28,6 @@ import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.validate.SqlConformanceEnum;
 import org.apache.calcite.sql.validate.SqlValidator;
-import org.apache.calcite.sql.validate.SqlValidatorImpl;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
 
 /** Calcite's validator and catalog as this engine wants them. */
@@ -93,14 +94,14 @@ public final class SqlGrammar {
         }
     }
 
-    private static final class TimedValidator extends SqlValidatorImpl {
+    private static final class TimedValidator extends TypedValidator {
         private final Runnable deadline;
 
         TimedValidator(CalciteCatalogReader catalog, RelDataTypeFactory types, Runnable deadline) {
             super(OperatorTable.INSTANCE, catalog, types,
                     SqlValidator.Config.DEFAULT.withConformance(SqlConformanceEnum.LENIENT)
-                            .withIdentifierExpansion(true).withDefaultNullCollation(NullCollation.HIGH)
-                            .withTypeCoercionFactory(BytesCoercion::new));
+                            .withIdentifierExpansion(true).withDefaultNullCollation(NullCollation.HIGH),
+                    Builtins.of(Dialect.of(types)));
             this.deadline = deadline;
         }
 

@@ -2,13 +2,10 @@ package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.expr.TimeText;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import org.apache.calcite.avatica.util.TimeUnit;
 import org.apache.calcite.sql.SqlAbstractDateTimeLiteral;
 import org.apache.calcite.sql.SqlBasicTypeNameSpec;
 import org.apache.calcite.sql.SqlCall;
@@ -18,41 +15,34 @@ import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlFunctionCategory;
 import org.apache.calcite.sql.SqlIdentifier;
-import org.apache.calcite.sql.SqlIntervalQualifier;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.SqlSelect;
-import org.apache.calcite.sql.SqlSnapshot;
+import org.apache.calcite.sql.SqlTypeNameSpec;
 import org.apache.calcite.sql.SqlUnknownLiteral;
 import org.apache.calcite.sql.SqlUnresolvedFunction;
+import org.apache.calcite.sql.SqlUserDefinedTypeNameSpec;
 import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.util.SqlShuttle;
-import org.apache.calcite.util.DateString;
 import org.apache.calcite.util.NlsString;
-import org.apache.calcite.util.TimeString;
 
 /**
- * Makes a parsed tree ready for the validator: calls of table functions get all their parameters in order, a parameter
- * as AS OF time gets its type, subqueries that group may name outer columns ({@link OuterColumns}), long chains of AND, OR,
+ * Makes a parsed tree ready for the validator: calls of table functions get all their parameters in order,
+ * subqueries that group may name outer columns ({@link OuterColumns}), long chains of AND, OR,
  * || and UNION become balanced trees.
  */
 final class TreeRewriter extends SqlShuttle {
     private static final int MAX_TREE_DEPTH = 450;
     private static final Set<String> VERSIONS = Set.of("snapshot", "version", "to_version", "cursor");
-    private static final Set<String> DAY_OF_WEEK = Set.of("DAYOFWEEK", "{FN DAYOFWEEK}");
     private static final Set<SqlOperator> ASSOCIATIVE = Set.of(SqlStdOperatorTable.AND, SqlStdOperatorTable.OR,
             SqlStdOperatorTable.CONCAT, SqlStdOperatorTable.UNION, SqlStdOperatorTable.UNION_ALL);
-    private static final Set<SqlKind> COMPARISONS = EnumSet.of(SqlKind.EQUALS, SqlKind.NOT_EQUALS, SqlKind.LESS_THAN,
-            SqlKind.LESS_THAN_OR_EQUAL, SqlKind.GREATER_THAN, SqlKind.GREATER_THAN_OR_EQUAL, SqlKind.BETWEEN,
-            SqlKind.IN, SqlKind.NOT_IN);
-
     private SqlNode root;
 
     /** 54001 when the tree is too deep. */
@@ -90,27 +80,6 @@ final class TreeRewriter extends SqlShuttle {
             }
         }
         SqlNode copy = super.visit(call);
-        if (copy instanceof SqlCall copied) {
-            ParameterTypes.typed(copied);
-        }
-        if (DAY_OF_WEEK.contains(call.getOperator().getName().toUpperCase(Locale.ROOT))
-                && ((SqlCall) copy).operandCount() == 1) {
-            return dayOfWeek((SqlCall) copy);
-        }
-        if (copy.getKind() == SqlKind.CAST && cutsText((SqlCall) copy)) {
-            return FunctionOperator.OPAQUE_TEXT.createCall(call.getParserPosition(), copy);
-        }
-        if ((copy.getKind() == SqlKind.PLUS || copy.getKind() == SqlKind.MINUS)
-                && ((SqlCall) copy).operandCount() == 2) {
-            return TimeArithmetic.standard((SqlCall) copy);
-        }
-        if (COMPARISONS.contains(copy.getKind())) {
-            return hideTexts((SqlCall) copy);
-        }
-        if (copy.getKind() == SqlKind.LIKE && ((SqlCall) copy).operandCount() == 3
-                && ((SqlCall) copy).operand(2) instanceof SqlCharStringLiteral escape) {
-            return escaped((SqlCall) copy, escape);
-        }
         if (copy.getKind() == SqlKind.AS) {
             return namedFunction((SqlCall) copy);
         }
@@ -124,10 +93,6 @@ final class TreeRewriter extends SqlShuttle {
         }
         if (copy instanceof SqlWith with) {
             DerivedColumns.name(with);
-        }
-        if (copy instanceof SqlSnapshot snapshot && snapshot.getPeriod() instanceof SqlDynamicParam parameter) {
-            SqlParserPos pos = snapshot.getParserPosition();
-            return new SqlSnapshot(pos, snapshot.getTableRef(), cast(parameter, SqlTypeName.TIMESTAMP, 3));
         }
         return copy;
     }
@@ -162,48 +127,6 @@ final class TreeRewriter extends SqlShuttle {
                 as.operand(1), as.getOperandList().getLast());
     }
 
-    /** Below a CAST to a longer text Calcite's simplification takes a shorter one away, though it cuts texts off. */
-    private static boolean cutsText(SqlCall cast) {
-        return !(cast.operand(0) instanceof SqlLiteral)
-                && cast.operand(1) instanceof SqlDataTypeSpec type
-                && type.getTypeNameSpec() instanceof SqlBasicTypeNameSpec named && named.getPrecision() >= 0
-                && Set.of("VARCHAR", "CHAR").contains(type.getTypeName().getSimple());
-    }
-
-    /** Calcite takes it for EXTRACT(DOW), which counts from 0 as in PostgreSQL; the function of JDBC counts from 1. */
-    private static SqlNode dayOfWeek(SqlCall call) {
-        SqlParserPos pos = call.getParserPosition();
-        SqlNode fromZero = SqlStdOperatorTable.EXTRACT.createCall(pos,
-                new SqlIntervalQualifier(TimeUnit.DOW, null, pos), call.operand(0));
-        return SqlStdOperatorTable.PLUS.createCall(pos, fromZero, SqlLiteral.createExactNumeric("1", pos));
-    }
-
-    /** Calcite's simplification takes the first character of ESCAPE without asking, and runs of '%' for one. */
-    private static SqlNode escaped(SqlCall like, SqlCharStringLiteral escape) {
-        String text = escape.getValueAs(String.class);
-        if (text.isEmpty()) {
-            return like.getOperator().createCall(like.getParserPosition(), like.operand(0), like.operand(1));
-        }
-        if (text.codePointCount(0, text.length()) != 1) {
-            throw SqlState.INVALID_ESCAPE.failure("ESCAPE takes one character, not '" + text + "'" + at(escape));
-        }
-        if ((text.equals("%") || text.equals("_")) && like.operand(1) instanceof SqlCharStringLiteral pattern) {
-            like.setOperand(1, FunctionOperator.OPAQUE_TEXT.createCall(pattern.getParserPosition(), pattern));
-        }
-        return like;
-    }
-
-    /** A TIMESTAMP is one WITH TIME ZONE already. */
-    @Override
-    public SqlNode visit(SqlDataTypeSpec type) {
-        return switch (type.getTypeName().toString()) {
-            case "TIMESTAMP_TZ", "TIMESTAMP_WITH_LOCAL_TIME_ZONE" -> new SqlDataTypeSpec(
-                    new SqlBasicTypeNameSpec(SqlTypeName.TIMESTAMP, 3, type.getParserPosition()),
-                    type.getParserPosition());
-            default -> type;
-        };
-    }
-
     @Override
     public SqlNode visit(SqlLiteral literal) {
         return switch (literal) {
@@ -217,54 +140,22 @@ final class TreeRewriter extends SqlShuttle {
         };
     }
 
-    /**
-     * A TIMESTAMP becomes a CAST, which is evaluated in the session's zone. The others are checked here: Calcite takes
-     * dates that are in no calendar.
-     */
+    /** Replaces a typed literal with a cast of its text. */
     private static SqlNode time(SqlLiteral literal, String type, String text) {
         SqlParserPos pos = literal.getParserPosition();
-        switch (type) {
-            case "TIMESTAMP", "DATETIME", "TIMESTAMP WITH TIME ZONE", "TIMESTAMP WITH LOCAL TIME ZONE" -> {
-                return cast(SqlLiteral.createCharString(text, pos), SqlTypeName.TIMESTAMP, 3);
-            }
-            case "DATE" -> {
-                return SqlLiteral.createDate(DateString.fromDaysSinceEpoch(TimeText.date(text)), pos);
-            }
-            case "TIME" -> {
-                int millis = TimeText.time(text);
-                return millis == TimeText.END_OF_DAY
-                        ? cast(SqlLiteral.createCharString(text, pos), SqlTypeName.TIME, 0)
-                        : SqlLiteral.createTime(TimeString.fromMillisOfDay(millis), millis % 1000 == 0 ? 0 : 3, pos);
-            }
-            default -> {
-                return literal;
-            }
-        }
+        SqlTypeNameSpec spec = switch (type) {
+            case "TIMESTAMP", "DATETIME" -> new SqlBasicTypeNameSpec(SqlTypeName.TIMESTAMP, pos);
+            case "TIMESTAMP WITH TIME ZONE", "TIMESTAMP WITH LOCAL TIME ZONE" ->
+                new SqlBasicTypeNameSpec(SqlTypeName.TIMESTAMP_TZ, pos);
+            default -> new SqlUserDefinedTypeNameSpec(type, pos);
+        };
+        return SqlStdOperatorTable.CAST.createCall(pos, SqlLiteral.createCharString(text, pos),
+                new SqlDataTypeSpec(spec, pos));
     }
 
-    /** Texts that UTF-16 orders otherwise than we do. */
-    private static SqlNode hideTexts(SqlCall comparison) {
-        for (int i = 0; i < comparison.operandCount(); i++) {
-            SqlNode operand = comparison.operand(i);
-            if (operand instanceof SqlCharStringLiteral text && isOrderedOtherwise(text.getValueAs(String.class))) {
-                comparison.setOperand(i, FunctionOperator.OPAQUE_TEXT.createCall(text.getParserPosition(), text));
-            } else if (operand instanceof SqlNodeList list) {
-                for (int j = 0; j < list.size(); j++) {
-                    if (list.get(j) instanceof SqlCharStringLiteral text
-                            && isOrderedOtherwise(text.getValueAs(String.class))) {
-                        list.set(j, FunctionOperator.OPAQUE_TEXT.createCall(text.getParserPosition(), text));
-                    }
-                }
-            }
-        }
-        return comparison;
-    }
-
-    private static boolean isOrderedOtherwise(String text) {
-        return text.chars().anyMatch(c -> c == '\\' || c >= Character.MIN_SURROGATE);
-    }
-
-    static SqlNode cast(SqlNode value, SqlTypeName type, int precision) {
+    /** Returns a cast to a planner type, whose TIMESTAMP is an instant in every dialect. */
+    static SqlNode cast(SqlNode value, SqlTypeName planned, int precision) {
+        SqlTypeName type = planned == SqlTypeName.TIMESTAMP ? SqlTypeName.TIMESTAMP_TZ : planned;
         SqlParserPos pos = value.getParserPosition();
         SqlBasicTypeNameSpec name = precision > 0
                 ? new SqlBasicTypeNameSpec(type, precision, pos)
@@ -281,9 +172,7 @@ final class TreeRewriter extends SqlShuttle {
         collect(call, call.getOperator(), terms);
         List<SqlNode> rewritten = new ArrayList<>(terms.size());
         for (SqlNode term : terms) {
-            SqlNode copy = term.accept(this);
-            boolean text = call.getOperator() == SqlStdOperatorTable.CONCAT && copy instanceof SqlDynamicParam;
-            rewritten.add(text ? cast(copy, SqlTypeName.VARCHAR, 0) : copy);
+            rewritten.add(term.accept(this));
         }
         return balanced(call, rewritten);
     }

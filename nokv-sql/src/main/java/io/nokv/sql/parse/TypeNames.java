@@ -6,14 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.apache.calcite.avatica.util.TimeUnit;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.SqlBasicTypeNameSpec;
 import org.apache.calcite.sql.SqlCollectionTypeNameSpec;
 import org.apache.calcite.sql.SqlDataTypeSpec;
-import org.apache.calcite.sql.SqlIntervalQualifier;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlOperator;
@@ -22,7 +18,6 @@ import org.apache.calcite.sql.SqlUserDefinedTypeNameSpec;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.type.SqlTypeName;
-import org.jspecify.annotations.Nullable;
 
 /** The resolver for type names. Every cast and typed literal passes through it. */
 public final class TypeNames {
@@ -47,9 +42,6 @@ public final class TypeNames {
     private static final Set<String> OTHERS = Set.of("interval", "json", "jsonb", "regclass", "regtype", "regproc",
             "regprocedure", "regnamespace", "regrole", "regoper", "regoperator", "regconfig", "xid", "int2vector",
             "oidvector");
-    private static final Pattern ONE_UNIT = Pattern
-            .compile("\\s*([+-]?\\d{1,8})\\s*(SECOND|MINUTE|HOUR|DAY|WEEK|MONTH|YEAR)S?\\s*");
-
     private TypeNames() {}
 
     /** Returns whether a name before a string is a type. After the columns {@code name} and {@code path} the string is an alias. */
@@ -73,10 +65,8 @@ public final class TypeNames {
             if (catalogName != null) {
                 return catalogName;
             }
-            if (type.name().equals("interval")) {
-                return SqlStdOperatorTable.CAST.createCall(position, value, type.fields() != null
-                        ? type.fields()
-                        : new SqlIntervalQualifier(TimeUnit.SECOND, null, type.position()));
+            if (type.fields() != null) {
+                return SqlStdOperatorTable.CAST.createCall(position, value, type.fields());
             }
         }
         SqlTypeNameSpec spec = element(type);
@@ -89,27 +79,16 @@ public final class TypeNames {
     /** Returns the expression for {@code type 'text'}. The parser handles an interval with fields itself. */
     public static SqlNode literal(TypeName type, String text, SqlParserPos position) {
         SqlNode literal = !type.modifiers().isEmpty() ? null : switch (type.name()) {
-            case "date", "time", "timestamp" ->
+            case "date", "time", "timestamp", "interval" ->
                 SqlLiteral.createUnknown(type.name().toUpperCase(Locale.ROOT), text, position);
             case "timestamptz" -> SqlLiteral.createUnknown("TIMESTAMP WITH TIME ZONE", text, position);
             case "numeric" -> text.strip().matches("[+-]?\\d{1,38}(\\.\\d{1,38})?")
                     ? SqlLiteral.createExactNumeric(new BigDecimal(text.strip()).toPlainString(), position)
                     : null;
-            case "interval" -> intervalOfOneUnit(text, position);
+
             default -> null;
         };
         return literal != null ? literal : cast(SqlLiteral.createCharString(text, position), type, position);
-    }
-
-    private static @Nullable SqlNode intervalOfOneUnit(String text, SqlParserPos position) {
-        Matcher amount = ONE_UNIT.matcher(text.toUpperCase(Locale.ROOT));
-        if (!amount.matches()) {
-            return null;
-        }
-        boolean weeks = amount.group(2).equals("WEEK");
-        TimeUnit unit = weeks ? TimeUnit.DAY : TimeUnit.valueOf(amount.group(2));
-        return SqlLiteral.createInterval(1, Long.toString(Long.parseLong(amount.group(1)) * (weeks ? 7 : 1)),
-                new SqlIntervalQualifier(unit, 9, null, RelDataType.PRECISION_NOT_SPECIFIED, position), position);
     }
 
     private static SqlTypeNameSpec element(TypeName type) {

@@ -1,12 +1,16 @@
 package io.nokv.sql.plan;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Accumulators;
 import io.nokv.sql.exec.Accumulators.Accumulator;
 import io.nokv.sql.exec.Aggregate;
+import io.nokv.sql.exec.ExactMoments;
+import io.nokv.sql.exec.IntervalSum;
 import io.nokv.sql.exec.Percentile;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,7 +122,7 @@ final class AggregateLowering {
     private static boolean isMergeable(AggregateCall call) {
         return switch (call.getAggregation().getKind()) {
             case COUNT, MIN, MAX -> true;
-            case SUM, SUM0 -> !SqlTypeName.APPROX_TYPES.contains(call.getType().getSqlTypeName());
+            case SUM, SUM0 -> SqlTypeName.EXACT_TYPES.contains(call.getType().getSqlTypeName());
             default -> false;
         };
     }
@@ -141,17 +145,19 @@ final class AggregateLowering {
     }
 
     static Supplier<Accumulator> function(SqlKind kind, String name, RelDataType type) {
+        boolean interval = NamedType.idOf(type) == Column.Type.INTERVAL;
+        boolean exact = type.getSqlTypeName() == SqlTypeName.DECIMAL;
         return switch (kind) {
             case COUNT -> Accumulators.count();
-            case SUM -> Accumulators.sum(null);
-            case SUM0 -> Accumulators.sum(zero(type));
+            case SUM -> interval ? () -> new IntervalSum(false) : Accumulators.sum(null, exact);
+            case SUM0 -> Accumulators.sum(zero(type), exact);
             case MIN -> Accumulators.extreme(false);
             case MAX -> Accumulators.extreme(true);
-            case AVG -> Accumulators.moments(false, false, false);
-            case STDDEV_POP -> Accumulators.moments(true, false, true);
-            case STDDEV_SAMP -> Accumulators.moments(true, true, true);
-            case VAR_POP -> Accumulators.moments(true, false, false);
-            case VAR_SAMP -> Accumulators.moments(true, true, false);
+            case AVG -> interval ? () -> new IntervalSum(true) : moments(exact, false, false, false);
+            case STDDEV_POP -> moments(exact, true, false, true);
+            case STDDEV_SAMP -> moments(exact, true, true, true);
+            case VAR_POP -> moments(exact, true, false, false);
+            case VAR_SAMP -> moments(exact, true, true, false);
             case ANY_VALUE, FIRST_VALUE -> Accumulators.first();
             case SINGLE_VALUE -> Accumulators.singleValue();
             case LISTAGG, STRING_AGG -> Accumulators.joined();
@@ -166,6 +172,10 @@ final class AggregateLowering {
                 default -> throw SqlState.NOT_SUPPORTED.failure("aggregate function " + name + " is not supported");
             };
         };
+    }
+
+    private static Supplier<Accumulator> moments(boolean exact, boolean variance, boolean sample, boolean root) {
+        return exact ? () -> new ExactMoments(variance, sample, root) : Accumulators.moments(variance, sample, root);
     }
 
     private static Object zero(RelDataType type) {

@@ -14,7 +14,6 @@ import java.util.List;
 import org.apache.calcite.rel.core.Aggregate.Group;
 import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.rel.logical.LogicalAggregate;
-import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
@@ -93,7 +92,9 @@ final class CountLowering {
         boolean sums = (kind == SqlKind.SUM || kind == SqlKind.SUM0)
                 && column(call.getArgList().getFirst()).equals("size");
         return counts || sums
-                ? new Aggregate.Call(Accumulators.sum(kind == SqlKind.SUM ? null : (Object) 0L),
+                ? new Aggregate.Call(
+                        Accumulators.sum(kind == SqlKind.SUM ? null : (Object) 0L,
+                                call.getType().getSqlTypeName() == SqlTypeName.DECIMAL),
                         new int[]{counts ? ENTRIES : BYTES}, false, -1, false, null, null, false)
                 : null;
     }

@@ -6,6 +6,8 @@ import io.nokv.sql.expr.Conditions;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.typing.Computed;
+import io.nokv.sql.typing.FunctionTable;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,9 +59,6 @@ final class ExprText {
         if (value == null) {
             return "NULL";
         }
-        if (SqlTypeUtil.isInterval(literal.getType())) {
-            return "INTERVAL " + value;
-        }
         return quoted(value, Casts.toText(value, literal.getType(), ZoneOffset.UTC),
                 literal.getType().getSqlTypeName());
     }
@@ -83,6 +82,14 @@ final class ExprText {
         if (call.getOperator() instanceof ArrayComparison comparison) {
             return of(o.get(0)) + " " + comparison.getName().toLowerCase(java.util.Locale.ROOT) + "(" + of(o.get(1))
                     + ")";
+        }
+        if (call.getOperator() instanceof Computed computed && o.size() <= 2 && !o.isEmpty()) {
+            if (FunctionTable.isSymbol(computed.getName())) {
+                return (o.size() == 2 ? of(o.get(0)) + " " : "") + computed.getName() + " " + of(o.getLast());
+            }
+            if (computed.getName().equals("CAST")) {
+                return "cast(" + of(o.get(0)) + " as " + call.getType() + ")";
+            }
         }
         return switch (call.getKind()) {
             case AND, OR -> "(" + all(o, " " + call.getKind().name().toLowerCase(java.util.Locale.ROOT) + " ") + ")";

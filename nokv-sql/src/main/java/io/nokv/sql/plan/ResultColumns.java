@@ -4,13 +4,13 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeField;
-import org.apache.calcite.sql.type.SqlTypeName;
 
 /** Types of results and parameters as the API has them, and rows brought into exactly those classes. */
 final class ResultColumns {
@@ -22,7 +22,11 @@ final class ResultColumns {
             List<String> origin = origins.size() > field.getIndex() ? origins.get(field.getIndex()) : null;
             String table = origin == null || origin.size() < 2 ? "" : origin.get(origin.size() - 2);
             RelDataType type = field.getType();
-            Column.Type shown = shown(type);
+            Column.Type shown = switch (NamedType.variantOf(type)) {
+                case MILLIS, MONTHS -> Column.Type.BIGINT;
+                case TEXT -> Column.Type.VARCHAR;
+                default -> shown(type);
+            };
             int precision = switch (shown) {
                 case VARCHAR, VARBINARY, DECIMAL -> Math.max(0, type.getPrecision());
                 case TIMESTAMP, LOCAL_TIMESTAMP -> 3;
@@ -37,15 +41,14 @@ final class ResultColumns {
 
     /** Returns the type as which a result or a parameter is described. */
     static Column.Type shown(RelDataType type) {
-        if (SqlTypeName.INTERVAL_TYPES.contains(type.getSqlTypeName())) {
-            return Column.Type.BIGINT;
-        }
         Column.Type id = DataTypes.of(type).id();
         return id == Column.Type.SMALLINT && !(type instanceof NamedType) ? Column.Type.INTEGER : id;
     }
 
     /** Values in the class that the column promises; already so in almost every row. */
-    static Operator conform(Operator input, List<Column> columns) {
+    static Operator conform(Operator input, List<Column> columns, RelDataType rowType) {
+        NamedType.Variant[] variants = rowType.getFieldList().stream()
+                .map(field -> NamedType.variantOf(field.getType())).toArray(NamedType.Variant[]::new);
         Column.Type[] types = columns.stream().map(Column::type).toArray(Column.Type[]::new);
         return x -> {
             Cursor cursor = input.open(x);
@@ -58,7 +61,8 @@ final class ResultColumns {
                     }
                     Object[] out = null;
                     for (int i = 0; i < types.length; i++) {
-                        Object value = conform(row[i], types[i]);
+                        Object value = conform(
+                                row[i] instanceof Interval interval ? shown(interval, variants[i]) : row[i], types[i]);
                         if (value != row[i]) {
                             if (out == null) {
                                 out = row.clone();
@@ -74,6 +78,14 @@ final class ResultColumns {
                     cursor.close();
                 }
             };
+        };
+    }
+
+    private static Object shown(Interval interval, NamedType.Variant variant) {
+        return switch (variant) {
+            case MILLIS -> interval.millis();
+            case MONTHS -> interval.months();
+            default -> interval;
         };
     }
 

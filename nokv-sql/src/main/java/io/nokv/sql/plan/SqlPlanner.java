@@ -165,7 +165,8 @@ public final class SqlPlanner {
             if (change == null) {
                 List<Column> columns = columns(converted, tree);
                 return new PlannedStatement(sql, columns, converted.parameters,
-                        ResultColumns.conform(operator, columns), converted.lowering.slots(), null, null, null, null,
+                        ResultColumns.conform(operator, columns, converted.type), converted.lowering.slots(), null,
+                        null, null, null,
                         converted.brief);
             }
             if (returning == null) {
@@ -177,7 +178,8 @@ public final class SqlPlanner {
                     row.parameters.subList(0, parameterCount));
             List<Column> columns = columns(row, returning);
             return new PlannedStatement(sql, columns, List.copyOf(parameters), operator, converted.lowering.slots(),
-                    change, converted.changedMount, ResultColumns.conform(row.plan.operator(), columns), null, false);
+                    change, converted.changedMount, ResultColumns.conform(row.plan.operator(), columns, row.type), null,
+                    false);
         }
 
         private static List<Column> columns(Converted converted, SqlNode tree) {

@@ -3,10 +3,19 @@ package io.nokv.sql.plan;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.RowChoice;
+import io.nokv.sql.typing.Coercions;
+import io.nokv.sql.typing.TypedCall;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.calcite.plan.RelOptCluster;
+import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.prepare.CalciteCatalogReader;
+import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelRoot;
+import org.apache.calcite.rel.core.RepeatUnion;
+import org.apache.calcite.rel.core.SetOp;
+import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.rex.RexBuilder;
@@ -23,9 +32,9 @@ import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.type.SqlTypeName;
+import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
-import org.apache.calcite.sql2rel.StandardConvertletTable;
 import org.apache.calcite.tools.RelBuilderFactory;
 
 /**
@@ -44,7 +53,7 @@ final class TimedConverter extends SqlToRelConverter {
             RelBuilderFactory builders, Runnable deadline) {
         super((_, _, _, _) -> {
             throw SqlState.NOT_SUPPORTED.failure("views are not supported");
-        }, validator, catalog, cluster, StandardConvertletTable.INSTANCE, CONFIG.withRelBuilderFactory(builders));
+        }, validator, catalog, cluster, TypedCall.CONVERTLETS, CONFIG.withRelBuilderFactory(builders));
         this.deadline = deadline;
     }
 
@@ -52,6 +61,32 @@ final class TimedConverter extends SqlToRelConverter {
     protected RelRoot convertQueryRecursive(SqlNode query, boolean top, RelDataType targetRowType) {
         deadline.run();
         return super.convertQueryRecursive(query, top, targetRowType);
+    }
+
+    /** Converts the columns of each input to the common type, which Calcite leaves to the executor. */
+    @Override
+    protected RelNode convertSetOp(SqlCall call) {
+        RelNode operation = super.convertSetOp(call);
+        if (operation instanceof RepeatUnion recursion) {
+            WorkTables.requireSeedTypes(recursion);
+        }
+        if (!(operation instanceof SetOp)) {
+            return operation;
+        }
+        List<RelDataType> common = RelOptUtil.getFieldTypeList(operation.getRowType());
+        return operation.copy(operation.getTraitSet(), operation.getInputs().stream().map(input -> {
+            List<RexNode> columns = new ArrayList<>();
+            for (int i = 0; i < common.size(); i++) {
+                RexNode column = rexBuilder.makeInputRef(input, i);
+                columns.add(
+                        SqlTypeUtil.isIntType(common.get(i)) || column.getType().getSqlTypeName() == SqlTypeName.NULL
+                                ? column
+                                : Coercions.coerce(rexBuilder, column, common.get(i)));
+            }
+            return RexUtil.isIdentity(columns, input.getRowType())
+                    ? input
+                    : LogicalProject.create(input, List.of(), columns, input.getRowType().getFieldNames(), Set.of());
+        }).toList());
     }
 
     /** Of FETCH and OFFSET among others. */

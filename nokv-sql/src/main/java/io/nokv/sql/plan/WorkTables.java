@@ -1,6 +1,7 @@
 package io.nokv.sql.plan;
 
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.NamedType;
 import java.util.HashSet;
 import java.util.Set;
 import org.apache.calcite.rel.RelHomogeneousShuttle;
@@ -30,6 +31,18 @@ final class WorkTables {
 
     static String name(RepeatUnion recursion) {
         return Util.last(recursion.getTransientTable().getQualifiedName());
+    }
+
+    /** Fails with 42804 if the step widens a column, because the step was typed with the first part's types. */
+    static void requireSeedTypes(RepeatUnion recursion) {
+        for (RelDataTypeField field : recursion.getSeedRel().getRowType().getFieldList()) {
+            RelDataType overall = recursion.getRowType().getFieldList().get(field.getIndex()).getType();
+            if (NamedType.idOf(field.getType()) != NamedType.idOf(overall) && !SqlTypeUtil.inCharFamily(overall)) {
+                throw SqlState.DATATYPE_MISMATCH
+                        .failure(
+                                "a column of a recursive query has another type in its first part than overall; CAST it there");
+            }
+        }
     }
 
     /** A text that each round computes would be cut off at the length that it has in the first part. */

@@ -23,6 +23,21 @@ public record Interval(int months, int days, long micros) implements Datum, Comp
         return new Interval((int) months, (int) days, micros);
     }
 
+    /** Returns the length of one unit. */
+    public static Interval of(TimeField unit) {
+        return of(unit.months(), unit.micros() / DAY, unit.micros() % DAY);
+    }
+
+    /** Drops the fields below a unit. */
+    public Interval truncate(TimeField unit) {
+        if (unit == TimeField.WEEK) {
+            throw SqlState.NOT_SUPPORTED.failure("an interval cannot be truncated to weeks");
+        }
+        return unit.months() > 0
+                ? new Interval(months - months % unit.months(), 0, 0)
+                : new Interval(months, days, unit == TimeField.DAY ? 0 : micros - micros % unit.micros());
+    }
+
     public static SqlFailure outOfRange() {
         return SqlState.DATETIME_OVERFLOW.failure("interval out of range");
     }

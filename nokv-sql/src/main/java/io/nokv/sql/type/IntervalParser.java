@@ -188,7 +188,7 @@ public final class IntervalParser {
                 days = Math.addExact(days, Math.multiplyExact(whole, length));
                 addDays(fraction * length);
             }
-            case YEAR, DECADE, CENTURY, MILLENNIUM -> months = Math.addExact(
+            case QUARTER, YEAR, DECADE, CENTURY, MILLENNIUM -> months = Math.addExact(
                     months + (long) Math.rint(fraction * unit.months()), Math.multiplyExact(whole, unit.months()));
             default -> {
                 micros = Math.addExact(micros, Math.multiplyExact(whole, unit.micros()));

@@ -29,7 +29,9 @@ public final class NamedType extends AbstractSqlType {
         /** An INTERVAL that is returned as its months. */
         MONTHS,
         /** An INTERVAL that is returned as text. */
-        TEXT
+        TEXT,
+        /** A CHAR(n) in either dialect. Comparisons ignore its trailing blanks. */
+        PADDED
     }
 
     private record Family(Column.Type id) implements RelDataTypeFamily {}

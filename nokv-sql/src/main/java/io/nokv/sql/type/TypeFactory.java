@@ -9,6 +9,7 @@ import org.apache.calcite.rel.type.RelDataTypeSystem;
 import org.apache.calcite.sql.SqlCollation;
 import org.apache.calcite.sql.type.SqlTypeMappingRule;
 import org.apache.calcite.sql.type.SqlTypeName;
+import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.jspecify.annotations.Nullable;
 
 /** The type factory of one dialect's planner. It extends Calcite's rules to {@link NamedType}s. */
@@ -45,7 +46,7 @@ public final class TypeFactory extends JavaTypeFactoryImpl {
 
     @Override
     public @Nullable RelDataType leastRestrictive(List<RelDataType> types, SqlTypeMappingRule rule) {
-        if (types.stream().noneMatch(type -> type instanceof NamedType)) {
+        if (types.stream().noneMatch(type -> type instanceof NamedType || SqlTypeUtil.isDecimal(type))) {
             return super.leastRestrictive(types, rule);
         }
         List<RelDataType> known = types.stream().filter(type -> type.getSqlTypeName() != SqlTypeName.NULL)
@@ -59,6 +60,23 @@ public final class TypeFactory extends JavaTypeFactoryImpl {
     private @Nullable RelDataType common(List<RelDataType> types, SqlTypeMappingRule rule) {
         if (types.stream().allMatch(type -> NamedType.idOf(type) == Column.Type.INTERVAL)) {
             return NamedType.of(this, Column.Type.INTERVAL);
+        }
+        List<Column.@Nullable Type> ids = types.stream().map(NamedType::idOf).toList();
+        if (types.stream().allMatch(SqlTypeUtil::isNumeric)) {
+            // A NUMERIC without a precision keeps the scale of each value.
+            for (Column.Type id : List.of(Column.Type.DOUBLE, Column.Type.REAL, Column.Type.DECIMAL)) {
+                if (ids.contains(id)) {
+                    return NamedType.of(this, id);
+                }
+            }
+            if (types.stream().anyMatch(type -> NamedType.variantOf(type) == NamedType.Variant.EXACT)) {
+                return NamedType.of(this, Column.Type.BIGINT, NamedType.Variant.EXACT);
+            }
+        }
+        if (ids.stream().allMatch(
+                id -> id == Column.Type.DATE || id == Column.Type.LOCAL_TIMESTAMP || id == Column.Type.TIMESTAMP)) {
+            return NamedType.of(this,
+                    ids.contains(Column.Type.TIMESTAMP) ? Column.Type.TIMESTAMP : Column.Type.LOCAL_TIMESTAMP);
         }
         if (types.stream().anyMatch(type -> type.getSqlTypeName() == SqlTypeName.OTHER)) {
             return null;

@@ -1,0 +1,97 @@
+package io.nokv.sql.function;
+
+import static io.nokv.sql.api.Column.Type.BIGINT;
+import static io.nokv.sql.api.Column.Type.DECIMAL;
+import static io.nokv.sql.api.Column.Type.DOUBLE;
+import static io.nokv.sql.api.Column.Type.INTERVAL;
+
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.NamedType;
+import java.util.List;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.sql.SqlAggFunction;
+import org.apache.calcite.sql.SqlCallBinding;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlOperandCountRange;
+import org.apache.calcite.sql.SqlOperator;
+import org.apache.calcite.sql.SqlOperatorBinding;
+import org.apache.calcite.sql.fun.SqlBasicAggFunction;
+import org.apache.calcite.sql.type.OperandTypes;
+import org.apache.calcite.sql.type.SqlOperandCountRanges;
+import org.apache.calcite.sql.type.SqlOperandTypeChecker;
+import org.apache.calcite.sql.type.SqlTypeUtil;
+
+/** The aggregates whose result types follow PostgreSQL's rules: sums, averages and variances. */
+public final class Aggregates {
+    private static final SqlOperandTypeChecker NUMBER_OR_INTERVAL = new SqlOperandTypeChecker() {
+        @Override
+        public SqlOperandCountRange getOperandCountRange() {
+            return SqlOperandCountRanges.of(1);
+        }
+
+        @Override
+        public String getAllowedSignatures(SqlOperator operator, String name) {
+            return name + "(<NUMERIC or INTERVAL>)";
+        }
+
+        @Override
+        public boolean checkOperandTypes(SqlCallBinding binding, boolean throwOnFailure) {
+            return NamedType.idOf(binding.getOperandType(0)) == INTERVAL
+                    || OperandTypes.NUMERIC.checkOperandTypes(binding, throwOnFailure);
+        }
+    };
+
+    private static final List<SqlAggFunction> ALL = List.of(
+            SqlBasicAggFunction.create("SUM", SqlKind.SUM, binding -> orNull(binding, sum(binding)),
+                    NUMBER_OR_INTERVAL),
+            SqlBasicAggFunction.create("AVG", SqlKind.AVG, binding -> orNull(binding, mean(binding)),
+                    NUMBER_OR_INTERVAL),
+            spread("STDDEV", SqlKind.STDDEV_SAMP), spread("STDDEV_SAMP", SqlKind.STDDEV_SAMP),
+            spread("STDDEV_POP", SqlKind.STDDEV_POP),
+            spread("VARIANCE", SqlKind.VAR_SAMP), spread("VAR_SAMP", SqlKind.VAR_SAMP),
+            spread("VAR_POP", SqlKind.VAR_POP));
+
+    private Aggregates() {}
+
+    public static List<SqlAggFunction> all() {
+        return ALL;
+    }
+
+    private static SqlAggFunction spread(String name, SqlKind kind) {
+        return SqlBasicAggFunction.create(name, kind,
+                binding -> binding.getTypeFactory().createTypeWithNullability(mean(binding), true),
+                OperandTypes.NUMERIC);
+    }
+
+    private static RelDataType orNull(SqlOperatorBinding binding, RelDataType type) {
+        return binding.getTypeFactory().createTypeWithNullability(type,
+                binding.getOperandType(0).isNullable() || binding.hasEmptyGroup() || binding.hasFilter());
+    }
+
+    private static RelDataType sum(SqlOperatorBinding binding) {
+        RelDataTypeFactory types = binding.getTypeFactory();
+        RelDataType operand = binding.getOperandType(0);
+        return switch (DataTypes.of(operand).id()) {
+            case SMALLINT, INTEGER -> NamedType.of(types, BIGINT);
+            case BIGINT,
+                    OID ->
+                Dialect.of(types) == Dialect.NOKV
+                        ? NamedType.of(types, BIGINT, NamedType.Variant.EXACT)
+                        : NamedType.of(types, DECIMAL);
+            case REAL, DOUBLE, INTERVAL -> operand;
+            default -> NamedType.of(types, DECIMAL);
+        };
+    }
+
+    private static RelDataType mean(SqlOperatorBinding binding) {
+        RelDataTypeFactory types = binding.getTypeFactory();
+        RelDataType operand = binding.getOperandType(0);
+        if (NamedType.idOf(operand) == INTERVAL) {
+            return operand;
+        }
+        return NamedType.of(types,
+                Dialect.of(types) == Dialect.NOKV || SqlTypeUtil.isApproximateNumeric(operand) ? DOUBLE : DECIMAL);
+    }
+}

@@ -1,0 +1,171 @@
+package io.nokv.sql.typing;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.TimeField;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlFunction;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlIntervalLiteral;
+import org.apache.calcite.sql.SqlIntervalQualifier;
+import org.apache.calcite.sql.SqlJdbcFunctionCall;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlLiteral;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlNumericLiteral;
+import org.apache.calcite.sql.SqlSnapshot;
+import org.apache.calcite.sql.fun.SqlCase;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.fun.SqlTrimFunction;
+import org.apache.calcite.sql.parser.SqlParserPos;
+import org.apache.calcite.sql.util.SqlShuttle;
+import org.jspecify.annotations.Nullable;
+
+/** The pass that replaces the calls of a {@link FunctionTable} with {@link TypedCall}s, and special syntax with plain operands. */
+final class CallRewriter extends SqlShuttle {
+    /** The symbols and functions for names that Calcite's parser uses. */
+    private static final Map<String, String> NAMES = Map.of("POSIX REGEX CASE SENSITIVE", "~",
+            "POSIX REGEX CASE INSENSITIVE", "~*", "NEGATED POSIX REGEX CASE SENSITIVE", "!~",
+            "NEGATED POSIX REGEX CASE INSENSITIVE", "!~*", "TRANSLATE3", "TRANSLATE", "!=", "<>");
+
+    private final FunctionTable table;
+
+    CallRewriter(FunctionTable table) {
+        this.table = table;
+    }
+
+    @Override
+    public @Nullable SqlNode visit(SqlCall written) {
+        if (written.getOperator() instanceof SqlJdbcFunctionCall escape) {
+            SqlCall function = lookUp(escape, written);
+            return function == null ? written : visit(function);
+        }
+        if (written.getKind() == SqlKind.CAST && written.operand(0) instanceof SqlCall difference
+                && difference.getOperator().equals(SqlStdOperatorTable.MINUS_DATE)
+                && Coercions.isNumber(CastTarget.of(written.<SqlNode>operand(1), table.dialect()).id())) {
+            return visit(SqlStdOperatorTable.CAST.createCall(written.getParserPosition(), units(difference),
+                    written.operand(1)));
+        }
+        SqlCall call = (SqlCall) Objects.requireNonNull(super.visit(written));
+        if (call.getOperator() instanceof TypedCall || call.getFunctionQuantifier() != null) {
+            return call;
+        }
+        SqlParserPos pos = call.getParserPosition();
+        List<SqlNode> operands = call.getOperandList();
+        String name = call.getOperator().getName().toUpperCase(Locale.ROOT);
+        return switch (call.getKind()) {
+            case CAST, INTERVAL -> operands.size() == 2
+                    ? TypedCall.cast(operands.get(0), CastTarget.of(operands.get(1), table.dialect()), pos)
+                    : call;
+            case CASE -> choice((SqlCase) call);
+            case IN, NOT_IN -> operands.get(1) instanceof SqlNodeList list && !isRow(operands.get(0)) && !list.isEmpty()
+                    ? typed(name, pos, Stream.concat(Stream.of(operands.get(0)), list.stream()).toList())
+                    : call;
+            case TRIM -> typed(switch (((SqlLiteral) operands.get(0)).getValueAs(SqlTrimFunction.Flag.class)) {
+                case BOTH -> "BTRIM";
+                case LEADING -> "LTRIM";
+                case TRAILING -> "RTRIM";
+            }, pos, List.of(operands.get(2), operands.get(1)));
+            case SNAPSHOT ->
+                new SqlSnapshot(pos, operands.get(0), TypedCall.cast(operands.get(1), Column.Type.TIMESTAMP));
+            default ->
+                call.getOperator().equals(SqlStdOperatorTable.MINUS_DATE) ? difference(call) : function(name, call);
+        };
+    }
+
+    /** Returns the call that a JDBC escape stands for, or null if Calcite must report that there is none. */
+    private static @Nullable SqlCall lookUp(SqlJdbcFunctionCall escape, SqlCall call) {
+        try {
+            escape.createCall(call.getParserPosition(), call.getOperandList());
+            return escape.getLookupCall();
+        } catch (NullPointerException | IndexOutOfBoundsException | AssertionError _) {
+            // Calcite has no other way to tell that the name or the number of operands is wrong.
+            return null;
+        }
+    }
+
+    private SqlNode function(String written, SqlCall call) {
+        String name = NAMES.getOrDefault(written, written);
+        SqlIdentifier identifier = call.getOperator() instanceof SqlFunction function
+                ? function.getSqlIdentifier()
+                : null;
+        boolean comparesRows = !(call.getOperator() instanceof SqlFunction)
+                && call.getOperandList().stream().anyMatch(CallRewriter::isRow);
+        if (table.find(name) == null || comparesRows || (identifier != null && !identifier.isSimple())) {
+            return call;
+        }
+        return typed(name, call.getParserPosition(), call.getOperandList().stream().map(CallRewriter::plain).toList());
+    }
+
+    private static boolean isRow(@Nullable SqlNode operand) {
+        return operand != null && operand.getKind() == SqlKind.ROW;
+    }
+
+    /** Replaces a unit of time with its name. */
+    private static SqlNode plain(SqlNode operand) {
+        return operand instanceof SqlIntervalQualifier unit
+                ? SqlLiteral.createCharString(unitName(unit), operand.getParserPosition())
+                : operand;
+    }
+
+    static String unitName(SqlIntervalQualifier unit) {
+        String name = unit.timeFrameName == null ? unit.getStartUnit().name() : unit.timeFrameName;
+        return name.toUpperCase(Locale.ROOT).replace("SQL_TSI_", "").replace("FRAC_SECOND", "NANOSECOND");
+    }
+
+    private SqlCall typed(String name, SqlParserPos pos, List<SqlNode> operands) {
+        return new TypedCall(name, Objects.requireNonNull(table.find(name))).createCall(pos, operands);
+    }
+
+    private SqlNode choice(SqlCase choice) {
+        List<SqlNode> operands = new ArrayList<>();
+        for (int i = 0; i < choice.getWhenOperands().size(); i++) {
+            operands.add(choice.getWhenOperands().get(i));
+            operands.add(choice.getThenOperands().get(i));
+        }
+        operands.add(Objects.requireNonNullElse(choice.getElseOperand(), SqlLiteral.createNull(SqlParserPos.ZERO)));
+        return typed("CASE", choice.getParserPosition(), operands);
+    }
+
+    /** Rewrites the standard's {@code (a - b) DAY}. With a unit of months it counts whole months. */
+    private SqlNode difference(SqlCall call) {
+        SqlParserPos pos = call.getParserPosition();
+        if (call.<SqlIntervalQualifier>operand(2).isYearMonth()) {
+            SqlNode months = typed("TIMESTAMPDIFF", pos,
+                    List.of(SqlLiteral.createCharString("month", pos), call.operand(1), call.operand(0)));
+            return TypedCall.cast(months,
+                    new CastTarget(Column.Type.INTERVAL, -1, 0, false, List.of(TimeField.MONTH, TimeField.MONTH)), pos);
+        }
+        return typed("-", pos, List.of(TypedCall.cast(call.operand(0), Column.Type.TIMESTAMP), call.operand(1)));
+    }
+
+    /** Returns the number of whole units in {@code (a - b) DAY}. */
+    private static SqlNode units(SqlCall difference) {
+        return SqlStdOperatorTable.TIMESTAMP_DIFF.createCall(difference.getParserPosition(), difference.operand(2),
+                difference.operand(1), difference.operand(0));
+    }
+
+    @Override
+    public @Nullable SqlNode visit(SqlLiteral literal) {
+        SqlParserPos pos = literal.getParserPosition();
+        if (literal instanceof SqlIntervalLiteral) {
+            SqlIntervalLiteral.IntervalValue value = literal.getValueAs(SqlIntervalLiteral.IntervalValue.class);
+            SqlNode cast = TypedCall.cast(SqlLiteral.createCharString(value.getIntervalLiteral(), pos),
+                    CastTarget.of(value.getIntervalQualifier(), table.dialect()), pos);
+            return value.getSign() < 0 ? typed("-", pos, List.of(cast)) : cast;
+        }
+        if (literal instanceof SqlNumericLiteral number && !number.isExact() && table.dialect() == Dialect.POSTGRESQL) {
+            return TypedCall.cast(SqlLiteral.createCharString(number.getValueAs(BigDecimal.class).toString(), pos),
+                    Column.Type.DECIMAL);
+        }
+        return literal;
+    }
+}

@@ -1,0 +1,157 @@
+package io.nokv.sql.typing;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.expr.Arithmetic;
+import io.nokv.sql.expr.Casts;
+import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.expr.Literals;
+import io.nokv.sql.expr.Values;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.NamedType;
+import java.time.ZoneOffset;
+import java.util.List;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.rex.RexBuilder;
+import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.sql.type.SqlTypeName;
+import org.apache.calcite.sql.type.SqlTypeUtil;
+
+/** The conversions between types: which are implicit, which are allowed at all, and their expressions. */
+public final class Coercions {
+    /** In each list a type converts implicitly to the later ones. */
+    private static final List<Column.Type> NUMBERS = List.of(Column.Type.SMALLINT, Column.Type.INTEGER,
+            Column.Type.BIGINT, Column.Type.DECIMAL, Column.Type.REAL, Column.Type.DOUBLE);
+    private static final List<Column.Type> TIMES = List.of(Column.Type.DATE, Column.Type.LOCAL_TIMESTAMP,
+            Column.Type.TIMESTAMP);
+
+    private Coercions() {}
+
+    /** Maps the types of PostgreSQL's catalog to the types whose functions they use. */
+    public static Column.Type baseOf(Column.Type id) {
+        return switch (id) {
+            case TEXT, NAME, CHAR -> Column.Type.VARCHAR;
+            case OID -> Column.Type.BIGINT;
+            default -> id.element() == null ? id : baseOf(id.element()).array();
+        };
+    }
+
+    public static boolean isImplicit(Column.Type from, Column.Type to) {
+        if (from.element() != null && to.element() != null) {
+            return isImplicit(from.element(), to.element());
+        }
+        return from == to || from == Column.Type.NULL || precedes(NUMBERS, from, to) || precedes(TIMES, from, to)
+                || (from == Column.Type.TIME && to == Column.Type.INTERVAL);
+    }
+
+    private static boolean precedes(List<Column.Type> chain, Column.Type from, Column.Type to) {
+        return chain.contains(from) && chain.indexOf(from) < chain.indexOf(to);
+    }
+
+    public static boolean isNumber(Column.Type id) {
+        return NUMBERS.contains(id);
+    }
+
+    /** Returns whether CAST converts between two base types. */
+    static boolean isExplicit(Column.Type from, Column.Type to) {
+        if (from == Column.Type.VARCHAR || to == Column.Type.VARCHAR || isImplicit(from, to)) {
+            return true;
+        }
+        if (from.element() != null || to.element() != null) {
+            return from.element() != null && to.element() != null && isExplicit(from.element(), to.element());
+        }
+        return switch (from) {
+            case BOOLEAN -> isNumber(to);
+            case TIMESTAMP -> TIMES.contains(to) || to == Column.Type.TIME || isNumber(to);
+            case LOCAL_TIMESTAMP -> to == Column.Type.DATE || to == Column.Type.TIME;
+            case INTERVAL -> to == Column.Type.TIME;
+            case JSON -> to == Column.Type.JSONB;
+            case JSONB -> to == Column.Type.JSON || to == Column.Type.BOOLEAN || isNumber(to);
+            default -> isNumber(from) && (isNumber(to) || to == Column.Type.BOOLEAN || to == Column.Type.TIMESTAMP);
+        };
+    }
+
+    /** Returns a letter that is equal for the types of one of PostgreSQL's categories. */
+    static char category(Column.Type id) {
+        if (isNumber(id)) {
+            return 'N';
+        }
+        return switch (id) {
+            case VARCHAR -> 'S';
+            case BOOLEAN -> 'B';
+            case DATE, TIME, LOCAL_TIMESTAMP, TIMESTAMP -> 'D';
+            case INTERVAL -> 'T';
+            default -> id.element() == null ? 'U' : 'A';
+        };
+    }
+
+    /** Returns whether overload resolution prefers this type within its category. */
+    static boolean isPreferred(Column.Type id) {
+        return switch (id) {
+            case DOUBLE, VARCHAR, BOOLEAN, TIMESTAMP, INTERVAL -> true;
+            default -> false;
+        };
+    }
+
+    /** Converts an argument, unless it already has values of the type. */
+    public static RexNode coerce(RexBuilder rex, RexNode value, RelDataType to) {
+        Column.Type id = NamedType.idOf(value.getType());
+        Column.Type target = NamedType.idOf(to);
+        if (id == null || target == null) {
+            return value;
+        }
+        if (SqlTypeUtil.isIntType(to) && SqlTypeUtil.isNumeric(value.getType())
+                && !SqlTypeUtil.isIntType(value.getType())) {
+            // Only CAST rounds.
+            return Computed.strict("WHOLE", number -> Arithmetic.fit(to, Values.whole(number[0]))).build(rex,
+                    rex.getTypeFactory().createTypeWithNullability(to, value.getType().isNullable()), List.of(value));
+        }
+        return baseOf(id) == baseOf(target) && !dropsPadding(rex, value.getType(), to) ? value : cast(rex, value, to);
+    }
+
+    private static boolean dropsPadding(RexBuilder rex, RelDataType from, RelDataType to) {
+        return NamedType.variantOf(from) == NamedType.Variant.PADDED
+                && NamedType.variantOf(to) != NamedType.Variant.PADDED
+                && Dialect.of(rex.getTypeFactory()) == Dialect.POSTGRESQL;
+    }
+
+    /** Converts a value to exactly this type, but keeps its nullability. */
+    public static RexNode cast(RexBuilder rex, RexNode value, RelDataType to) {
+        RelDataTypeFactory types = rex.getTypeFactory();
+        RelDataType from = value.getType();
+        RelDataType target = types.createTypeWithNullability(to, from.isNullable());
+        if (from.equals(target)) {
+            return value;
+        }
+        if (from.getSqlTypeName() == SqlTypeName.NULL || RexLiteral.isNullLiteral(value)) {
+            return rex.makeNullLiteral(target);
+        }
+        Casts.Cast cast = Casts.of(from, target, Dialect.of(types));
+        if (value instanceof RexLiteral literal && !Casts.usesZone(from, target)) {
+            RexNode converted = Literals.of(rex, cast.of(ExprCompiler.value(literal), ZoneOffset.UTC), target);
+            if (converted != null) {
+                return converted;
+            }
+        }
+        if (isSafeForCalcite(value, target) && !dropsPadding(rex, from, target)) {
+            return rex.makeAbstractCast(target, value, false);
+        }
+        return rex.makeCall(target, new Computed("CAST", false, (call, operands) -> Casts
+                .compile(call.getOperands().getFirst(), operands.getFirst(), target, Dialect.of(types))),
+                List.of(value));
+    }
+
+    /** Calcite removes and merges its own casts by rules that hold only for these. */
+    private static boolean isSafeForCalcite(RexNode value, RelDataType to) {
+        RelDataType from = value.getType();
+        if (SqlTypeUtil.inCharFamily(from)) {
+            return to.getSqlTypeName() == SqlTypeName.TIMESTAMP
+                    ? value instanceof RexLiteral
+                    : to.getSqlTypeName() == SqlTypeName.VARCHAR && to.getPrecision() < 0;
+        }
+        return (SqlTypeUtil.isIntType(from) && SqlTypeUtil.isIntType(to))
+                || (Casts.isInstant(from) && Casts.isInstant(to))
+                || (SqlTypeUtil.isBinary(from) && SqlTypeUtil.isBinary(to));
+    }
+}

@@ -1,0 +1,180 @@
+package io.nokv.sql.typing;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.Texts;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.NamedType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rex.RexBuilder;
+import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
+import org.apache.calcite.sql.SqlDynamicParam;
+import org.apache.calcite.sql.SqlFunction;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlOperator;
+import org.apache.calcite.sql.fun.SqlLibraryOperators;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.type.SqlTypeUtil;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for comparisons, BETWEEN, IN with a list, and LIKE. They produce Calcite's operators, from which the planner derives key ranges. */
+public final class ComparisonRules {
+    /** Returns its operand, and hides it from Calcite's simplification, which orders text by UTF-16 units. */
+    public static final SqlFunction OPAQUE_TEXT = new Computed("NOKV_TEXT", true, (_, operands) -> operands.getFirst());
+
+    private static final Resolution.Builder TRIM_PADDING = Computed.strict("RTRIM",
+            arguments -> Texts.trim((String) arguments[0], " ", false, true));
+
+    private ComparisonRules() {}
+
+    static void register(FunctionTable table) {
+        for (SqlOperator operator : List.of(SqlStdOperatorTable.EQUALS, SqlStdOperatorTable.NOT_EQUALS,
+                SqlStdOperatorTable.LESS_THAN, SqlStdOperatorTable.LESS_THAN_OR_EQUAL, SqlStdOperatorTable.GREATER_THAN,
+                SqlStdOperatorTable.GREATER_THAN_OR_EQUAL)) {
+            table.add(operator.getName(), comparing(false, false, (rex, _, values) -> rex.makeCall(operator, values)));
+        }
+        for (boolean negated : new boolean[]{false, true}) {
+            String not = negated ? "NOT " : "";
+            table.add("IS " + not + "DISTINCT FROM", comparing(true, false,
+                    (rex, _, values) -> RelOptUtil.isDistinctFrom(rex, values.get(0), values.get(1), negated)));
+            table.add(not + "IN", comparing(false, true, negated(negated, ComparisonRules::in)));
+            table.add(not + "BETWEEN ASYMMETRIC", comparing(false, false,
+                    negated(negated, (rex, _, values) -> between(rex, values.get(0), values.get(1), values.get(2)))));
+            table.add(not + "BETWEEN SYMMETRIC", comparing(false, false,
+                    negated(negated, (rex, _, values) -> rex.makeCall(SqlStdOperatorTable.OR,
+                            between(rex, values.get(0), values.get(1), values.get(2)),
+                            between(rex, values.get(0), values.get(2), values.get(1))))));
+            table.add(not + "LIKE", like(negated(negated, matching(SqlStdOperatorTable.LIKE))));
+            table.add(not + "ILIKE", like(negated(negated, matching(SqlLibraryOperators.ILIKE))));
+        }
+    }
+
+    private static Resolution.Builder negated(boolean negated, Resolution.Builder builder) {
+        return negated
+                ? (rex, type, values) -> rex.makeCall(SqlStdOperatorTable.NOT, builder.build(rex, type, values))
+                : builder;
+    }
+
+    /**
+     * Returns a rule that converts all operands to one type.
+     *
+     * @param list whether the operands after the first are a list, which PostgreSQL may convert to REAL
+     */
+    private static Rule comparing(boolean neverNull, boolean list, Resolution.Builder builder) {
+        return (resolver, operands) -> {
+            List<RelDataType> types = operandTypes(resolver, operands, list && operands.size() > 2);
+            return types == null
+                    ? null
+                    : new Resolution(types, resolver.nullable(resolver.type(Column.Type.BOOLEAN),
+                            !neverNull && Operand.anyNullable(operands)),
+                            (rex, type, values) -> builder.build(rex, type, comparable(rex, values)));
+        };
+    }
+
+    /**
+     * Returns the types in which operands are compared, or null if they cannot be. Exact numbers keep their types, because the executor compares
+     * them directly and a cast would hide a key column.
+     */
+    public static @Nullable List<RelDataType> operandTypes(Resolver resolver, List<Operand> operands,
+            boolean mayBeReal) {
+        RelDataType common = resolver.comparisonType(operands);
+        if (common == null) {
+            return null;
+        }
+        boolean toDouble = NamedType.idOf(common) == Column.Type.REAL && !mayBeReal
+                && operands.stream().anyMatch(operand -> !operand.isUnknown() && operand.id() != Column.Type.REAL);
+        RelDataType target = toDouble ? resolver.type(Column.Type.DOUBLE) : common;
+        boolean onlyParametersInexact = operands.stream().allMatch(operand -> operand.node() instanceof SqlDynamicParam
+                || (operand.isWhole() && operand.node() instanceof SqlIdentifier));
+        boolean direct = SqlTypeUtil.isExactNumeric(target) || (SqlTypeUtil.isNumeric(target) && onlyParametersInexact);
+        RelDataType plain = NamedType.variantOf(target) == NamedType.Variant.PADDED
+                ? target
+                : resolver.type(new Operand(target, operands.getFirst().node()).id());
+        return operands.stream().map(operand -> {
+            if (operand.isUnknown()) {
+                return NamedType.idOf(target) == Column.Type.OID ? target : plain;
+            }
+            return direct && SqlTypeUtil.isNumeric(resolver.typeOf(operand)) ? resolver.typeOf(operand) : plain;
+        }).toList();
+    }
+
+    /** Removes the padding of CHAR(n), and hides the literals that Calcite would order differently. */
+    public static List<RexNode> comparable(RexBuilder rex, List<RexNode> values) {
+        boolean padded = values.stream()
+                .anyMatch(value -> NamedType.variantOf(value.getType()) == NamedType.Variant.PADDED);
+        return values.stream().map(value -> {
+            if (padded && (value instanceof RexLiteral
+                    || NamedType.variantOf(value.getType()) == NamedType.Variant.PADDED)) {
+                return TRIM_PADDING.build(rex, value.getType(), List.of(value));
+            }
+            String text = text(value);
+            return text != null && text.chars().anyMatch(c -> c == '\\' || c >= Character.MIN_SURROGATE)
+                    ? opaque(rex, value)
+                    : value;
+        }).toList();
+    }
+
+    private static @Nullable String text(RexNode value) {
+        return value instanceof RexLiteral literal && SqlTypeUtil.inCharFamily(literal.getType())
+                ? literal.getValueAs(String.class)
+                : null;
+    }
+
+    private static RexNode opaque(RexBuilder rex, RexNode value) {
+        return rex.makeCall(value.getType(), OPAQUE_TEXT, List.of(value));
+    }
+
+    private static RexNode in(RexBuilder rex, RelDataType type, List<RexNode> values) {
+        return RexUtil.composeDisjunction(rex, values.stream().skip(1)
+                .map(value -> rex.makeCall(SqlStdOperatorTable.EQUALS, values.getFirst(), value)).toList());
+    }
+
+    private static RexNode between(RexBuilder rex, RexNode value, RexNode low, RexNode high) {
+        return rex.makeCall(SqlStdOperatorTable.AND,
+                rex.makeCall(SqlStdOperatorTable.GREATER_THAN_OR_EQUAL, value, low),
+                rex.makeCall(SqlStdOperatorTable.LESS_THAN_OR_EQUAL, value, high));
+    }
+
+    private static Rule like(Resolution.Builder builder) {
+        return (resolver, operands) -> {
+            if (!resolver.lenient()
+                    && !operands.stream()
+                            .allMatch(operand -> Coercions.isImplicit(operand.id(), Column.Type.VARCHAR))) {
+                return null;
+            }
+            List<RelDataType> types = new ArrayList<>(
+                    Collections.nCopies(operands.size(), resolver.type(Column.Type.VARCHAR)));
+            if (operands.getFirst().variant() == NamedType.Variant.PADDED) {
+                types.set(0, resolver.typeOf(operands.getFirst()));
+            }
+            return new Resolution(types,
+                    resolver.nullable(resolver.type(Column.Type.BOOLEAN), Operand.anyNullable(operands)), builder);
+        };
+    }
+
+    private static Resolution.Builder matching(SqlOperator operator) {
+        return (rex, type, values) -> {
+            RexNode pattern = values.get(1);
+            String written = text(pattern);
+            String escape = values.size() > 2
+                    ? text(values.get(2))
+                    : Dialect.of(rex.getTypeFactory()) == Dialect.POSTGRESQL ? "\\" : "";
+            if (escape != null && escape.codePointCount(0, escape.length()) > 1) {
+                throw SqlState.INVALID_ESCAPE.failure("ESCAPE takes one character, not '" + escape + "'");
+            }
+            if (escape != null && (escape.isEmpty() || (written != null && !written.contains(escape)))) {
+                return rex.makeCall(type, operator, List.of(values.get(0), pattern));
+            }
+            // Calcite merges runs of '%' without regard to an escape that is a wildcard or not yet known.
+            boolean safe = escape != null && !"%_".contains(escape) && written != null && !written.contains("%%");
+            return rex.makeCall(type, operator, List.of(values.get(0), safe ? pattern : opaque(rex, pattern),
+                    escape == null ? values.get(2) : rex.makeLiteral(escape)));
+        };
+    }
+}

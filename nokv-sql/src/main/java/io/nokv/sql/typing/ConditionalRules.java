@@ -1,0 +1,93 @@
+package io.nokv.sql.typing;
+
+import io.nokv.sql.api.Column;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.sql.SqlOperator;
+import org.apache.calcite.sql.fun.SqlLibraryOperators;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.jspecify.annotations.Nullable;
+
+/** The rules for CASE, COALESCE, NULLIF, GREATEST and LEAST. */
+final class ConditionalRules {
+    private ConditionalRules() {}
+
+    static void register(FunctionTable table) {
+        table.add("CASE", ConditionalRules::choice);
+        table.add("COALESCE", ofCommonType(SqlStdOperatorTable.COALESCE));
+        table.alias("COALESCE", "NVL");
+        table.add("GREATEST", ofCommonType(SqlLibraryOperators.GREATEST_PG));
+        table.add("LEAST", ofCommonType(SqlLibraryOperators.LEAST_PG));
+        table.add("NULLIF", ConditionalRules::nullIf);
+    }
+
+    /** The operands are pairs of a condition and a result, followed by the result of ELSE. */
+    private static @Nullable Resolution choice(Resolver resolver, List<Operand> operands) {
+        int count = operands.size();
+        List<Operand> results = IntStream.range(0, count).filter(i -> isResult(i, count)).mapToObj(operands::get)
+                .toList();
+        RelDataType common = resolver.commonType(results);
+        if (common == null || IntStream.range(0, count)
+                .anyMatch(
+                        i -> !isResult(i, count) && !Coercions.isImplicit(operands.get(i).id(), Column.Type.BOOLEAN))) {
+            return null;
+        }
+        RelDataType condition = resolver.type(Column.Type.BOOLEAN);
+        return new Resolution(IntStream.range(0, count).mapToObj(i -> isResult(i, count) ? common : condition).toList(),
+                resolver.nullable(common, Operand.anyNullable(results)),
+                (rex, type, values) -> rex.makeCall(type, SqlStdOperatorTable.CASE, IntStream.range(0, count)
+                        .mapToObj(i -> isResult(i, count) ? Coercions.cast(rex, values.get(i), type) : values.get(i))
+                        .toList()));
+    }
+
+    private static boolean isResult(int operand, int count) {
+        return operand % 2 == 1 || operand == count - 1;
+    }
+
+    /** Returns the rule of a function that selects one of its operands and ignores NULLs. */
+    private static Rule ofCommonType(SqlOperator operator) {
+        return (resolver, operands) -> {
+            RelDataType common = operands.isEmpty() ? null : resolver.commonType(operands);
+            if (common == null) {
+                return null;
+            }
+            return new Resolution(Collections.nCopies(operands.size(), common),
+                    resolver.nullable(common, operands.stream().allMatch(Operand::isNullable)), (rex, type, values) -> {
+                        List<RexNode> converted = values.stream().map(value -> Coercions.cast(rex, value, type))
+                                .toList();
+                        return converted.size() == 1 ? converted.getFirst() : rex.makeCall(type, operator, converted);
+                    });
+        };
+    }
+
+    private static @Nullable Resolution nullIf(Resolver resolver, List<Operand> operands) {
+        List<RelDataType> compared = operands.size() == 2
+                ? ComparisonRules.operandTypes(resolver, operands, false)
+                : null;
+        if (compared == null) {
+            return null;
+        }
+        Operand first = operands.getFirst();
+        Operand second = operands.getLast();
+        // The first operand is converted only where PostgreSQL has no operator for the two types.
+        boolean widened = first.isUnknown() || (Coercions.isNumber(first.id()) && first.id() != Column.Type.REAL
+                && !second.isUnknown() && !second.isWhole() && first.id() != second.id()
+                && Coercions.isImplicit(first.id(), second.id()));
+        RelDataType result = !widened
+                ? resolver.typeOf(first)
+                : first.isUnknown()
+                        ? compared.getFirst()
+                        : resolver.type(second.id() == Column.Type.DECIMAL ? Column.Type.DECIMAL : Column.Type.DOUBLE);
+        return new Resolution(List.of(result, compared.getLast()), resolver.nullable(result, true),
+                (rex, type, values) -> {
+                    RexNode equal = rex.makeCall(SqlStdOperatorTable.EQUALS, ComparisonRules.comparable(rex,
+                            List.of(Coercions.coerce(rex, values.get(0), widened ? result : compared.getFirst()),
+                                    values.get(1))));
+                    return rex.makeCall(type, SqlStdOperatorTable.CASE,
+                            List.of(equal, rex.makeNullLiteral(type), Coercions.cast(rex, values.get(0), type)));
+                });
+    }
+}

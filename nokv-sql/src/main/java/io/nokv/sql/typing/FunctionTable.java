@@ -1,0 +1,71 @@
+package io.nokv.sql.typing;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.type.Dialect;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The scalar functions and operators of one dialect, by upper-case name or symbol. It is filled once and then only read. */
+public final class FunctionTable {
+    private final Dialect dialect;
+    private final Map<String, Overloads> byName = new HashMap<>();
+
+    /** Creates a table with the comparisons and the conditional expressions, which apply to all types. */
+    public FunctionTable(Dialect dialect) {
+        this.dialect = dialect;
+        ComparisonRules.register(this);
+        ConditionalRules.register(this);
+    }
+
+    public Dialect dialect() {
+        return dialect;
+    }
+
+    /** Adds a function that is NULL if an argument is NULL, and may be NULL otherwise. */
+    public void add(String name, Column.Type result, List<Column.Type> parameters, Computed.Body body) {
+        add(name, Signature.of(result, parameters, Computed.strict(name, body)));
+    }
+
+    /** Adds a function that is NULL exactly if an argument is. */
+    public void addTotal(String name, Column.Type result, List<Column.Type> parameters, Computed.Body body) {
+        add(name, Signature.of(result, parameters, Computed.strict(name, body)).asTotal());
+    }
+
+    public void add(String name, Signature signature) {
+        overloads(name).add(signature);
+    }
+
+    /** Adds a rule. The rules of a name are tried in order, before its signatures. */
+    public void add(String name, Rule rule) {
+        overloads(name).add(rule);
+    }
+
+    /** Makes further names share the overloads of {@code name}. */
+    public void alias(String name, String... others) {
+        for (String other : others) {
+            byName.put(other, overloads(name));
+        }
+    }
+
+    private Overloads overloads(String name) {
+        return byName.computeIfAbsent(name.toUpperCase(Locale.ROOT), key -> new Overloads(isSymbol(key)));
+    }
+
+    /** Returns whether the name is that of an operator. */
+    public static boolean isSymbol(String name) {
+        return !Character.isLetter(name.charAt(0)) && name.charAt(0) != '_';
+    }
+
+    public @Nullable Rule find(String name) {
+        return byName.get(name.toUpperCase(Locale.ROOT));
+    }
+
+    public Set<String> names() {
+        return new TreeSet<>(byName.keySet());
+    }
+}

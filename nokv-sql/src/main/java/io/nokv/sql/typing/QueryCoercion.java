@@ -1,0 +1,96 @@
+package io.nokv.sql.typing;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.NamedType;
+import java.util.List;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlDynamicParam;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.type.SqlTypeName;
+import org.apache.calcite.sql.type.SqlTypeUtil;
+import org.apache.calcite.sql.validate.SqlValidator;
+import org.apache.calcite.sql.validate.SqlValidatorScope;
+import org.apache.calcite.sql.validate.implicit.TypeCoercionImpl;
+import org.jspecify.annotations.Nullable;
+
+/** The conversions that Calcite still inserts itself: in set operations, and in comparisons with a subquery. */
+final class QueryCoercion extends TypeCoercionImpl {
+    QueryCoercion(RelDataTypeFactory types, SqlValidator validator) {
+        super(types, validator);
+    }
+
+    @Override
+    public @Nullable RelDataType commonTypeForBinaryComparison(@Nullable RelDataType a, @Nullable RelDataType b) {
+        RelDataType common = common(a, b);
+        return common != null ? common : super.commonTypeForBinaryComparison(a, b);
+    }
+
+    @Override
+    public @Nullable RelDataType getWiderTypeForTwo(@Nullable RelDataType a, @Nullable RelDataType b, boolean toText) {
+        RelDataType common = common(a, b);
+        return common != null ? common : super.getWiderTypeForTwo(a, b, toText);
+    }
+
+    /** Returns the common type, or null to leave the choice to Calcite. */
+    private @Nullable RelDataType common(@Nullable RelDataType a, @Nullable RelDataType b) {
+        if (a == null || b == null || a.isStruct() || b.isStruct()) {
+            return null;
+        }
+        if (SqlTypeUtil.inCharFamily(a) != SqlTypeUtil.inCharFamily(b)) {
+            RelDataType other = SqlTypeUtil.inCharFamily(a) ? b : a;
+            return SqlTypeUtil.isBinary(other) || other.getSqlTypeName() == SqlTypeName.OTHER ? other : null;
+        }
+        return a instanceof NamedType || b instanceof NamedType || SqlTypeUtil.isDecimal(a) || SqlTypeUtil.isDecimal(b)
+                ? factory.leastRestrictive(List.of(a, b))
+                : null;
+    }
+
+    @Override
+    protected boolean coerceOperandType(@Nullable SqlValidatorScope scope, SqlCall call, int index, RelDataType type) {
+        if (!(type instanceof NamedType) || scope == null) {
+            return super.coerceOperandType(scope, call, index, type);
+        }
+        SqlNode cast = cast(scope, call.operand(index), type);
+        if (cast != null) {
+            call.setOperand(index, cast);
+        }
+        return cast != null;
+    }
+
+    @Override
+    protected boolean coerceColumnType(@Nullable SqlValidatorScope scope, SqlNodeList columns, int index,
+            RelDataType type) {
+        if (!(type instanceof NamedType) || scope == null || index >= columns.size()) {
+            return super.coerceColumnType(scope, columns, index, type);
+        }
+        if (columns.get(index) instanceof SqlCall named && named.getKind() == SqlKind.AS) {
+            return coerceOperandType(scope, named, 0, type);
+        }
+        SqlNode cast = cast(scope, columns.get(index), type);
+        if (cast != null) {
+            columns.set(index, cast);
+        }
+        return cast != null;
+    }
+
+    /** Returns a cast of the value, or null if the executor can compare it without one. */
+    private @Nullable SqlNode cast(SqlValidatorScope scope, SqlNode value, RelDataType to) {
+        if (value instanceof SqlDynamicParam || (value instanceof SqlIdentifier name && name.isStar())) {
+            return null;
+        }
+        RelDataType from = validator.deriveType(scope, value);
+        Column.Type target = DataTypes.of(to).id();
+        if (NamedType.idOf(from) == target || (SqlTypeUtil.isExactNumeric(from) && SqlTypeUtil.isExactNumeric(to))) {
+            return null;
+        }
+        SqlNode cast = TypedCall.cast(value, target);
+        validator.deriveType(scope, cast);
+        return cast;
+    }
+}

@@ -1,0 +1,98 @@
+package io.nokv.sql.typing;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.NamedType;
+import java.util.List;
+import java.util.Objects;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.sql.SqlUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The context of a {@link Rule}.
+ *
+ * @param lenient whether conversions that PostgreSQL requires to be explicit are allowed. A call is resolved leniently only after
+ *        PostgreSQL's rules have rejected it
+ */
+public record Resolver(RelDataTypeFactory types, boolean lenient) {
+    public Dialect dialect() {
+        return Dialect.of(types);
+    }
+
+    /** Returns the NOT NULL planner type without a length or precision. */
+    public RelDataType type(Column.Type id) {
+        return NamedType.standard(types, id);
+    }
+
+    /** Returns an operand's own type, or text if it is unknown. */
+    public RelDataType typeOf(Operand operand) {
+        return operand.isUnknown() ? type(Column.Type.VARCHAR) : Objects.requireNonNull(operand.type());
+    }
+
+    public RelDataType nullable(RelDataType type, boolean nullable) {
+        return types.createTypeWithNullability(type, nullable);
+    }
+
+    /** Returns the NOT NULL type that all operands convert to, as for the branches of CASE, or null if there is none. */
+    public @Nullable RelDataType commonType(List<Operand> operands) {
+        List<Operand> known = operands.stream().filter(operand -> !operand.isUnknown()).toList();
+        if (known.isEmpty()) {
+            return type(Column.Type.VARCHAR);
+        }
+        RelDataType first = nullable(typeOf(known.getFirst()), false);
+        boolean same = known.stream().allMatch(operand -> nullable(typeOf(operand), false).equals(first));
+        if (same && operands.stream().allMatch(operand -> !operand.isUnknown() || isNull(operand))) {
+            return first;
+        }
+        if (known.stream().allMatch(Operand::isWhole)
+                && known.stream().anyMatch(operand -> operand.variant() == NamedType.Variant.EXACT)
+                && operands.stream().allMatch(operand -> operand.text() == null)) {
+            return NamedType.of(types, Column.Type.BIGINT, NamedType.Variant.EXACT);
+        }
+        if (known.getFirst().variant() == NamedType.Variant.PADDED && same) {
+            return first;
+        }
+        Column.Type common = known.getFirst().id();
+        for (Operand operand : known) {
+            common = wider(common, operand.id());
+            if (common == null) {
+                return null;
+            }
+        }
+        return type(common);
+    }
+
+    private static boolean isNull(Operand operand) {
+        return operand.type() != null || SqlUtil.isNullLiteral(operand.node(), false);
+    }
+
+    private Column.@Nullable Type wider(Column.Type a, Column.Type b) {
+        if (Coercions.isImplicit(b, a)) {
+            return a;
+        }
+        if (Coercions.isImplicit(a, b)) {
+            return b;
+        }
+        return lenient && (a == Column.Type.VARCHAR || b == Column.Type.VARCHAR) ? Column.Type.VARCHAR : null;
+    }
+
+    /** Returns the type in which the operands are compared, or null if they cannot be. A lenient comparison parses text. */
+    public @Nullable RelDataType comparisonType(List<Operand> operands) {
+        RelDataType common = new Resolver(types, false).commonType(operands);
+        if (common == null && lenient) {
+            List<Operand> typed = operands.stream().filter(operand -> operand.id() != Column.Type.VARCHAR).toList();
+            boolean flags = typed.stream().anyMatch(operand -> operand.id() == Column.Type.BOOLEAN) && typed.stream()
+                    .allMatch(
+                            operand -> operand.isUnknown() || operand.isWhole() || operand.id() == Column.Type.BOOLEAN);
+            common = flags ? type(Column.Type.BOOLEAN) : commonType(typed);
+        }
+        if (common == null) {
+            return null;
+        }
+        Column.Type id = NamedType.idOf(common);
+        // json has no equality.
+        return id == Column.Type.JSON || id == Column.Type.JSON_ARRAY ? null : common;
+    }
+}

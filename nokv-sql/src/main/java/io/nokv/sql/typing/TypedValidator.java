@@ -1,0 +1,59 @@
+package io.nokv.sql.typing;
+
+import java.util.Objects;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlDynamicParam;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlOperatorTable;
+import org.apache.calcite.sql.validate.SqlValidator;
+import org.apache.calcite.sql.validate.SqlValidatorCatalogReader;
+import org.apache.calcite.sql.validate.SqlValidatorImpl;
+import org.apache.calcite.sql.validate.SqlValidatorScope;
+import org.jspecify.annotations.Nullable;
+
+/** A validator that types scalar calls by the rules of a {@link FunctionTable}. */
+public abstract class TypedValidator extends SqlValidatorImpl {
+    private final FunctionTable functions;
+
+    protected TypedValidator(SqlOperatorTable operators, SqlValidatorCatalogReader catalog, RelDataTypeFactory types,
+            SqlValidator.Config config, FunctionTable functions) {
+        super(operators, catalog, types, config.withTypeCoercionFactory(QueryCoercion::new));
+        this.functions = functions;
+    }
+
+    @Override
+    public SqlNode validate(SqlNode statement) {
+        return super.validate(Objects.requireNonNull(statement.accept(new CallRewriter(functions))));
+    }
+
+    /** Returns the type that the client declared for a parameter, or null if the type is to be inferred. */
+    protected @Nullable RelDataType declaredType(SqlDynamicParam parameter) {
+        return null;
+    }
+
+    @Override
+    protected void inferUnknownTypes(RelDataType inferred, SqlValidatorScope scope, SqlNode node) {
+        if (node instanceof SqlCall call && call.getOperator() instanceof TypedCall) {
+            deriveType(scope, node);
+        } else {
+            super.inferUnknownTypes(inferred, scope, node);
+        }
+    }
+
+    /** Types an operand as far as that is possible without its call. */
+    public Operand operand(SqlValidatorScope scope, SqlNode node) {
+        if (node instanceof SqlDynamicParam parameter) {
+            RelDataType type = getValidatedNodeTypeIfKnown(node);
+            type = type == null || type.equals(unknownType) ? declaredType(parameter) : type;
+            return new Operand(type == null ? null : typeFactory.createTypeWithNullability(type, true), node);
+        }
+        if (TypedCall.isUntypedLiteral(node)) {
+            deriveType(scope, node);
+            return new Operand(null, node);
+        }
+        inferUnknownTypes(unknownType, scope, node);
+        return new Operand(deriveType(scope, node), node);
+    }
+}
