@@ -113,12 +113,12 @@ class ExecutorView implements NamespaceView {
 
     @Override
     public final Entry lookupPath(String mount, byte[] path, boolean followLast) {
-        return call(() -> PathWalk.lookup(reads(mount), path, followLast));
+        return call(() -> PathWalk.lookup(reads(mount), sources.hints(), path, followLast));
     }
 
     @Override
     public final Entry lookupPath(String mount, byte[] path, boolean followLast, PathFilter filter) {
-        return call(() -> PathWalk.lookup(reads(mount), path, followLast, filter));
+        return call(() -> PathWalk.lookup(reads(mount), sources.hints(), path, followLast, filter));
     }
 
     @Override
@@ -219,7 +219,7 @@ class ExecutorView implements NamespaceView {
 
     @Override
     public final List<XattrIndex> indexes(String mount) {
-        return call(() -> XattrIndexes.list(reads(mount)));
+        return call(() -> XattrIndexes.list(sources.mounts(), reads(mount)));
     }
 
     @Override

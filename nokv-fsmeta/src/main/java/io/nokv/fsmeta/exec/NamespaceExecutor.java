@@ -46,6 +46,7 @@ import io.nokv.fsmeta.exec.auth.Authorities;
 import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.change.OtherStores;
 import io.nokv.fsmeta.exec.index.XattrIndexes;
+import io.nokv.fsmeta.exec.mount.LegacyConversion;
 import io.nokv.fsmeta.exec.mount.MountNames;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.mount.RegisteredMountNames;
@@ -55,10 +56,12 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PathWalk;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.read.TreeListing;
+import io.nokv.fsmeta.exec.request.AsynchronousChanges;
 import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.session.FileLocks;
 import io.nokv.fsmeta.exec.session.Sessions;
 import io.nokv.fsmeta.exec.snapshot.RestoreRequest;
+import io.nokv.fsmeta.exec.snapshot.Snapshots;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
 import io.nokv.fsmeta.exec.snapshot.TouchedInodes;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison;
@@ -82,11 +85,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The namespace over a {@link TxnRunner}: every front of the database calls this. Thread-safe. One executor at a time
- * works on a store (it numbers inodes, keeps settings and usage, and feeds watchers in its own memory). Closing it does not close the store.
- */
+ * The namespace over a {@link TxnRunner}: every front of the database calls this. Thread-safe. Any number of executors may work on
+ * a {@linkplain TxnRunner#isDistributed distributed} store at once: what they cache follows the store's topics. Closing it does not close the store.
+        */
 public final class NamespaceExecutor implements LocalNamespace {
-    /** The most events a subscription may let wait. */
+    
     private final NamespaceParts parts;
     private final ChangeFeed feed;
     private final Transactions transactions;
@@ -123,28 +126,51 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     /** As {@link #start(TxnRunner, Ports, ExecutorOptions)}, of the mounts that are in this store; others have the rest. */
     public static NamespaceExecutor start(TxnRunner runner, Ports ports, ExecutorOptions options, MountNames names) {
+        NamespaceExecutor executor = null;
         try {
-            NamespaceParts parts = new NamespaceParts(runner, ports, options, names);
-            runner.observe(parts.feed);
+            executor = new NamespaceExecutor(new NamespaceParts(runner, ports, options, names));
             if (!runner.isReadOnly()) {
-                parts.snapshots.keepAll();
-                parts.restores.load();
-                parts.earlierAnswers.find(parts.mounts.own(runner.latest()), runner.latest());
-                parts.reclaimer.wake();
-            }
-            NamespaceExecutor executor = new NamespaceExecutor(parts);
-            if (!runner.isReadOnly()) {
-                if (executor.finishCounting() != BackgroundRounds.NEVER) {
-                    executor.quotaCounts.wake();
-                }
-                executor.sessions.adopt();
-                executor.indexes.adopt();
-                parts.restores.resume();
+                executor.resume(options);
             }
             return executor;
-        } catch (NokvException e) {
-            throw NamespaceException.of(e);
+        } catch (RuntimeException e) {
+            if (executor != null) {
+                executor.close();
+            }
+            throw e instanceof NokvException failure ? NamespaceException.of(failure) : e;
         }
+    }
+
+    private void resume(ExecutorOptions options) {
+        if (!parts.runner.isDistributed()) {
+            parts.runner.observe(feed);
+            // The safe point can move from the first transaction on.
+            parts.snapshots.keepAll();
+            parts.restores.keepAll();
+        }
+        LegacyConversion.run(parts.runner, parts.attempts, parts.mounts);
+        if (finishCounting() != BackgroundRounds.NEVER) {
+            quotaCounts.wake();
+        }
+        parts.led.start(options.trashMillis() != Long.MAX_VALUE || parts.runner.isDistributed());
+        parts.restores.awaitAtStartup();
+    }
+
+    /** Returns the lowest version that a snapshot or an unfinished restore needs, or {@link Long#MAX_VALUE}. Reads the latest version. */
+    public long oldestSnapshot() {
+        return call(() -> {
+            View view = parts.runner.latest();
+            long oldest = Long.MAX_VALUE;
+            for (Mounts.Registered mount : parts.mounts.own(view)) {
+                oldest = Math.min(oldest, Math.min(Snapshots.oldest(view, mount.mount()), parts.restores.oldest(view, mount)));
+            }
+            return oldest;
+        });
+    }
+
+    /** Returns the number that a mount has in keys, or 0 if no call has used the mount yet. */
+    public long cachedMountNumber(String mount) {
+        return parts.mounts.cachedNumber(mount);
     }
 
     /** Finishes interrupted quota counts. Returns the delay until a retry, which is needed if the store is full or unavailable. */
@@ -282,7 +308,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public Entry lookupPath(String mount, byte[] path, boolean followLast, long version) {
-        return read(mount, version, reads -> PathWalk.lookup(reads, path, followLast));
+        return read(mount, version, reads -> PathWalk.lookup(reads, parts.viewSources.hints(), path, followLast));
     }
 
     @Override
@@ -458,14 +484,16 @@ public final class NamespaceExecutor implements LocalNamespace {
         }
         return change(() -> {
             long number = parts.mounts.number(parts.runner.latest(), mount);
-            parts.runner.viewAt(parts.runner.ordered().version());
-            if (version != 0 && leader != parts.openedAt && !parts.runner.hasCommitted(version,
+            if (!parts.runner.isDistributed()) {
+                parts.runner.viewAt(parts.runner.ordered().version());
+            }
+            if (version != 0 && leader != parts.asyncLeader && leader != AsynchronousChanges.ALWAYS_DURABLE && !parts.runner.hasCommitted(version,
                     annotation -> FeedEvents.concern(annotation, of -> of == number))) {
                 throw new NamespaceException(Reason.CHANGES_LOST,
                         "changes of mount " + mount + " up to version " + version
                                 + " were not durable when its leader ended");
             }
-            return parts.openedAt;
+            return parts.asyncLeader;
         });
     }
 
@@ -513,7 +541,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public List<XattrIndex> indexes(String mount) {
-        return read(mount, 0, XattrIndexes::list);
+        return read(mount, 0, reads -> XattrIndexes.list(parts.mounts, reads));
     }
 
     @Override
@@ -645,6 +673,11 @@ public final class NamespaceExecutor implements LocalNamespace {
         return change(() -> watches.ofSubtree(mount, directory, cursor));
     }
 
+    /** Delivers all commits up to the latest version to the open watches. */
+    void awaitWatches() {
+        feed.catchUp();
+    }
+
     // ---- copy ---------------------------------------------------------------------------------------------------
 
     /** Whoever opened the store knows its files. */
@@ -676,10 +709,12 @@ public final class NamespaceExecutor implements LocalNamespace {
             quotaCounts.close();
             parts.asynchronous.await();
             parts.lockWaits.close();
-            parts.restores.close();
-            parts.reclaimer.close();
             sessions.close();
-            indexes.close();
+            parts.led.close();
+            parts.leases.close();
+            if (parts.users != null) {
+                parts.users.close();
+            }
             feed.close();
             if (!parts.runner.isReadOnly()) {
                 parts.usage.writeDown();

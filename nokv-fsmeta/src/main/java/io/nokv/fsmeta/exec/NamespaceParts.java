@@ -8,11 +8,15 @@ import io.nokv.fsmeta.exec.change.LockWaits;
 import io.nokv.fsmeta.exec.change.TrashKnowledge;
 import io.nokv.fsmeta.exec.index.XattrIndexes;
 import io.nokv.fsmeta.exec.mount.InodeNumbers;
+import io.nokv.fsmeta.exec.mount.JobLeases;
+import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountNames;
 import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.Quotas;
 import io.nokv.fsmeta.exec.quota.UsageLedger;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.PathHints;
 import io.nokv.fsmeta.exec.read.ReadViews;
 import io.nokv.fsmeta.exec.request.AsynchronousChanges;
 import io.nokv.fsmeta.exec.request.EarlierAnswers;
@@ -39,10 +43,13 @@ import org.jspecify.annotations.Nullable;
 final class NamespaceParts {
     final TxnRunner runner;
     final Ports ports;
-    /** The version at which the namespace was opened. All later changes are made through these parts. */
-    final long openedAt;
+    /** The value that {@code sync} returns. On a single server it is the version at which the namespace was opened. */
+    final long asyncLeader;
     final ExecutorCounters counters = new ExecutorCounters();
+    final Attempts attempts;
     final Mounts mounts;
+    final LedMounts led;
+    final JobLeases leases;
     final InodeNumbers numbers;
     final UsageLedger usage;
     final Quotas quotas;
@@ -65,52 +72,50 @@ final class NamespaceParts {
         this.runner = runner;
         this.ports = ports;
         this.options = options;
-        openedAt = runner.readVersion();
-        Attempts attempts = new Attempts(runner, ports, options, counters);
-        MountSettings settings = new MountSettings(runner, ports.scheduler());
-        usage = new UsageLedger(runner, ports, openedAt, attempts, settings);
-        mounts = new Mounts(runner, ports, names, counters, attempts, settings, usage::commitQuotas,
-                this::wakeReclaimer);
+        long openedAt = runner.readVersion();
+        asyncLeader = runner.isDistributed() ? AsynchronousChanges.ALWAYS_DURABLE : openedAt;
+        attempts = new Attempts(runner, ports, options, counters);
+        MountSettings settings = new MountSettings(runner);
+        usage = new UsageLedger(runner, ports, openedAt, attempts);
+        mounts = new Mounts(runner, ports, names, counters, attempts, settings, usage::commitQuotas);
+        led = new LedMounts(runner, ports.scheduler(), mounts);
+        leases = new JobLeases(runner, ports, attempts);
         numbers = new InodeNumbers(runner, ports.scheduler(), attempts, options);
         quotas = new Quotas(runner, options, counters, mounts, usage);
         snapshots = new Snapshots(runner, ports, attempts, mounts);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = names == null ? new UserTable(runner, ports, attempts, mounts) : null;
-        TrashKnowledge trash = new TrashKnowledge(runner, openedAt);
+        TrashKnowledge trash = new TrashKnowledge(runner);
         lockWaits = new LockWaits(ports.scheduler());
         asynchronous = new AsynchronousChanges(ports.scheduler());
-        feed = new ChangeFeed(runner, ports.scheduler(), options.watchEvents(), options.watchBytes());
-        viewSources = new ViewSources(mounts, quotas, snapshots, trash);
-        changeSets = new ChangeSets(ports, options, counters, settings, mounts, numbers, usage, quotas, trash,
-                lockWaits, feed, this::wakeReclaimer, this::isRestoring);
-        transactions = new Transactions(runner, options, openedAt, counters, attempts, mounts, earlierAnswers,
+        feed = new ChangeFeed(runner, ports, options.watchEvents(), options.watchBytes());
+        viewSources = new ViewSources(mounts, quotas, snapshots, trash, new PathHints(runner.isDistributed()));
+        changeSets = new ChangeSets(runner, ports, options, counters, settings, mounts, numbers, usage, quotas, trash,
+                lockWaits, led, this::isRestoring);
+        transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null));
-        reclaimer = new Reclaimer(runner, ports, options, openedAt, attempts, mounts, changeSets, this::isRestoring);
-        restores = new RestoreJobs(runner, ports, openedAt, mounts, usage, changeSets, reclaimer, transactions);
+        reclaimer = new Reclaimer(runner, ports, options, attempts, mounts, led, leases, changeSets, this::isRestoring);
+        restores = new RestoreJobs(runner, ports, mounts, led, leases, usage, changeSets, reclaimer, transactions);
     }
 
-    private void wakeReclaimer() {
-        reclaimer.wake();
-    }
-
-    private boolean isRestoring(String mount) {
-        return restores.isRunning(mount);
+    private boolean isRestoring(NamespaceReads reads) {
+        return restores.isRunning(reads);
     }
 
     View viewAt(long version) {
-        return ReadViews.at(runner, openedAt, version);
+        return ReadViews.at(runner, asyncLeader, version);
     }
 
     Sessions newSessions() {
-        return new Sessions(runner, ports, options, mounts, transactions);
+        return new Sessions(runner, ports, mounts, led, transactions);
     }
 
     FileLocks newFileLocks() {
-        return new FileLocks(runner, ports, mounts, lockWaits, transactions);
+        return new FileLocks(runner, ports, mounts, led, lockWaits, transactions);
     }
 
     XattrIndexes newXattrIndexes() {
-        return new XattrIndexes(runner, ports, options, mounts, transactions);
+        return new XattrIndexes(runner, ports, mounts, led, transactions);
     }
 
     UsageCheck newUsageCheck() {

@@ -15,6 +15,8 @@
  * <li>What a change relies on is written, checked or added to in the same transaction: a directory that gets an entry
  * gets a delta (which needs its S row to exist), a directory that goes has its S row deleted (which conflicts with every
  * delta since), a directory that moves checks the I rows of its new ancestors (which every move puts).
+ * <li>What an executor caches is valid by a {@link io.nokv.fsmeta.exec.support.Topic}, so several executors can share a store. Background work runs at
+ * the {@linkplain io.nokv.fsmeta.exec.mount.LedMounts leader of its mount}.
  * <li>Creates in one directory only add to shared rows, so they do not conflict.
  * <li>A refusal is given at one version; a conflict is retried here, a bounded number of times.
  * </ul>

@@ -5,6 +5,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.ScramVerifier;
+import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.record.FenceRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
@@ -92,6 +93,21 @@ public final class Fsck {
             checkMount(mount);
         }
         checkStrays(mounts);
+        checkStraySettings(mounts);
+    }
+
+    private void checkStraySettings(List<Registered> mounts) {
+        Set<Long> known = new HashSet<>();
+        mounts.forEach(mount -> known.add(mount.mount));
+        try (View.Rows rows = view.scan(Keys.groupPrefix(Keys.SYSTEM_MOUNT, 1), Keys.mountPrefix(1), false)) {
+            while (rows.next()) {
+                long mount = RowKey.group(rows.key());
+                if (known.add(mount)) {
+                    report(new Finding(Finding.Kind.STRAY_ROW, "", 0, null,
+                            "settings of mount number " + mount + ", which is not registered"));
+                }
+            }
+        }
     }
 
     private void checkUsers(List<Registered> mounts) {
@@ -127,13 +143,13 @@ public final class Fsck {
 
     private void checkMount(Registered mount) {
         byte[] key = Keys.mount(mount.mount);
-        byte[] row = view.get(key);
+        View.Versioned row = SettingsRows.mount(view, mount.mount);
         if (row == null) {
             report(new Finding(Finding.Kind.DAMAGED_ROW, mount.name, 0, null, "the mount has no state row"));
             return;
         }
         try {
-            MountRecord record = MountRecord.decode(row);
+            MountRecord record = MountRecord.decode(row.value());
             long groupFence = fence(Keys.groupFence(mount.mount), mount.name);
             new MountCheck(this, view, mount.name, mount.mount, record, groupFence).run();
         } catch (NokvException e) {

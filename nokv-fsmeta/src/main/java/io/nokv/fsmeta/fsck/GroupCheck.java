@@ -89,7 +89,7 @@ final class GroupCheck {
                 case RowKey.Reserved r ->
                     mount.finding(Kind.STRAY_ROW, directory, null, "a row of the reserved kind " + r.kind());
                 case RowKey.Request _ -> RequestRecord.decode(value);
-                case RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.IndexBuild _,RowKey.IndexEntry _ ->
+                case RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.IndexBuild _,RowKey.IndexEntry _ ->
                     mount.finding(Kind.STRAY_ROW, directory, null, Bytes.show(raw) + " belongs to group 0");
             }
         } catch (NokvException e) {
@@ -161,7 +161,8 @@ final class GroupCheck {
             return;
         }
         boolean agrees = switch (e.record) {
-            case DentryRecord.Embedded _ -> record.equals(new InodeRecord.Located(directory, e.name));
+            case DentryRecord.Embedded embedded -> record.equals(new InodeRecord.Located(directory, e.name))
+                    || record.equals(InodeRecord.Located.of(directory, e.name, embedded.body()));
             case DentryRecord.Remote r ->
                 record instanceof InodeRecord.Whole whole && whole.body().type() == r.type() && second != null;
         };
@@ -188,7 +189,10 @@ final class GroupCheck {
 
     private static String describe(InodeRecord record) {
         return switch (record) {
-            case InodeRecord.Located at -> "it is " + at.name() + " in " + at.parent();
+            case InodeRecord.Located at -> "it is " + at.name() + " in " + at.parent() + (at.access() == null
+                    ? ""
+                    : ", with mode " + Integer.toOctalString(at.access().mode()) + ", owner " + at.access().uid()
+                            + " and group " + at.access().gid());
             case InodeRecord.Whole whole -> "it is a " + whole.body().type() + " with " + whole.links() + " names";
         };
     }

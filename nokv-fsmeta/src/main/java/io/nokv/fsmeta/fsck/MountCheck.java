@@ -10,10 +10,9 @@ import io.nokv.fsmeta.record.GrantRecord;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.JobLeaseRecord;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.LocksRecord;
 import io.nokv.fsmeta.record.MountRecord;
-import io.nokv.fsmeta.record.OpenFileRecord;
 import io.nokv.fsmeta.record.QuotaRecord;
 import io.nokv.fsmeta.record.RequestRecord;
 import io.nokv.fsmeta.record.RowKey;
@@ -49,6 +48,7 @@ final class MountCheck {
     private final MountRecord record;
     private final long groupFence;
     final IndexCheck indexes;
+    private final OpenFileCheck openFiles = new OpenFileCheck(this);
     private final TreeMap<Long, QuotaRecord> quotas = new TreeMap<>();
     private final TreeMap<Long, Sum> scopes = new TreeMap<>();
     /** What hard-linked inodes charge in their homes. */
@@ -83,7 +83,7 @@ final class MountCheck {
             while (rows.next()) {
                 byte[] key = rows.key();
                 RowKey parsed = parse(key);
-                if (parsed == null) {
+                if (parsed == null ||  openFiles.row(parsed, key, rows.value())) {
                     continue;
                 }
                 long number = groupOf(parsed);
@@ -134,38 +134,44 @@ final class MountCheck {
             case RowKey.Grant g -> Inodes.group(g.scope());
             case RowKey.Reserved r -> r.group();
             case RowKey.Request r -> r.group();
-            case RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.IndexBuild _,RowKey.IndexEntry _ ->
+            case RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.IndexBuild _,RowKey.IndexEntry _ ->
                 Keys.MOUNT_GROUP;
         };
     }
 
     private void checkMountRows() {
-        byte[] from = Keys.groupPrefix(mount, Keys.MOUNT_GROUP);
-        int below = 0;
-        try (View.Rows rows = view.scan(from, Keys.groupPrefix(mount, 1), false)) {
-            while (rows.next()) {
+        checkMountRows(Keys.groupPrefix(Keys.SYSTEM_MOUNT, mount));
+        checkMountRows(Keys.groupPrefix(mount, Keys.MOUNT_GROUP));
+        long below = quotas.keySet().stream().filter(scope -> scope != Namespace.ROOT_INODE).count();
+        if (below != record.scopes()) {
+            finding(Kind.QUOTA, 0, null,
+                    "there are " + below + " quotas below the root, the mount's row says " + record.scopes());
+        }
+        quotas.keySet().forEach(scope -> scopes.put(scope, new Sum()));
+        scopes.put(Namespace.ROOT_INODE, new Sum());
+    }
+
+    private void checkMountRows(byte[] prefix) {
+        boolean converted = view.get(Keys.mount(mount)) != null;
+        try (View.Rows rows = view.scan(prefix, Bytes.prefixEnd(prefix), false)) {
+        while (rows.next()) {
                 byte[] key = rows.key();
                 RowKey parsed = parse(key);
+                if (converted && RowKey.group(key) == Keys.MOUNT_GROUP && isMovedByConversion(parsed)) {
+                    finding(Kind.STRAY_ROW, 0, null, Bytes.show(key) + " was left behind by the conversion of the mount");
+                    continue;
+                }
                 try {
                     switch (parsed) {
                         case null -> {}
-                        case RowKey.Quota q -> {
-                            quotas.put(q.scope(), QuotaRecord.decode(rows.value()));
-                            below += q.scope() == Namespace.ROOT_INODE ? 0 : 1;
-                        }
-                        case RowKey.Request _ -> RequestRecord.decode(rows.value());
+                        case RowKey.Quota q -> quotas.put(q.scope(), QuotaRecord.decode(rows.value()));
+        case RowKey.Request _ -> RequestRecord.decode(rows.value());
                         case RowKey.Snapshot _ -> SnapshotRecord.decode(rows.value());
                         case RowKey.Session _ -> SessionRecord.decode(rows.value());
-                        case RowKey.Openings _ -> OpenFileRecord.openings(rows.value());
-                        case RowKey.Locks l -> LocksRecord.decode(rows.value(), l.inode());
-                        case RowKey.OpenFile o -> {
-                            OpenFileRecord.decode(rows.value());
-                            if (view.get(Keys.inode(mount, o.inode())) == null) {
-                                finding(Kind.INODE_WITHOUT_DENTRY, o.inode(), null,
-                                        "session " + o.session() + " has it open, and it is not there");
-                            }
-                        }
-                        case RowKey.IndexBuild b -> indexes.build(b, rows.value());
+                        case RowKey.Openings _,RowKey.Locks _,RowKey.OpenFile _,RowKey.SessionFile _,RowKey.Anchor _ ->
+                            openFiles.row(parsed, key, rows.value());
+                        case RowKey.JobLease _ -> JobLeaseRecord.decode(rows.value());
+        case RowKey.IndexBuild b -> indexes.build(b, rows.value());
                         case RowKey.IndexEntry e -> indexes.entry(e, rows.value());
                         case RowKey.MountState _,RowKey.Fence _ -> {}
                         case RowKey.Usage u -> checkOwner(u.scope(), key);
@@ -178,12 +184,11 @@ final class MountCheck {
                 }
             }
         }
-        if (below != record.scopes()) {
-            finding(Kind.QUOTA, 0, null,
-                    "there are " + below + " quotas below the root, the mount's row says " + record.scopes());
-        }
-        quotas.keySet().forEach(scope -> scopes.put(scope, new Sum()));
-        scopes.put(Namespace.ROOT_INODE, new Sum());
+    }
+
+    private static boolean isMovedByConversion(RowKey key) {
+        return key instanceof RowKey.MountState || key instanceof RowKey.Quota || key instanceof RowKey.Snapshot
+                || key instanceof RowKey.OpenFile || key instanceof RowKey.Locks || key instanceof RowKey.Openings;
     }
 
     /** Quotas come before the rows of their usage. */

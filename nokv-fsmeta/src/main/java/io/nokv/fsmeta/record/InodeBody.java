@@ -73,7 +73,7 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
                 (flags & XATTRS) != 0);
     }
 
-    private static int unsignedInt(ByteReader in) {
+    static int unsignedInt(ByteReader in) {
         long value = in.varint();
         if (value >>> 32 != 0) {
             throw new NokvException(FailureCode.CORRUPTION, "owner " + value + " is longer than 32 bits");

@@ -23,11 +23,6 @@ public final class Keys {
     /** The group that holds what concerns a whole mount. */
     public static final long MOUNT_GROUP = 0;
 
-    /** How many counters of openings a mount has. */
-    public static final int OPENINGS = 256;
-
-    private static final long SPREAD = 0x9E3779B97F4A7C15L;
-
     private Keys() {}
 
     private static ByteWriter start(long mount) {
@@ -38,7 +33,7 @@ public final class Keys {
         return start(mount).orderedUnsigned(group);
     }
 
-    private static ByteWriter start(long mount, long group, RowKind kind) {
+    static ByteWriter start(long mount, long group, RowKind kind) {
         return start(mount, group).u8(kind.letter());
     }
 
@@ -82,8 +77,13 @@ public final class Keys {
         return kindPrefix(SYSTEM_MOUNT, MOUNT_GROUP, RowKind.FENCE);
     }
 
+    /** Returns the prefix of a mount's settings rows of one kind. They are stored in mount 0, with the mount's number as their group. */
+    public static byte[] settings(long mount, RowKind kind) {
+        return kindPrefix(SYSTEM_MOUNT, mount, kind);
+    }
+
     public static byte[] mount(long mount) {
-        return kindPrefix(mount, MOUNT_GROUP, RowKind.MOUNT);
+        return settings(mount, RowKind.MOUNT);
     }
 
     public static byte[] groupFence(long mount) {
@@ -91,7 +91,7 @@ public final class Keys {
     }
 
     public static byte[] quota(long mount, long scope) {
-        return start(mount, MOUNT_GROUP, RowKind.QUOTA).orderedUnsigned(scope).toBytes();
+        return start(SYSTEM_MOUNT, mount, RowKind.QUOTA).orderedUnsigned(scope).toBytes();
     }
 
     /** @param group of the directory that the request begins with */
@@ -105,7 +105,7 @@ public final class Keys {
     }
 
     public static byte[] snapshot(long mount, long root, long version) {
-        return start(mount, MOUNT_GROUP, RowKind.SNAPSHOT).orderedUnsigned(root).orderedUnsigned(version).toBytes();
+        return start(SYSTEM_MOUNT, mount, RowKind.SNAPSHOT).orderedUnsigned(root).orderedUnsigned(version).toBytes();
     }
 
     /** Every session of the mount begins with this. */
@@ -117,37 +117,40 @@ public final class Keys {
         return start(mount, MOUNT_GROUP, RowKind.SESSION).orderedUnsigned(session).toBytes();
     }
 
-    /** Every open file of the mount begins with this. */
-    public static byte[] openFiles(long mount) {
-        return kindPrefix(mount, MOUNT_GROUP, RowKind.OPEN_FILE);
+    private static ByteWriter ofInode(long mount, long inode, RowKind kind) {
+        return start(mount, Inodes.group(inode), kind).orderedUnsigned(Inodes.seq(inode));
     }
 
     /** Every session that has {@code inode} open begins with this. */
     public static byte[] openFiles(long mount, long inode) {
-        return start(mount, MOUNT_GROUP, RowKind.OPEN_FILE).orderedUnsigned(inode).toBytes();
+        return ofInode(mount, inode, RowKind.OPEN_FILE).toBytes();
     }
 
     public static byte[] openFile(long mount, long inode, long session) {
-        return start(mount, MOUNT_GROUP, RowKind.OPEN_FILE).orderedUnsigned(inode).orderedUnsigned(session).toBytes();
-    }
-
-    /** All locks of a mount begin with this. */
-    public static byte[] locks(long mount) {
-        return kindPrefix(mount, MOUNT_GROUP, RowKind.LOCKS);
+        return ofInode(mount, inode, RowKind.OPEN_FILE).orderedUnsigned(session).toBytes();
     }
 
     public static byte[] locks(long mount, long inode) {
-        return start(mount, MOUNT_GROUP, RowKind.LOCKS).orderedUnsigned(inode).toBytes();
+        return ofInode(mount, inode, RowKind.LOCKS).toBytes();
     }
 
-    /** The counter that each opening of {@code inode} moves, and those of some others do. */
+    /** Returns the key of the counter that each opening of {@code inode} increments. */
     public static byte[] openings(long mount, long inode) {
-        return openingsOfShare(mount, (inode * SPREAD >>> 1) % OPENINGS);
+        return ofInode(mount, inode, RowKind.OPENINGS).toBytes();
     }
 
-    /** @param share from 0 to {@link #OPENINGS} */
-    public static byte[] openingsOfShare(long mount, long share) {
-        return start(mount, MOUNT_GROUP, RowKind.OPENINGS).orderedUnsigned(share).toBytes();
+    /** Returns the key that indexes an open file by its session, in the group {@code anchor}. */
+    public static byte[] sessionFile(long mount, long anchor, long session, long inode) {
+        return start(mount, anchor, RowKind.SESSION_FILE).orderedUnsigned(session).orderedUnsigned(inode).toBytes();
+    }
+
+    /** Returns the key that lists {@code group} as one that may have {@link #sessionFile} rows. */
+    public static byte[] anchor(long mount, long group) {
+        return start(mount, MOUNT_GROUP, RowKind.ANCHOR).orderedUnsigned(group).toBytes();
+    }
+
+    public static byte[] jobLease(long mount, String job) {
+        return start(mount, MOUNT_GROUP, RowKind.JOB_LEASE).raw(job.getBytes(StandardCharsets.UTF_8)).toBytes();
     }
 
     public static byte[] dentry(long mount, long parent, FileName name) {

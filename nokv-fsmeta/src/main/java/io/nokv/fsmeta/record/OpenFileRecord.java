@@ -3,20 +3,25 @@ package io.nokv.fsmeta.record;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.CounterRecord;
 
-/** That a session has a file open; what both are is in the key. */
-public record OpenFileRecord(long openedAtMillis) {
+/**
+ * A file that a session has open; both are in the key.
+ *
+ * @param anchor the group of its {@link Keys#sessionFile} row
+ */
+public record OpenFileRecord(long openedAtMillis, long anchor) {
     /** The slot of the counters that each opening moves. */
     private static final int COUNT = 0;
+    private static final int WITH_ANCHOR = 2;
 
     public byte[] encode() {
-        return ValueHeader.write(RowKind.OPEN_FILE).varint(openedAtMillis).toBytes();
+        return ValueHeader.write(RowKind.OPEN_FILE, WITH_ANCHOR).varint(openedAtMillis).varint(anchor).toBytes();
     }
 
     public static OpenFileRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = ValueHeader.read(in, RowKind.OPEN_FILE);
-        OpenFileRecord record = new OpenFileRecord(in.varint());
-        ValueHeader.end(in, version);
+        OpenFileRecord record = new OpenFileRecord(in.varint(), version >= WITH_ANCHOR ? in.varint() : Keys.MOUNT_GROUP);
+        ValueHeader.end(in, version, WITH_ANCHOR);
         return record;
     }
 
@@ -25,7 +30,7 @@ public record OpenFileRecord(long openedAtMillis) {
         return new CounterRecord(ValueHeader.of(RowKind.OPENINGS), 0).encode();
     }
 
-    /** How often files of a share of the inodes were opened. */
+    /** Returns the value of a counter of openings. */
     public static long openings(byte[] value) {
         return Counters.decode(value, RowKind.OPENINGS, COUNT + 1).slot(COUNT);
     }

@@ -58,8 +58,16 @@ public sealed interface RowKey {
     /** All locks of a file. */
     record Locks(long mount, long inode) implements RowKey {}
 
-    /** How often files of one share of the inodes were opened. */
-    record Openings(long mount, long share) implements RowKey {}
+    /** The counter of a file's openings. The inode is 0 for the shared counters of earlier formats. */
+    record Openings(long mount, long inode) implements RowKey {}
+
+    /** An entry of the index of open files by session, stored in the group {@code anchor}. */
+    record SessionFile(long mount, long anchor, long session, long inode) implements RowKey {}
+
+    /** A group that may have {@link SessionFile} rows. */
+    record Anchor(long mount, long group) implements RowKey {}
+
+    record JobLease(long mount, String job) implements RowKey {}
 
     /** How far an unfinished index has got. */
     record IndexBuild(long mount, long index) implements RowKey {}
@@ -123,7 +131,8 @@ public sealed interface RowKey {
                 case Session s -> "session " + s.session;
                 case OpenFile o -> "the open file " + o.inode;
                 case Locks l -> "the locks of inode " + l.inode;
-                case Openings _ -> "the files that are open";
+                case Openings _,SessionFile _,Anchor _ -> "the files that are open";
+                case JobLease _ -> "the lease of a restore or clone";
                 case IndexBuild _,IndexEntry _ -> "an index of extended attributes";
                 case Reserved r -> "a row of directory " + Inodes.directory(r.group);
             };
@@ -200,14 +209,15 @@ public sealed interface RowKey {
         if (kind == null) {
             throw damaged(key, "no kind of row has the letter " + letter);
         }
+        long ofSettings = mount == Keys.SYSTEM_MOUNT ? group : mount;
         RowKey parsed = switch (kind) {
-            case MOUNT -> mount == Keys.SYSTEM_MOUNT ? registry(in) : new MountState(mount);
+            case MOUNT -> ofSettings == Keys.SYSTEM_MOUNT ? registry(in) : new MountState(ofSettings);
             case USER -> new User(mount, new String(in.rest(), StandardCharsets.UTF_8));
             case FENCE -> new Fence(mount);
-            case QUOTA -> new Quota(mount, in.orderedUnsigned());
+            case QUOTA -> new Quota(ofSettings, in.orderedUnsigned());
             case REQUEST -> new Request(mount, group, new RequestId(in.u64(), in.u64()),
                     in.remaining() == 0 ? 0 : in.orderedUnsigned());
-            case SNAPSHOT -> new Snapshot(mount, in.orderedUnsigned(), in.orderedUnsigned());
+            case SNAPSHOT -> new Snapshot(ofSettings, in.orderedUnsigned(), in.orderedUnsigned());
             case DENTRY -> new Dentry(mount, Inodes.directory(group), FileName.of(in.rest()));
             case INODE -> new Inode(mount, Inodes.of(group, seq(in)));
             case LINK_NAME -> new LinkName(mount, Inodes.of(group, seq(in)), in.orderedUnsigned(),
@@ -216,10 +226,16 @@ public sealed interface RowKey {
             case USAGE -> new Usage(mount, scope(group, in));
             case GRANT -> new Grant(mount, scope(group, in));
             case XATTR -> new Xattr(mount, Inodes.of(group, seq(in)), XattrName.of(in.rest()));
-            case OPEN_FILE -> new OpenFile(mount, in.orderedUnsigned(), in.orderedUnsigned());
-            case LOCKS -> new Locks(mount, in.orderedUnsigned());
-            case OPENINGS -> new Openings(mount, in.orderedUnsigned());
-            case INDEX_BUILD -> new IndexBuild(mount, in.orderedUnsigned());
+            case OPEN_FILE -> new OpenFile(mount, inode(group, in), in.orderedUnsigned());
+            case LOCKS -> new Locks(mount, inode(group, in));
+            case OPENINGS -> {
+                long inode = inode(group, in);
+                yield new Openings(mount, group == Keys.MOUNT_GROUP ? 0 : inode);
+            }
+            case SESSION_FILE -> new SessionFile(mount, group, in.orderedUnsigned(), in.orderedUnsigned());
+            case ANCHOR -> new Anchor(mount, in.orderedUnsigned());
+            case JOB_LEASE -> new JobLease(mount, new String(in.rest(), StandardCharsets.UTF_8));
+        case INDEX_BUILD -> new IndexBuild(mount, in.orderedUnsigned());
             case INDEX_ENTRY -> new IndexEntry(mount, in.orderedUnsigned(), IndexedValue.read(in),
                     in.orderedUnsigned());
             case CHUNK, SESSION -> {
@@ -236,6 +252,11 @@ public sealed interface RowKey {
 
     private static long scope(long group, ByteReader in) {
         return group == Keys.MOUNT_GROUP && in.remaining() > 0 ? in.orderedUnsigned() : Inodes.directory(group);
+    }
+
+    /** Reads an inode number. {@link LegacyKeys} have the whole number in group 0. */
+    private static long inode(long group, ByteReader in) {
+        return group == Keys.MOUNT_GROUP ? in.orderedUnsigned() : Inodes.of(group, seq(in));
     }
 
     private static Registry registry(ByteReader in) {

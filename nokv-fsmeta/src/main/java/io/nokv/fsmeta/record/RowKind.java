@@ -2,9 +2,9 @@ package io.nokv.fsmeta.record;
 
 /** The kinds of rows; the letter is in every key and value and never changes. The drawing is in the package's page. */
 public enum RowKind {
-    USER('A'), INDEX_BUILD('B'), CHUNK('C'), DENTRY('D'), OPENINGS('E'), FENCE('F'), GRANT('G'), INODE('I'), LOCKS('K'),
+    USER('A'), INDEX_BUILD('B'), CHUNK('C'), DENTRY('D'), OPENINGS('E'), FENCE('F'), GRANT('G'), SESSION_FILE('H'), INODE('I'), JOB_LEASE('J'), LOCKS('K'),
     SESSION('L'),
-    MOUNT('M'),
+    MOUNT('M'), ANCHOR('N'),
     OPEN_FILE('O'), LINK_NAME('P'), QUOTA('Q'),
     REQUEST('R'),
     DIRECTORY('S'), USAGE('U'), SNAPSHOT('V'), XATTR('X'), INDEX_ENTRY('Y');
@@ -29,10 +29,13 @@ public enum RowKind {
             case 'E' -> OPENINGS;
             case 'F' -> FENCE;
             case 'G' -> GRANT;
+            case 'H' -> SESSION_FILE;
             case 'I' -> INODE;
+            case 'J' -> JOB_LEASE;
             case 'K' -> LOCKS;
             case 'L' -> SESSION;
             case 'M' -> MOUNT;
+            case 'N' -> ANCHOR;
             case 'O' -> OPEN_FILE;
             case 'P' -> LINK_NAME;
             case 'Q' -> QUOTA;

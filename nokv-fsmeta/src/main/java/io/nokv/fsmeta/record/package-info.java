@@ -15,15 +15,16 @@
  *   a user's name                          0    A   name bytes          {@link io.nokv.fsmeta.record.UserRecord}
  *   the next mount number                  0    F                       {@link io.nokv.fsmeta.record.FenceRecord}
  *
+ * mount 0, group n: the settings of mount n
+ *   state of the mount                     n    M                       {@link io.nokv.fsmeta.record.MountRecord}
+ *   limits of a quota scope                n    Q   inode               {@link io.nokv.fsmeta.record.QuotaRecord}
+ *   a snapshot                             n    V   inode version       {@link io.nokv.fsmeta.record.SnapshotRecord}
+ *
  * mount n, group 0: what concerns the whole mount
- *   state of the mount                     0    M                       {@link io.nokv.fsmeta.record.MountRecord}
  *   the next free group                    0    F                       {@link io.nokv.fsmeta.record.FenceRecord}
- *   limits of a quota scope                0    Q   inode               {@link io.nokv.fsmeta.record.QuotaRecord}
- *   a snapshot                             0    V   inode version       {@link io.nokv.fsmeta.record.SnapshotRecord}
+ *   lease on a restore or clone            0    J   name bytes          {@link io.nokv.fsmeta.record.JobLeaseRecord}
+ *   a group that may have H rows           0    N   group               empty body
  *   a session                              0    L   session             {@link io.nokv.fsmeta.record.SessionRecord}
- *   a file that a session has open         0    O   inode session       {@link io.nokv.fsmeta.record.OpenFileRecord}
- *   the locks of a file                    0    K   inode               {@link io.nokv.fsmeta.record.LocksRecord}
- *   how often files of a share were opened 0    E   share               {@link io.nokv.fsmeta.record.OpenFileRecord}
  *   an inode in an index of attributes     0    Y   index value inode   empty body ({@link io.nokv.fsmeta.record.IndexedValue})
  *   how far an index is built              0    B   index               {@link io.nokv.fsmeta.record.IndexRecord}
  *
@@ -31,6 +32,10 @@
  *   chunk of a file (reserved)             g    C   seq index
  *   entry of the directory                 g    D   name bytes          {@link io.nokv.fsmeta.record.DentryRecord}
  *   grant of the scope below the directory g    G                       {@link io.nokv.fsmeta.record.GrantRecord}
+ *   how often an open file was opened      g    E   seq                 {@link io.nokv.fsmeta.record.OpenFileRecord}
+ *   open file by session (also group 0)    g    H   session inode       empty body
+ *   the locks of a file                    g    K   seq                 {@link io.nokv.fsmeta.record.LocksRecord}
+ *   a file that a session has open         g    O   seq session         {@link io.nokv.fsmeta.record.OpenFileRecord}
  *   inode                                  g    I   seq                 {@link io.nokv.fsmeta.record.InodeRecord}
  *   session of a writer (reserved)         g    L   seq id bytes
  *   name of a hard-linked inode            g    P   seq parent name     empty body
@@ -45,7 +50,9 @@
  * beside it. A non-directory with one name embeds its attributes in its dentry and its I row says where the dentry is;
  * from its second name on the dentries are remote, the attributes are in I and every name has a P row. A directory's
  * dentry embeds type, mode, owner, size, atime and birth; link count, mtime and ctime are in S, which changes by deltas
- * and so does not make creates conflict. The root has no dentry: its I row is whole.
+ * and so does not make creates conflict. Its I row has a copy of mode, owner and group. The root has no dentry: its I row is whole.
+ *
+ * <p>Earlier formats stored M, Q, V, O, K and E in group 0 of the mount: see {@link io.nokv.fsmeta.record.LegacyKeys}.
  *
  * <p>Three more directories have no dentry and a whole I row, the roots of the trash: {@link io.nokv.fsmeta.record.Inodes#TRASH} has what was
  * removed as a tree and can be restored, {@link io.nokv.fsmeta.record.Inodes#RECLAIMED} what goes entry by entry, and

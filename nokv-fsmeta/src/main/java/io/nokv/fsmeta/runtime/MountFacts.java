@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.runtime;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.root.Fact;
@@ -92,8 +93,7 @@ public final class MountFacts {
     }
 
     private static void scan(View view, long mount, RowKind kind, BiConsumer<RowKey, byte[]> each) {
-        try (View.Rows rows = view.scan(Keys.kindPrefix(mount, Keys.MOUNT_GROUP, kind),
-                Keys.kindEnd(mount, Keys.MOUNT_GROUP, kind), false)) {
+        try (View.Rows rows = view.scan(Keys.settings(mount, kind), Bytes.prefixEnd(Keys.settings(mount, kind)), false)) {
             while (rows.next()) {
                 each.accept(RowKey.parse(rows.key()), rows.value());
             }

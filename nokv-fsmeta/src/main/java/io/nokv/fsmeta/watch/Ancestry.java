@@ -1,5 +1,7 @@
 package io.nokv.fsmeta.watch;
 
+import java.util.Map;
+
 /** Knows what lies above the directories of one mount. It may wait for the store. */
 public interface Ancestry {
     /** {@code directory} and its ancestors at {@code version}, nearest first; empty when it did not exist. WATCH_EXPIRED. */
@@ -7,4 +9,11 @@ public interface Ancestry {
 
     /** Whether every directory that the mount ever had is below {@code root}, so that no path has to be read. */
     boolean isAllBelow(long root);
+
+    /**
+     * Returns whether {@code directory} exists and is {@code root} or below it at {@code version}. Uses the latest version if that one is gone.
+     *
+     * @param cache results for this root and version, which callers may share
+     */
+    boolean isBelow(long directory, long root, long version, Map<Long, Boolean> cache);
 }

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.watch;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.api.Namespace;
@@ -15,16 +16,19 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The last commits and who watches what. Commits are kept as the bytes they came in and decoded only for somebody who
- * watches one of their directories or resumes. Who resumes further back reads what the store keeps. Thread-safe.
+ * watches one of their directories or resumes. Who resumes further back reads what the store keeps. A single server reports
+ * its commits; a distributed store is read by a {@link FeedPuller}. Thread-safe.
  */
 public final class ChangeFeed implements CommitObserver {
     /** So much is read from the store at a time, so that a subscription that is closed meanwhile notices. */
@@ -36,6 +40,8 @@ public final class ChangeFeed implements CommitObserver {
     private final TxnRunner store;
     private final Scheduler scheduler;
     private final SubtreeRouter router;
+    /** Null if the store reports its commits. */
+    private final @Nullable FeedPuller puller;
     private final int mostCommits;
     private final long mostBytes;
     private final ReentrantLock lock = new ReentrantLock();
@@ -44,8 +50,8 @@ public final class ChangeFeed implements CommitObserver {
 
     /** Of those who wait for the next commit, whatever it is. */
     private final Set<Promise<Void>> arrivals = new HashSet<>();
-    /** The number of open watches of each directory, recursive or not. */
-    private final Map<Watched, Integer> watchCounts = new HashMap<>();
+    /** Why the puller has made no progress for a long time; null while it does. */
+    private @Nullable NamespaceException failure;
 
     /** Every commit above is in {@link #recent}. */
     private long forgotten;
@@ -67,9 +73,10 @@ public final class ChangeFeed implements CommitObserver {
      * @param mostCommits kept in memory
      * @param mostBytes of annotations kept in memory
      */
-    public ChangeFeed(TxnRunner store, Scheduler scheduler, int mostCommits, long mostBytes) {
+    public ChangeFeed(TxnRunner store, Ports ports, int mostCommits, long mostBytes) {
         this.store = store;
-        this.scheduler = scheduler;
+        this.scheduler = ports.scheduler();
+        this.puller = store.isDistributed() ? new FeedPuller(this, store, ports) : null;
         this.router = new SubtreeRouter(this, scheduler);
         this.newest = store.readVersion();
         this.forgotten = newest;
@@ -79,11 +86,20 @@ public final class ChangeFeed implements CommitObserver {
 
     @Override
     public void committed(long version, byte[] annotation) {
-        List<Subscription> toWake = new ArrayList<>();
+        add(version, annotation, false);
+    }
+
+    /** Adds a commit from the change log, unless the feed is already past it. */
+    void pulled(long version, byte[] annotation) {
+        add(version, annotation, true);
+    }
+
+    private void add(long version, byte[] annotation, boolean mayBeKnown) {
+        Set<Subscription> toWake = new LinkedHashSet<>();
         List<Promise<Void>> arrived;
         lock.lock();
         try {
-            if (closed) {
+            if (closed || mayBeKnown && version <= newest) {
                 return;
             }
             Commit commit = new Commit(version, annotation);
@@ -119,35 +135,111 @@ public final class ChangeFeed implements CommitObserver {
         }
     }
 
-    private void deliver(Commit commit, List<Subscription> toWake) {
-        commit.forEach((cursor, event) -> {
-            List<Subscription> watchers = subscriptions.get(new Watched(event.mount(), event.directory()));
-            if (watchers == null) {
-                return;
-            }
-            for (Subscription watcher : watchers) {
-                if (!watcher.isOpen() || cursor <= watcher.position()) {
-                    continue;
-                }
-                if (watcher.offer(event.at(cursor, commit.version()))) {
-                    deliveredTotal++;
-                } else {
-                    overflowTotal++;
-                }
-                if (!toWake.contains(watcher)) {
+    private void deliver(Commit commit, Set<Subscription> toWake) {
+        commit.forEach((cursor, event, removed) -> {
+            for (Subscription watcher : subscriptions.getOrDefault(new Watched(event.mount(), event.directory()), List.of())) {
+                if (watcher.isOpen() && cursor > watcher.position()) {
+                    if (watcher.offer(event.at(cursor, commit.version()))) {
+                        deliveredTotal++;
+                    } else {
+                        overflowTotal++;
+                    }
                     toWake.add(watcher);
+                }
+            }
+            if (removed != null) {
+                for (Subscription watcher : joined()) {
+                    if (watcher.isOpen() && cursor > watcher.position() && removed.mayConcern(watcher.watched)) {
+                        overflowTotal += watcher.offer(removed) ? 0 : 1;
+                        toWake.add(watcher);
+                    }
                 }
             }
         });
     }
 
+    private List<Subscription> joined() {
+        return subscriptions.values().stream().flatMap(List::stream).toList();
+    }
+
+    // ---- pulling ----------------------------------------------------------------------------------------------
+
+    boolean isWatched() {
+        return guarded(() -> !closed && subscribers > 0);
+    }
+
+    /** Notes that the feed has all commits up to {@code version}. */
+    void reached(long version) {
+        guarded(() -> {
+            newest = Math.max(newest, version);
+            failure = null;
+            return null;
+        });
+    }
+
+    /** Continues at {@code version}, because the commits above {@code after} are gone. Watches that needed them expire. */
+    void skipTo(long after, long version) {
+        wakeAll(() -> {
+            if (newest == after) {
+                expiredTotal += joined().size();
+                joined().forEach(subscription -> subscription.end(Reason.WATCH_EXPIRED));
+                restartAt(version);
+            }
+        });
+    }
+
+    private void restartAt(long version) {
+        failure = null;
+        if (version > newest) {
+            recent.clear();
+            recentBytes = 0;
+            recentEvents = 0;
+            newest = version;
+            forgotten = version;
+        }
+    }
+
+    /** Makes watches that have no unread event throw, until the feed advances again. */
+    void fail(NamespaceException why) {
+        wakeAll(() -> failure = why);
+    }
+
+    void requireAvailable() {
+        NamespaceException why = guarded(() -> failure);
+        if (why != null) {
+            throw new NamespaceException(why.reason(), "cannot read the change log: " + why.getMessage(), why);
+        }
+    }
+
+    /** Runs {@code change} under the lock, and then wakes every reader. */
+    private void wakeAll(Runnable change) {
+        List<Promise<Void>> arrived = new ArrayList<>();
+        List<Subscription> open = guarded(() -> {
+            List<Subscription> all = joined();
+            change.run();
+            arrived.addAll(arrived());
+            return all;
+        });
+        open.forEach(Subscription::wake);
+        arrived.forEach(arrival -> arrival.complete(null));
+    }
+
+    /** Delivers all commits up to the latest version. */
+    public void catchUp() {
+        if (puller != null && isWatched()) {
+            puller.pull(store.readVersion());
+        }
+    }
+
+    // ---- directories ------------------------------------------------------------------------------------------
+
     /**
      * Watches a directory after {@code cursor}, which an event, a watch or an answer about the namespace gave (0: from now).
      * What is resumed over is handed over whole; only what comes later counts against {@code windowEvents}. WATCH_EXPIRED.
      */
-    public Subscription subscribe(long mount, long directory, long cursor, int windowEvents) {
+    public Subscription subscribe(long mount, long directory, Ancestry ancestry, long cursor, int windowEvents) {
         Watched watched = new Watched(mount, directory);
-        Subscription subscription = new Subscription(this, scheduler, watched, begin(watched, cursor), windowEvents);
+        Subscription subscription = new Subscription(this, scheduler, watched, ancestry, begin(cursor), windowEvents);
         try {
             advance(subscription);
             return subscription;
@@ -158,15 +250,29 @@ public final class ChangeFeed implements CommitObserver {
     }
 
     /** Counts a subscription; returns where it begins. WATCH_EXPIRED. */
-    private long begin(Watched watched, long cursor) {
+    private long begin(long cursor) {
         long now = store.readVersion();
         if (cursor > now) {
             throw expired("cursor " + cursor + " is ahead of this database, which is at " + now);
         }
         guarded(() -> {
-            subscribers++;
-            return watchCounts.merge(watched, 1, Integer::sum);
+            if (puller != null && subscribers == 0) {
+                restartAt(now);
+            }
+            return subscribers++;
         });
+        if (puller != null) {
+            puller.start();
+            try {
+                // A resumed watch has everything up to now without waiting.
+                if (cursor != 0) {
+                    puller.pull(now);
+                }
+            } catch (RuntimeException e) {
+                subscriptionClosed();
+                throw e;
+            }
+        }
         return cursor == 0 ? now : cursor;
     }
 
@@ -265,7 +371,7 @@ public final class ChangeFeed implements CommitObserver {
 
     /** As {@link #subscribe}, for a directory and all below. */
     public Namespace.Watch subscribe(long mount, long directory, Ancestry ancestry, long cursor) {
-        long from = begin(new Watched(mount, directory), cursor);
+        long from = begin(cursor);
         SubtreeSubscription subscription = new SubtreeSubscription(this, router, scheduler,
                 new Watched(mount, directory), ancestry, from);
         try {
@@ -301,13 +407,15 @@ public final class ChangeFeed implements CommitObserver {
     }
 
     /** All commits above {@code position}; null when memory does not have them. */
-    List<Commit> inMemoryAfter(long position) {
-        return guarded(() -> closed || position < forgotten ? null : List.copyOf(unseen(position)));
+    Part inMemoryAfter(long position) {
+        return guarded(() -> closed || position < forgotten
+                ? null
+                : new Part(List.copyOf(unseen(position)), Math.max(position, newest), true));
     }
 
     /** Completes {@code arrival} with the next commit; false when there is one above {@code position} already. */
     boolean tellOfNext(long position, Promise<Void> arrival) {
-        return guarded(() -> !closed && newest <= position && arrivals.add(arrival));
+        return guarded(() -> !closed && failure == null && newest <= position && arrivals.add(arrival));
     }
 
     void forget(Promise<Void> arrival) {
@@ -315,17 +423,8 @@ public final class ChangeFeed implements CommitObserver {
     }
 
     /** Stops counting a subscription. */
-    void closed(Watched watched) {
-        guarded(() -> {
-            subscribers--;
-            return watchCounts.computeIfPresent(watched, (_, count) -> count == 1 ? null : count - 1);
-        });
-    }
-
-    /** Returns the directories of a mount that have an open watch, sorted. */
-    public long[] watchedDirectories(long mount) {
-        return guarded(() -> watchCounts.keySet().stream().filter(watched -> watched.mount() == mount)
-                .mapToLong(Watched::directory).sorted().toArray());
+    void subscriptionClosed() {
+        guarded(() -> subscribers--);
     }
 
     private NamespaceException expired(String why) {
@@ -337,7 +436,10 @@ public final class ChangeFeed implements CommitObserver {
         if (!FeedEvents.concern(commit.annotation(), subscription.watched)) {
             return;
         }
-        commit.forEach((cursor, event) -> {
+        commit.forEach((cursor, event, removed) -> {
+            if (removed != null && cursor > subscription.position() && removed.mayConcern(subscription.watched)) {
+                subscription.replay(removed);
+            }
             if (cursor > subscription.position() && subscription.watched.mount == event.mount()
                     && subscription.watched.directory == event.directory()) {
                 subscription.replay(event.at(cursor, commit.version()));
@@ -350,7 +452,7 @@ public final class ChangeFeed implements CommitObserver {
     void unsubscribe(Subscription subscription) {
         lock.lock();
         try {
-            closed(subscription.watched);
+            subscriptionClosed();
             List<Subscription> watchers = subscriptions.get(subscription.watched);
             if (watchers != null && watchers.remove(subscription) && watchers.isEmpty()) {
                 subscriptions.remove(subscription.watched);
@@ -377,21 +479,12 @@ public final class ChangeFeed implements CommitObserver {
 
     /** Ends every subscription with CLOSED and hears of no further commit. */
     public void close() {
-        List<Subscription> open = new ArrayList<>();
-        List<Promise<Void>> arrived;
-        lock.lock();
-        try {
+        wakeAll(() -> {
             closed = true;
             recent.clear();
-            subscriptions.values().forEach(open::addAll);
+            joined().forEach(subscription -> subscription.end(Reason.CLOSED));
             subscriptions.clear();
-            open.forEach(s -> s.end(Reason.CLOSED));
-            arrived = arrived();
-        } finally {
-            lock.unlock();
-        }
-        open.forEach(Subscription::wake);
-        arrived.forEach(arrival -> arrival.complete(null));
+        });
     }
 
     public WatchStats stats() {

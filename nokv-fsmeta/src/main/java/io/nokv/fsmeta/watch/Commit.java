@@ -1,13 +1,18 @@
 package io.nokv.fsmeta.watch;
 
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What the watchers are told of one commit, as the bytes it left. Its events have cursors that no other commit has: the last
  * one is its version, the others come right below.
  */
 record Commit(long version, int events, byte[] annotation) {
-    /** Hears of an event with its cursor. */
+    /** A receiver of the events of a commit. */
     interface Listener {
-        void heard(long cursor, FeedEvent event);
+        /** @param removed the tree that this event moves to the trash, or null */
+        void heard(long cursor, FeedEvent event, @Nullable RemovedTree removed);
     }
 
     Commit(long version, byte[] annotation) {
@@ -17,8 +22,11 @@ record Commit(long version, int events, byte[] annotation) {
     /** In order. */
     void forEach(Listener listener) {
         long cursor = version - events;
-        for (FeedEvent event : FeedEvents.decode(annotation)) {
-            listener.heard(++cursor, event);
+        List<FeedEvent> all = FeedEvents.decode(annotation);
+        Map<Long, RemovedTree> removed = RemovedTree.of(this, all);
+        for (FeedEvent event : all) {
+            cursor++;
+            listener.heard(cursor, event, removed.isEmpty() ? null : removed.get(cursor));
         }
     }
 }

@@ -6,6 +6,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.WatchEvent;
+import io.nokv.fsmeta.record.Inodes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -85,15 +86,16 @@ public final class FeedEvents {
         }
     }
 
-    /** Whether one of the events is of the directory; makes nothing of the others. */
+    /** Returns whether an event is of the directory, or may start a {@link RemovedTree} in its mount. Decodes nothing else. */
     static boolean concern(byte[] annotation, ChangeFeed.Watched watched) {
         ByteReader in = new ByteReader(annotation);
         header(in);
         for (int left = in.varint(MOST_EVENTS); left > 0; left--) {
-            in.u8();
+            boolean created = in.u8() == WatchEvent.Kind.CREATED.ordinal();
             long mount = in.varint();
             in.skipBytes();
-            if (in.varint() == watched.directory() && mount == watched.mount()) {
+            long directory = in.varint();
+            if (mount == watched.mount() && (directory == watched.directory() || created && Inodes.isTrash(directory))) {
                 return true;
             }
             in.skipBytes();

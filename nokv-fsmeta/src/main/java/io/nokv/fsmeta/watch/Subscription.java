@@ -8,6 +8,8 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One watcher of one directory. Its state is guarded by the feed's lock; one flow reads it. It begins with what the store keeps,
@@ -17,12 +19,24 @@ public final class Subscription implements Namespace.Watch {
     private static final long NANOS_PER_MILLI = 1_000_000L;
     private static final long MOST_MILLIS = Long.MAX_VALUE / 2 / NANOS_PER_MILLI;
 
+    /** A reader that leaves this many removed trees unchecked overflows, whatever its window. */
+    private static final int MAX_REMOVED_TREES = 65_536;
+
+    /**
+     * An event, or a removed tree that the reader must check.
+     *
+     * @param live whether it arrived after the subscription joined, and so counts against a limit
+     */
+    private record Unread(@Nullable WatchEvent event, @Nullable RemovedTree removed, boolean live) {}
+
     private final ChangeFeed feed;
+    private final Ancestry ancestry;
     private final Scheduler scheduler;
     final ChangeFeed.Watched watched;
     private final int windowEvents;
-    private final Deque<WatchEvent> unread = new ArrayDeque<>();
-    private int replayed;
+    private final Deque<Unread> unread = new ArrayDeque<>();
+    private int liveEvents;
+    private int liveTrees;
 
     /** Every event up to here was told. */
     private long cursor;
@@ -36,7 +50,8 @@ public final class Subscription implements Namespace.Watch {
     private boolean closed;
     private Promise<Void> waiting;
 
-    Subscription(ChangeFeed feed, Scheduler scheduler, ChangeFeed.Watched watched, long cursor, int windowEvents) {
+    Subscription(ChangeFeed feed, Scheduler scheduler, ChangeFeed.Watched watched, Ancestry ancestry, long cursor, int windowEvents) {
+        this.ancestry = ancestry;
         this.feed = feed;
         this.scheduler = scheduler;
         this.watched = watched;
@@ -47,8 +62,11 @@ public final class Subscription implements Namespace.Watch {
 
     /** Under the feed's lock: takes an event of the past. */
     void replay(WatchEvent event) {
-        unread.add(event);
-        replayed++;
+        unread.add(new Unread(event, null, false));
+    }
+
+    void replay(RemovedTree removed) {
+        unread.add(new Unread(null, removed, false));
     }
 
     /** Under the feed's lock. */
@@ -77,11 +95,22 @@ public final class Subscription implements Namespace.Watch {
 
     /** Under the feed's lock, while open: false when the window is full, which ends the subscription. */
     boolean offer(WatchEvent event) {
-        if (unread.size() - replayed >= windowEvents) {
+        if (liveEvents >= windowEvents) {
             ended = Reason.WATCH_OVERFLOW;
             return false;
         }
-        unread.add(event);
+        liveEvents++;
+        unread.add(new Unread(event, null, true));
+        return true;
+    }
+
+    boolean offer(RemovedTree removed) {
+        if (liveTrees >= MAX_REMOVED_TREES) {
+            ended = Reason.WATCH_OVERFLOW;
+            return false;
+        }
+        liveTrees++;
+        unread.add(new Unread(null, removed, true));
         return true;
     }
 
@@ -109,8 +138,8 @@ public final class Subscription implements Namespace.Watch {
         return feed.guarded(() -> cursor);
     }
 
-    /** What a look at the queue found: an event, or a promise to wait for, or neither while there is more to read. */
-    private record Look(WatchEvent event, Promise<Void> arrival) {}
+    /** The result of checking the queue: an event, a removed tree to check, or a promise to wait for. */
+    private record Look(WatchEvent event, RemovedTree removed, Promise<Void> arrival) {}
 
     @Override
     public WatchEvent next(long timeoutMillis) {
@@ -118,47 +147,79 @@ public final class Subscription implements Namespace.Watch {
         if (look.event != null || timeoutMillis <= 0) {
             return look.event;
         }
+        AtomicBoolean over = new AtomicBoolean();
         Scheduler.Timer timer = scheduler.after(Math.min(timeoutMillis, MOST_MILLIS) * NANOS_PER_MILLI, "watch timeout",
-                () -> look.arrival.complete(null));
+                () -> {
+                    over.set(true);
+                    wake();
+                });
         try {
-            look.arrival.await();
+            while (look.event == null && !over.get()) {
+                look.arrival.await();
+                look = look();
+            }
+            return look.event;
         } finally {
             timer.cancel();
         }
-        return look().event;
     }
 
     /** Reads on until there is an event, or nothing more to read. */
     private Look look() {
         while (true) {
             Look found = feed.guarded(this::glance);
-            if (found != null) {
+            if (found == null) {
+                feed.advance(this);
+            } else if (found.removed == null) {
                 return found;
+            } else {
+                // The tree stays queued if this read fails.
+                WatchEvent event = found.removed.eventFor(watched, ancestry);
+                feed.guarded(this::take);
+                if (event != null) {
+                    return new Look(event, null, null);
+                }
             }
-            feed.advance(this);
         }
+    }
+
+    /** Removes the head of the queue, and returns its event if it has one. */
+    private WatchEvent take() {
+        Unread head = unread.poll();
+        if (head == null) {
+            return null;
+        }
+        if (head.event != null) {
+            liveEvents -= head.live ? 1 : 0;
+            cursor = head.event.cursor();
+        } else {
+            liveTrees -= head.live ? 1 : 0;
+            cursor = head.removed.cursor;
+        }
+        return head.event;
     }
 
     /** Null when there is more to read. */
     private Look glance() {
-        WatchEvent event = unread.poll();
-        if (event != null) {
-            replayed = Math.max(0, replayed - 1);
-            cursor = event.cursor();
-            return new Look(event, null);
+        Unread head = unread.peek();
+        if (head != null) {
+            return head.removed != null ? new Look(null, head.removed, null) : new Look(take(), null, null);
         }
         if (ended != null) {
-            throw new NamespaceException(ended, ended == Reason.WATCH_OVERFLOW
-                    ? "more than " + windowEvents + " events of directory " + watched.directory()
-                            + " waited unread; go on from cursor " + cursor
-                    : "the watch of directory " + watched.directory() + " is closed");
+            throw new NamespaceException(ended, switch (ended) {
+                case WATCH_OVERFLOW -> "more than " + windowEvents + " events of directory " + watched.directory()
+                        + " waited unread; go on from cursor " + cursor;
+                case WATCH_EXPIRED -> "events after cursor " + cursor + " are not kept; list the directory and watch from now";
+                default -> "the watch of directory " + watched.directory() + " is closed";
+            });
         }
         if (!joined) {
             return null;
         }
         cursor = Math.max(cursor, feed.newest());
+        feed.requireAvailable();
         waiting = scheduler.promise();
-        return new Look(null, waiting);
+        return new Look(null, null, waiting);
     }
 
     @Override

@@ -53,7 +53,7 @@ final class SubtreeRouter {
     record Taken(long position, boolean attached) {}
 
     /** @param paths belongs to the reader that routes */
-    private record OfMount(DirectoryPaths paths, Map<Long, SequencedSet<Member>> byRoot) {}
+    private record OfMount(Ancestry ancestry, DirectoryPaths paths, Map<Long, SequencedSet<Member>> byRoot) {}
 
     private record Routed(WatchEvent event, OfMount mount, long[] path) {}
 
@@ -87,7 +87,7 @@ final class SubtreeRouter {
             }
             Member member = new Member(mount, root, seen);
             members.add(member);
-            mounts.computeIfAbsent(mount, _ -> new OfMount(new DirectoryPaths(ancestry), new HashMap<>())).byRoot
+            mounts.computeIfAbsent(mount, _ -> new OfMount(ancestry, new DirectoryPaths(ancestry), new HashMap<>())).byRoot
                     .computeIfAbsent(root, _ -> new LinkedHashSet<>()).add(member);
             return member;
         } finally {
@@ -139,9 +139,10 @@ final class SubtreeRouter {
     private void route() {
         boolean complete = false;
         try {
-            List<Commit> commits = feed.inMemoryAfter(position);
-            if (commits != null) {
-                commits.forEach(this::route);
+            ChangeFeed.Part part = feed.inMemoryAfter(position);
+            if (part != null) {
+                part.commits().forEach(this::route);
+                position = part.reached();
                 complete = true;
             }
         } catch (NamespaceException _) {
@@ -169,12 +170,16 @@ final class SubtreeRouter {
             }
         }
         List<Routed> routed = new ArrayList<>(events.size());
+        Map<Long, RemovedTree> removed = RemovedTree.of(commit, events);
         long cursor = commit.version() - events.size();
         for (FeedEvent event : events) {
             OfMount of = mounts.get(event.mount());
             cursor++;
             if (of != null) {
                 routed.add(new Routed(event.at(cursor, commit.version()), of, of.paths.of(event.directory(), commit)));
+                if (removed.containsKey(cursor)) {
+                    route(removed.get(cursor), event.mount(), of, routed);
+                }
             }
         }
         lock.lock();
@@ -185,6 +190,23 @@ final class SubtreeRouter {
             full.forEach(this::detach);
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Adds an event for each watched directory that went to the trash with {@code tree}. */
+    private void route(RemovedTree tree, long mount, OfMount of, List<Routed> routed) {
+        List<Long> roots;
+        lock.lock();
+        try {
+            roots = List.copyOf(of.byRoot.keySet());
+        } finally {
+            lock.unlock();
+        }
+        for (long root : roots) {
+            WatchEvent event = tree.eventFor(new ChangeFeed.Watched(mount, root), of.ancestry);
+            if (event != null) {
+                routed.add(new Routed(event, of, new long[]{root}));
+            }
         }
     }
 

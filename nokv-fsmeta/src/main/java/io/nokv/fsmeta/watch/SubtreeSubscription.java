@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.WatchEvent;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -118,6 +119,7 @@ final class SubtreeSubscription implements Namespace.Watch {
             if (unread.isEmpty()) {
                 cursor = position;
                 if (atEnd) {
+                    feed.requireAvailable();
                     return null;
                 }
             }
@@ -141,7 +143,14 @@ final class SubtreeSubscription implements Namespace.Watch {
     private boolean readCommits() {
         ChangeFeed.Part part = feed.after(position);
         boolean all = !part.commits().isEmpty() && ancestry.isAllBelow(watched.directory());
-        part.commits().forEach(commit -> pick(commit, all));
+        try {
+            part.commits().forEach(commit -> pick(commit, all));
+        } catch (RuntimeException e) {
+            // The next call reads this part again.
+            unread.clear();
+            paths.clear();
+            throw e;
+        }
         position = part.reached();
         if (!part.last()) {
             return false;
@@ -159,10 +168,16 @@ final class SubtreeSubscription implements Namespace.Watch {
     private void pick(Commit commit, boolean all) {
         List<FeedEvent> events = FeedEvents.decode(commit.annotation());
         events.forEach(paths::pass);
+        Map<Long, RemovedTree> removed = RemovedTree.of(commit, events);
         long at = commit.version() - events.size();
         for (FeedEvent event : events) {
             if (++at > position && event.mount() == watched.mount() && (all || isBelow(event.directory(), commit))) {
                 unread.add(event.at(at, commit.version()));
+            } else if (at > position && removed.containsKey(at)) {
+                WatchEvent derived = removed.get(at).eventFor(watched, ancestry);
+                if (derived != null) {
+                    unread.add(derived);
+                }
             }
         }
     }
@@ -187,7 +202,7 @@ final class SubtreeSubscription implements Namespace.Watch {
     public void close() {
         if (!closed) {
             closed = true;
-            feed.closed(watched);
+            feed.subscriptionClosed();
             detach();
             wake();
         }

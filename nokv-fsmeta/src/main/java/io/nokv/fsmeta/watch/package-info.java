@@ -16,6 +16,9 @@
  * the directory itself was removed. A change of a hard-linked inode is an event of each of its entries, the first 256 by
  * parent and name. That mtime and ctime of a directory move because entries came or went is none.
  *
+ * <p>In a cluster any node may commit, so {@code FeedPuller} reads the merged log of all regions while the node has watchers. No committer knows who
+ * watches: the event of a directory that goes to the trash with an ancestor is derived by its watcher, in {@code RemovedTree}.
+ *
  * <p>Threads: commits arrive on one flow at a time; subscriptions are read by one reader each. Locks guard memory only.
  */
 package io.nokv.fsmeta.watch;

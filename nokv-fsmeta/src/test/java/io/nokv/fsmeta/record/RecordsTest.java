@@ -46,7 +46,8 @@ class RecordsTest {
                 new RowKey.Usage(3, 300L << 24), new RowKey.Grant(3, 300L << 24),
                 new RowKey.Xattr(3, (300L << 24) + 9, XattrName.of("user.a/b")),
                 new RowKey.Session(3, Long.MAX_VALUE), new RowKey.OpenFile(3, (300L << 24) + 9, 1L << 40),
-                new RowKey.Locks(3, (300L << 24) + 9), new RowKey.Openings(3, Keys.OPENINGS - 1),
+                new RowKey.Locks(3, (300L << 24) + 9), new RowKey.Openings(3, (300L << 24) + 9),
+                new RowKey.SessionFile(3, 299, 77, (300L << 24) + 9), new RowKey.Anchor(3, 299), new RowKey.JobLease(3, "job"),
                 new RowKey.Usage(3, QuotaScope.ofUser(-1)),
                 new RowKey.Grant(3, QuotaScope.ofGroup(5)), new RowKey.Quota(3, QuotaScope.ofUser(0)),
                 new RowKey.IndexBuild(3, 300),
@@ -74,7 +75,10 @@ class RecordsTest {
             case RowKey.Session s -> Keys.session(s.mount(), s.session());
             case RowKey.OpenFile o -> Keys.openFile(o.mount(), o.inode(), o.session());
             case RowKey.Locks l -> Keys.locks(l.mount(), l.inode());
-            case RowKey.Openings o -> Keys.openingsOfShare(o.mount(), o.share());
+            case RowKey.Openings o -> Keys.openings(o.mount(), o.inode());
+            case RowKey.SessionFile f -> Keys.sessionFile(f.mount(), f.anchor(), f.session(), f.inode());
+            case RowKey.Anchor a -> Keys.anchor(a.mount(), a.group());
+            case RowKey.JobLease j -> Keys.jobLease(j.mount(), j.job());
             case RowKey.IndexBuild b -> Keys.indexBuild(b.mount(), b.index());
             case RowKey.IndexEntry e -> Keys.indexEntry(e.mount(), e.index(), e.value(), e.inode());
             case RowKey.Reserved r -> Keys.kindPrefix(r.mount(), r.group(), r.kind());
@@ -249,7 +253,7 @@ class RecordsTest {
         out.add(new Sample(new SessionRecord("gateway", 5, 7).encode(), SessionRecord::decode));
         out.add(new Sample(LocksRecord.encode(List.of(FileLock.posix(9, 5, -7, FileLock.Type.WRITE, 3,
                 FileLock.TO_THE_END), FileLock.flock(9, 5, 7, FileLock.Type.READ))), b -> LocksRecord.decode(b, 9)));
-        out.add(new Sample(new OpenFileRecord(5).encode(), OpenFileRecord::decode));
+        out.add(new Sample(new OpenFileRecord(5, 3).encode(), OpenFileRecord::decode));
         out.add(new Sample(new QuotaRecord(1, 2, false).encode(), QuotaRecord::decode));
         out.add(new Sample(new SnapshotRecord("s", 1).encode(), SnapshotRecord::decode));
         out.add(new Sample(new RequestRecord(new byte[16], new byte[3]).encode(), RequestRecord::decode));

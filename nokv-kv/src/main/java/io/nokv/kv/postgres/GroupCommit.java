@@ -4,7 +4,9 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
+import io.nokv.control.time.ChangeMarks;
 import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.Topics;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.percolator.OnePhaseCommit;
@@ -14,6 +16,7 @@ import io.nokv.kv.store.CommitSlot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
@@ -33,7 +36,7 @@ final class GroupCommit {
     private static final int COUNTER_BYTES = 128;
 
     /** @param bytes estimated size in the commit statement */
-    private record Request(Timestamp readTs, List<Mutation> mutations, Annotation annotation, long bytes,
+    private record Request(Timestamp readTs, List<Mutation> mutations, Annotation annotation, Topics topics, long bytes,
             Promise<CommitAnswer> answer) {}
 
     /** @param slot null when the transaction leaves nothing */
@@ -44,6 +47,7 @@ final class GroupCommit {
     private final LeaseRenewer renewer;
     private final BatchWriter writer;
     private final CommitSequencer sequencer;
+    private final ChangeMarks marks;
     private final LongSupplier nowMillis;
     private final Ports ports;
 
@@ -52,13 +56,13 @@ final class GroupCommit {
     private final ArrayDeque<Request> waiting = new ArrayDeque<>();
     private boolean working;
 
-    GroupCommit(KnownRows known, Lease lease, LeaseRenewer renewer, BatchWriter writer, CommitSequencer sequencer,
-            LongSupplier nowMillis, Ports ports) {
+    GroupCommit(KnownRows known, Lease lease, LeaseRenewer renewer, BatchWriter writer, CommitSequencer sequencer, ChangeMarks marks, LongSupplier nowMillis, Ports ports) {
         this.known = known;
         this.lease = lease;
         this.renewer = renewer;
         this.writer = writer;
         this.sequencer = sequencer;
+        this.marks = marks;
         this.nowMillis = nowMillis;
         this.ports = ports;
     }
@@ -68,7 +72,7 @@ final class GroupCommit {
      *
      * @throws NokvException UNKNOWN_OUTCOME when the database became unavailable during the commit; any other code means that nothing was written
      */
-    CommitAnswer commit(Timestamp readTs, List<Mutation> mutations, Annotation annotation) {
+    CommitAnswer commit(Timestamp readTs, List<Mutation> mutations, Annotation annotation, Topics topics) {
         long bytes = mutations.stream().mapToLong(GroupCommit::bytes).sum()
                 + (annotation == null ? 0 : annotation.bytes().length);
         if (bytes > MAX_TRANSACTION_BYTES) {
@@ -76,7 +80,7 @@ final class GroupCommit {
                     + " bytes exceeds the limit of " + MAX_TRANSACTION_BYTES
                     + " bytes; split it into smaller transactions");
         }
-        Request request = new Request(readTs, mutations, annotation, bytes, ports.scheduler().promise());
+        Request request = new Request(readTs, mutations, annotation, topics, bytes, ports.scheduler().promise());
         boolean first;
         lock.lock();
         try {
@@ -199,10 +203,19 @@ final class GroupCommit {
                 new OnePhaseCommit.Request(request.readTs, request.readTs, request.mutations, false), newest);
         return switch (outcome) {
             case OnePhaseCommit.Outcome.Refused(var why) -> new Judged(request, new CommitAnswer.Refused(why), null);
-            case OnePhaseCommit.Outcome.Ready ready when ready.isEmpty() ->
-                new Judged(request, new CommitAnswer.Committed(request.readTs), null);
+            case OnePhaseCommit.Outcome.Ready ready when ready.isEmpty() -> {
+                OptionalLong outdated = marks.outdated(request.topics);
+                yield new Judged(request, outdated.isPresent()
+                        ? new CommitAnswer.Outdated(outdated.getAsLong())
+                        : new CommitAnswer.Committed(request.readTs), null);
+            }
             case OnePhaseCommit.Outcome.Ready ready -> {
                 CommitSlot slot = sequencer.reserve(request.annotation);
+                OptionalLong outdated = marks.admit(request.topics, slot.commitTs());
+                if (outdated.isPresent()) {
+                    sequencer.abandon(slot);
+                    yield new Judged(request, new CommitAnswer.Outdated(outdated.getAsLong()), null);
+                }
                 batch.add(slot.commitTs(), ready.rows(slot.commitTs()), request.annotation, newest);
                 yield new Judged(request, new CommitAnswer.Committed(slot.commitTs()), slot);
             }

@@ -72,7 +72,7 @@ public final class PostgresKv implements TransactionalStore {
         this.safePoint = new SafePoint(lease.safePoint(), ports.scheduler());
         this.garbage = new Garbage(lease);
         this.marks = new ChangeMarks(oracle.current());
-        this.commits = new GroupCommit(known, lease, renewer, writer, sequencer, () -> oracle.current().millis(),
+        this.commits = new GroupCommit(known, lease, renewer, writer, sequencer, marks, () -> oracle.current().millis(),
                 ports);
         this.forgetting = lease.forgotten();
         this.forgotten = new Timestamp(beginning.forgotten());
@@ -202,16 +202,17 @@ public final class PostgresKv implements TransactionalStore {
         return new PostgresReader(lease, known, safePoint, lifetimes, version);
     }
 
-    /** Nothing is visible before it is durable, so {@code ordered} hears nothing. */
     @Override
     public ChangeMarks marks() {
         return marks;
     }
 
+    /** Nothing is visible before it is durable, so {@code ordered} hears nothing. */
+
     @Override
     public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
         requireOpen();
-        return commits.commit(writes.readTs(), writes.mutations(), writes.annotation());
+        return commits.commit(writes.readTs(), writes.mutations(), writes.annotation(), writes.topics());
     }
 
     @Override

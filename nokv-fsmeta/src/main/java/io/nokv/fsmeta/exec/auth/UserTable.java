@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Namespace;
@@ -16,6 +17,8 @@ import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.support.BackgroundRounds;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.UserRecord;
@@ -33,16 +36,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/** The rows of users, and all of them in memory, as each request asks for one. Thread-safe. */
+/**
+ * The rows of users, all cached because each request needs one. Every change announces {@link Topic#USERS}. Where other nodes change users too, the
+ * cache is valid for {@link #VALID_NANOS} after this node last confirmed that topic. Thread-safe.
+ */
 public final class UserTable implements Users {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.@-]{0,62}");
 
-    /** A replica reads them anew so often. */
+    private static final long TOPIC = Topic.USERS.of(Keys.SYSTEM_MOUNT);
+    /** The interval at which a node renews the lease on its cache. */
     private static final long FOLLOW_NANOS = 1_000_000_000L;
 
     /** What a replica has read counts for so long: whoever changes the users waits for it when he cannot tell it. */
@@ -57,55 +65,71 @@ public final class UserTable implements Users {
     /** The latest creation time among the users that this process has dropped. Guarded by {@link #changing}. */
     private long newestDroppedMillis;
     private volatile Known known;
+    /** Whether other nodes change users, too. */
+    private final boolean shared;
+    private final BackgroundRounds follower;
     private volatile Runnable whenChanged = () -> {};
     private volatile BooleanSupplier isCutOff = () -> false;
 
-    /** @param atNanos before they were read */
-    private record Known(Map<String, User> users, long atNanos) {}
+    /**
+     * The users at {@code version}.
+     *
+     * @param atNanos a time before the version was taken
+     */
+    private record Known(Map<String, User> users, long version, long atNanos) {}
 
     public UserTable(TxnRunner runner, Ports ports, Attempts attempts, Mounts mountTable) {
         this.runner = runner;
         this.ports = ports;
         this.attempts = attempts;
         this.mountTable = mountTable;
-        this.known = read();
-        if (runner.isReadOnly()) {
-            follow();
-        }
-    }
-
-    /** On a replica the users are changed by others. */
-    private void follow() {
-        ports.scheduler().after(FOLLOW_NANOS, "users-of-replica", () -> {
-            try {
-                learn();
-                follow();
-            } catch (NokvException e) {
-                if (e.code() != FailureCode.CLOSED) {
-                    follow();
-                }
-            }
-        });
-    }
-
-    /** Several may read at once, and the one that began first need not be the first to end. */
-    private void learn() {
-        Known now = read();
-        synchronized (this) {
-            if (now.atNanos - known.atNanos >= 0) {
-                known = now;
-            }
-        }
-    }
-
-    private Known read() {
+        this.shared = runner.isReadOnly() || runner.isDistributed();
+        this.follower = new BackgroundRounds(ports.scheduler(), "users", this::follow);
         long now = ports.clock().monotonicNanos();
-        return new Known(read(runner.latest()), now);
+        View view = runner.latest();
+        this.known = new Known(read(view), view.version(), now);
+        if (shared) {
+            runner.onChange(() -> {
+                if (isOutdated()) {
+                    follower.wake();
+                }
+            });
+            follower.wake();
+        }
+    }
+
+    private long follow() {
+        try {
+            learn();
+            return FOLLOW_NANOS;
+        } catch (NokvException e) {
+            return e.code() == FailureCode.CLOSED ? BackgroundRounds.NEVER : FOLLOW_NANOS;
+        }
+    }
+
+    /** Renews the lease. Reads the rows only if the topic has changed. */
+    private void learn() {
+        long now = ports.clock().monotonicNanos();
+        View view = runner.latest();
+        Known before = known;
+        boolean unchanged = runner.lastChange(TOPIC) <= before.version;
+        install(new Known(unchanged ? before.users : read(view), view.version(), now));
+    }
+
+    /** Several threads may read at once, and finish in any order. */
+    private synchronized void install(Known read) {
+        Known newer = read.version >= known.version ? read : known;
+        known = new Known(newer.users, newer.version, read.atNanos - known.atNanos > 0 ? read.atNanos : known.atNanos);
+    }
+
+    private boolean isOutdated() {
+        return runner.isDistributed() && runner.lastChange(TOPIC) > known.version;
     }
 
     private boolean isValidFor(long nanos) {
-        return !runner.isReadOnly() || ports.clock().monotonicNanos() - known.atNanos + nanos < VALID_NANOS
-                || isCutOff.getAsBoolean();
+        // An event loop cannot reload. The lease alone covers a mark that moves after it has called areHere.
+        return !shared || (ports.clock().monotonicNanos() - known.atNanos + nanos < VALID_NANOS
+                && ((nanos == 0 && WaitFree.isHere()) || !isOutdated())) || isCutOff.getAsBoolean();
     }
 
     private Map<String, User> users() {
@@ -121,6 +145,11 @@ public final class UserTable implements Users {
         return known.users;
     }
 
+    /** Stops renewing the lease. */
+    public void close() {
+        follower.stop();
+    }
+
     @Override
     public boolean areHere() {
         return isValidFor(VALID_NANOS / 6);
@@ -128,7 +157,7 @@ public final class UserTable implements Users {
 
     @Override
     public boolean look() {
-        if (!runner.isReadOnly()) {
+        if (!shared) {
             return false;
         }
         Map<String, User> before = known.users;
@@ -168,19 +197,18 @@ public final class UserTable implements Users {
                     "a user's name is 1 to 63 of A-Z a-z 0-9 _ . @ - and does not begin with . @ or -: "
                             + Bytes.show(name.getBytes(StandardCharsets.UTF_8)));
         }
-        change(txn -> {
-            if (users().containsKey(name)) {
+        return change((txn, users) -> {
+            if (users.containsKey(name)) {
                 throw new NamespaceException(Reason.ALREADY_EXISTS, "user " + name + " exists already");
             }
-            if (users().isEmpty() && !(administrator && login)) {
+            if (users.isEmpty() && !(administrator && login)) {
                 throw new NamespaceException(Reason.NOT_PERMITTED,
                         "the first user must be an administrator" + (login ? "" : " who may log in")
                                 + ", or nobody could make others");
             }
             txn.insert(Keys.user(name), new UserRecord(login, administrator, encoded(verifier),
                     creationTime(txn), List.of(), List.of(), null).encode());
-        });
-        return users().get(name);
+        }).get(name);
     }
 
     /**
@@ -194,10 +222,10 @@ public final class UserTable implements Users {
 
     @Override
     public User alter(String name, ScramVerifier verifier, Boolean administrator, Boolean login) {
-        return update(name, record -> {
+        return update(name, (users, record) -> {
             if (record.administrator() && record.login()
                     && (Boolean.FALSE.equals(administrator) || Boolean.FALSE.equals(login))) {
-                requireAnotherAdministrator(name);
+                requireAnotherAdministrator(users, name);
             }
             return new UserRecord(login == null ? record.login() : login,
                     administrator == null ? record.administrator() : administrator,
@@ -208,18 +236,18 @@ public final class UserTable implements Users {
 
     @Override
     public User setIdentity(String name, Identity identity) {
-        return update(name, record -> new UserRecord(record.login(), record.administrator(), record.verifier(),
+        return update(name, (users, record) -> new UserRecord(record.login(), record.administrator(), record.verifier(),
                 record.createdAtMillis(), record.grants(), record.memberOf(), identity));
     }
 
     @Override
     public void drop(String name) {
-        change(txn -> {
-            User user = require(name);
-            if (looksAfterOthers(user) && users().size() > 1) {
-                requireAnotherAdministrator(name);
+        change((txn, users) -> {
+            User user = require(users, name);
+            if (looksAfterOthers(user) && users.size() > 1) {
+                requireAnotherAdministrator(users, name);
             }
-            List<User> members = users().values().stream().filter(each -> each.inherited().containsKey(name)).toList();
+            List<User> members = users.values().stream().filter(each -> each.inherited().containsKey(name)).toList();
             if (!members.isEmpty() && !user.grants().isEmpty()) {
                 throw new NamespaceException(Reason.NOT_EMPTY, "role " + name + " has members, such as "
                         + members.getFirst().name() + ", and privileges that they would lose; revoke those first");
@@ -236,15 +264,14 @@ public final class UserTable implements Users {
 
     @Override
     public User setMember(String name, String role, boolean member) {
-        change(txn -> {
-            require(name);
-            if (member && (name.equals(role) || require(role).inherited().containsKey(name))) {
+        return change((txn, users) -> {
+            require(users, name);
+            if (member && (name.equals(role) || require(users, role).inherited().containsKey(name))) {
                 throw new NamespaceException(Reason.INTO_ITSELF, "role " + role + " is a member of role " + name);
             }
-            require(role);
+            require(users, role);
             put(txn, name, record -> withRole(record, role, member));
-        });
-        return users().get(name);
+        }).get(name);
     }
 
     private static UserRecord withRole(UserRecord record, String role, boolean member) {
@@ -267,7 +294,7 @@ public final class UserTable implements Users {
         if (privilege != null && view.covers(Keys.mountPrefix(number))) {
             new NamespaceReads(view, number, mount).requireDirectory(directory);
         }
-        return update(name, record -> {
+        return update(name, (users, record) -> {
             List<Granted> grants = new ArrayList<>(record.grants());
             grants.removeIf(grant -> grant.mount() == number
                     && (grant.directory() == directory || whole && privilege == null));
@@ -283,8 +310,8 @@ public final class UserTable implements Users {
         return verifier == null ? "" : verifier.encoded();
     }
 
-    private User require(String name) {
-        User user = users().get(name);
+    private static User require(Map<String, User> users, String name) {
+        User user = users.get(name);
         if (user == null) {
             throw new NamespaceException(Reason.NOT_FOUND, "there is no user " + name);
         }
@@ -295,19 +322,18 @@ public final class UserTable implements Users {
         return user.administrator() && user.login();
     }
 
-    private void requireAnotherAdministrator(String name) {
-        if (users().values().stream().noneMatch(user -> looksAfterOthers(user) && !user.name().equals(name))) {
+    private static void requireAnotherAdministrator(Map<String, User> users, String name) {
+        if (users.values().stream().noneMatch(user -> looksAfterOthers(user) && !user.name().equals(name))) {
             throw new NamespaceException(Reason.NOT_PERMITTED,
                     name + " is the only administrator; make another one first");
         }
     }
 
-    private User update(String name, UnaryOperator<UserRecord> change) {
-        change(txn -> {
-            require(name);
-            put(txn, name, change);
-        });
-        return users().get(name);
+    private User update(String name, BiFunction<Map<String, User>, UserRecord, UserRecord> change) {
+        return change((txn, users) -> {
+            require(users, name);
+            put(txn, name, record -> change.apply(users, record));
+        }).get(name);
     }
 
     private static void put(Txn txn, String name, UnaryOperator<UserRecord> change) {
@@ -315,21 +341,28 @@ public final class UserTable implements Users {
         txn.put(key, change.apply(NamespaceReads.decoded(key, txn.get(key), UserRecord::decode)).encode());
     }
 
-    private void change(Consumer<Txn> body) {
+    /** Runs {@code body} with the users at its transaction's version, and returns the users after the commit. */
+    private Map<String, User> change(BiConsumer<Txn, Map<String, User>> body) {
+        Attempts.Done<Map<String, User>> done;
         changing.lock();
         try {
-            // Read before the commit: a read that failed afterwards would leave revoked rights in the cache.
-            Map<String, User> users = attempts.run(txn -> {
-                body.accept(txn);
+            long now = ports.clock().monotonicNanos();
+            done = attempts.run(txn -> {
+                Known cached = known;
+                boolean current = runner.lastChange(TOPIC) <= Math.min(cached.version, txn.version());
+                body.accept(txn, current ? cached.users : read(txn));
+                // What a change may do depends on all users, so any concurrent change is a conflict.
+                txn.requireUnchanged(TOPIC, txn.version());
+                txn.announce(TOPIC);
+                // Read before the commit: a read that failed afterwards would leave revoked rights in the cache.
                 return read(txn);
-            }).value();
-            synchronized (this) {
-                known = new Known(users, ports.clock().monotonicNanos());
-            }
+            });
+            install(new Known(done.value(), done.version(), now));
         } finally {
             changing.unlock();
         }
         whenChanged.run();
+        return done.value();
     }
 
     private static Map<String, User> read(View view) {

@@ -9,7 +9,9 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.WaysUp;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.Inodes;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -19,6 +21,8 @@ import java.util.Objects;
  * @param era that the change is made with; 0: none
  */
 public record AuthorityFence(MountChanges m, long era) {
+    private static final int MAX_CACHED_DIRECTORIES = 100_000;
+
     /** FENCED. Before the change; ends the authorities of a tree that it removes. */
     public void admit(Mutation mutation) {
         if (mutation instanceof Mutation.Open || mutation instanceof Mutation.Close
@@ -101,15 +105,35 @@ public record AuthorityFence(MountChanges m, long era) {
 
     /** The nearest one on the way up; null when there is none. */
     private static SubtreeAuthority around(MountChanges m, long directory) {
+        Map<Long, Long> cache = m.enclosingAuthorities();
+        List<Long> passed = new ArrayList<>();
         long at = directory;
-        for (int depth = 0; depth <= Limits.MAX_DEPTH; depth++) {
-            SubtreeAuthority found = of(m, at);
-            if (found != null || Inodes.isRoot(at)) {
-                return found;
+        Long enclosing = null;
+        while (enclosing == null) {
+            if (of(m, at) != null) {
+                enclosing = at;
+            } else if (Inodes.isRoot(at)) {
+                enclosing = 0L;
+            } else {
+                enclosing = cache == null ? null : cache.get(at);
             }
-            at = m.reads.parentOf(at);
+            if (enclosing == null) {
+                passed.add(at);
+                at = m.reads.parentOf(at);
+            }
+            if (passed.size() > Limits.MAX_DEPTH) {
+                throw m.reads.damaged("directory " + directory + " is in a cycle");
+            }
         }
-        throw m.reads.damaged("directory " + directory + " is in a cycle");
+        if (cache != null && !passed.isEmpty()) {
+            if (cache.size() > MAX_CACHED_DIRECTORIES) {
+                cache.clear();
+            }
+            for (long below : passed) {
+                cache.put(below, enclosing);
+            }
+        }
+        return of(m, enclosing);
     }
 
     private static List<SubtreeAuthority> below(MountChanges m, long directory) {

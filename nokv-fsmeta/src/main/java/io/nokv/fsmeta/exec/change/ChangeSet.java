@@ -12,13 +12,14 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.InodeNumbers;
-import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.quota.UsageLedger;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Limits;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.watch.Announcement;
@@ -48,7 +49,7 @@ public final class ChangeSet {
     private final List<Announcement> events = new ArrayList<>();
     private final List<Numbered> numbered = new ArrayList<>();
     private boolean reclaiming;
-    private boolean removesSubtree;
+    private boolean retried;
     private boolean defersQuotas;
     private boolean trial;
     private boolean mayBeToldEarly;
@@ -148,7 +149,7 @@ public final class ChangeSet {
         }
         requireNoTrashRecord(mutation);
         if (mutation instanceof Mutation.RemoveSubtree r && r.parent() == Inodes.TRASH
-                && shared.isRestoring.test(r.mount())) {
+                && shared.isRestoring.test(on(r.mount()).reads)) {
             throw new NamespaceException(Reason.OVERLOADED, "cannot empty the trash of mount " + r.mount()
                     + " while a restore may need its entries; try again when the restore has finished");
         }
@@ -236,10 +237,10 @@ public final class ChangeSet {
         events.add(encoded);
     }
 
-    /** Whether the trash of a mount was changed or a directory moved; also when that was rolled back. */
+    /** Whether the trash of a mount was changed; also when that was rolled back. */
     public boolean movesWithin(String mount) {
         MountChanges changed = mounts.get(mount);
-        return changed != null && (changed.changesTrash() || changed.movesDirectories());
+        return changed != null && changed.changesTrash();
     }
 
     /**
@@ -274,9 +275,13 @@ public final class ChangeSet {
         whenCommitted = told;
     }
 
-    /** There will be something to reclaim. */
-    void removedSubtree() {
-        removesSubtree = true;
+    /** Declares that a conflict runs the transaction again without the client noticing. It may then write rows that only help later transactions. */
+    public void retriedOnConflict() {
+        retried = true;
+    }
+
+    boolean isRetriedOnConflict() {
+        return retried;
     }
 
     /** Locks of the file will be given up. */
@@ -334,9 +339,6 @@ public final class ChangeSet {
 
     /** Commits, with the events for the watchers. */
     public CommitOutcome commit() {
-        if (removesSubtree) {
-            mounts.values().forEach(MountChanges::notifyWatchesBelowRemoved);
-        }
         if (mayBeToldEarly || !events.isEmpty()) {
             byte[] annotation = FeedEvents.encode(events);
             txn.annotate(annotation, Math.max(1, FeedEvents.count(annotation)));
@@ -344,20 +346,23 @@ public final class ChangeSet {
         // In one order for all, so that no two commits wait for each other.
         List<MountChanges> changed = new ArrayList<>(mounts.values());
         changed.sort(BY_MOUNT);
-        List<MountSettings.Used> settings = new ArrayList<>(changed.size());
+        
         List<UsageLedger.Part> parts = new ArrayList<>(changed.size());
         for (MountChanges mount : changed) {
+            if (!mount.prepareCommit()) {
+                return new CommitOutcome.Conflict(Keys.mount(mount.mount));
+            }
             if (mount.changesUsage()) {
                 parts.add(mount.usagePart());
             }
-            settings.add(mount.settings());
+            }
+        for (LockWaits.File file : unlocked) {
+            if (!shared.led.leads(file.mount())) {
+                Topic.LOCKS.announce(txn, file.mount());
+            }
         }
-        CommitOutcome outcome = shared.ports.scheduler().atNormalPriority("commit", () -> shared.trash.commit(changed,
-                () -> shared.settings.commit(txn, settings,
-                        () -> parts.isEmpty() ? txn.commit() : shared.usage.commit(txn, usage, parts))));
-        if (removesSubtree && outcome instanceof CommitOutcome.Committed) {
-            shared.wakeReclaimer.run();
-        }
+        CommitOutcome outcome = shared.ports.scheduler().atNormalPriority("commit",
+                () -> parts.isEmpty() ? txn.commit() : shared.usage.commit(txn, usage, parts));
         if (outcome instanceof CommitOutcome.Committed(long version)) {
             committed = true;
             if (whenCommitted != null) {

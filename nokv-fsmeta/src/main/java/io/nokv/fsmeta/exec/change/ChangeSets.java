@@ -2,14 +2,16 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.exec.mount.InodeNumbers;
+import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.Quotas;
 import io.nokv.fsmeta.exec.quota.UsageLedger;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.txn.Txn;
-import io.nokv.fsmeta.watch.ChangeFeed;
+import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -25,16 +27,17 @@ public final class ChangeSets {
     final Quotas quotas;
     final TrashKnowledge trash;
     final LockWaits lockWaits;
-    final ChangeFeed feed;
-    final Runnable wakeReclaimer;
-    final Predicate<String> isRestoring;
+    final LedMounts led;
+    final Predicate<NamespaceReads> isRestoring;
+    final LiveSessions liveSessions;
+    final SessionFiles sessionFiles;
     final FirstNames firstNames = new FirstNames();
     private volatile @Nullable OtherStores others;
 
     /** @param isRestoring tests whether a large restore is running in a mount */
-    public ChangeSets(Ports ports, ExecutorOptions options, ExecutorCounters counters, MountSettings settings,
+    public ChangeSets(TxnRunner runner, Ports ports, ExecutorOptions options, ExecutorCounters counters, MountSettings settings,
             Mounts mounts, InodeNumbers numbers, UsageLedger usage, Quotas quotas, TrashKnowledge trash,
-            LockWaits lockWaits, ChangeFeed feed, Runnable wakeReclaimer, Predicate<String> isRestoring) {
+            LockWaits lockWaits, LedMounts led, Predicate<NamespaceReads> isRestoring) {
         this.ports = ports;
         this.options = options;
         this.counters = counters;
@@ -45,8 +48,9 @@ public final class ChangeSets {
         this.quotas = quotas;
         this.trash = trash;
         this.lockWaits = lockWaits;
-        this.feed = feed;
-        this.wakeReclaimer = wakeReclaimer;
+        this.led = led;
+        this.liveSessions = new LiveSessions(runner);
+        this.sessionFiles = new SessionFiles(runner);
         this.isRestoring = isRestoring;
     }
 

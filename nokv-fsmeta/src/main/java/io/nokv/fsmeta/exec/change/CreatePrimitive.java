@@ -39,7 +39,7 @@ public final class CreatePrimitive {
         InodeBody body = body(n, m.nowNs());
         m.txn.insert(Keys.dentry(m.mount, c.parent(), c.name()),
                 new DentryRecord.Embedded(inode, body).encode(c.parent()));
-        m.txn.insert(Keys.inode(m.mount, inode), new InodeRecord.Located(c.parent(), c.name()).encode());
+        m.txn.insert(Keys.inode(m.mount, inode), InodeRecord.Located.of(c.parent(), c.name(), body).encode());
         Effects effects = new Effects(m).knowing(c.parent(), parent.state()).entries(c.parent(), 1, directory).charge(
                 c.parent(),
                 body.size());

@@ -73,6 +73,18 @@ public final class LockWaits {
         }
     }
 
+    /** Wakes all waiters in a mount, so that they read the locks again. */
+    public void wakeAll(long mount) {
+        List<File> files;
+        lock.lock();
+        try {
+            files = waiting.keySet().stream().filter(file -> file.mount == mount).toList();
+        } finally {
+            lock.unlock();
+        }
+        files.forEach(this::changed);
+    }
+
     /** Nobody waits any more. */
     public void close() {
         List<File> left;

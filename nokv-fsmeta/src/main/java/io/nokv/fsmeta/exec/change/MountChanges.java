@@ -4,7 +4,6 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
-import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.MountUsage;
 import io.nokv.fsmeta.exec.quota.QuotaConfig;
@@ -14,7 +13,7 @@ import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.quota.UsageLedger;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundDirectory;
-import io.nokv.fsmeta.exec.read.WaysUp;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
@@ -27,6 +26,7 @@ import io.nokv.fsmeta.watch.FeedEvent;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -46,12 +46,9 @@ public final class MountChanges {
     private boolean topologyChanged;
     private boolean treesChanged;
     private boolean orphansChanged;
-    private boolean directoriesMoved;
+    
     /** Directories whose entries are all this transaction's own; what the store has at its version stays as it is. */
     private final Set<Long> emptyInStore = new HashSet<>();
-    /** Directories that this transaction moved to the trash; null if there are none. */
-    private @Nullable Set<Long> removedTrees;
-
     MountChanges(ChangeSet changes, NamespaceReads reads) {
         this.changes = changes;
         this.txn = changes.txn;
@@ -67,9 +64,15 @@ public final class MountChanges {
         }
     }
 
-    /** The settings that this transaction was made with. */
-    MountSettings.Used settings() {
-        return new MountSettings.Used(mount, settingsVersion);
+    /** Announces what the transaction changes in this mount. Returns false if the mount's settings have changed since its version. */
+    boolean prepareCommit() {
+        if (treesChanged) {
+            Topic.TRASH.announce(txn, mount);
+        }
+        if (orphansChanged) {
+            Topic.ORPHANS.announce(txn, mount);
+        }
+        return changes.shared.settings.prepareCommit(txn, mount, reads.mountName);
     }
 
     boolean changesUsage() {
@@ -91,16 +94,33 @@ public final class MountChanges {
                 ScopeUsage.plus(committed.inodes(), own.inodes() + reserved.inodes()));
     }
 
-    /** Null when there is no such inode. A change of its mode, owner or ACL conflicts with this transaction. */
+    /**
+     * Returns the {@linkplain NamespaceReads#accessAttributes attributes for a permission check}, or null if the inode does not exist. A change of its
+     * mode, owner or ACL conflicts with this transaction.
+     */
     Attributes checkedAttributes(long inode) {
         NamespaceReads.FoundInode found = reads.inode(inode);
         if (found == null) {
             return null;
         }
-        txn.check(found.record() instanceof InodeRecord.Located at
-                ? Keys.dentry(mount, at.parent(), at.name())
-                : Keys.inode(mount, inode));
-        return reads.getAttr(inode);
+        Attributes attributes = reads.accessAttributes(inode, found);
+        if (found.record() instanceof InodeRecord.Located at && at.access() == null) {
+            txn.check(Keys.dentry(mount, at.parent(), at.name()));
+            if (attributes.isDirectory() && changes.isRetriedOnConflict()) {
+                txn.put(Keys.inode(mount, inode), new InodeRecord.Located(at.parent(), at.name(),
+                        new InodeRecord.Access(attributes.mode(), attributes.uid(), attributes.gid())).encode());
+            }
+        } else {
+            txn.check(Keys.inode(mount, inode));
+        }
+        return attributes;
+    }
+
+    /** Rewrites the I row of a directory whose mode, owner or ACL changes. Permission checks rely on that row. */
+    void accessChanged(long inode, InodeRecord.Located at, InodeBody body) {
+        if (body.isDirectory()) {
+            txn.put(Keys.inode(mount, inode), InodeRecord.Located.of(at.parent(), at.name(), body).encode());
+        }
     }
 
     /** The time of the change, for all it touches. */
@@ -143,26 +163,9 @@ public final class MountChanges {
         treesChanged |= root != Inodes.ORPHANS;
     }
 
-    void treeRemoved(long directory) {
-        if (removedTrees == null) {
-            removedTrees = new HashSet<>();
-        }
-        removedTrees.add(directory);
-    }
-
-    /** Emits CHANGED for each watched directory that moved to the trash with an ancestor. The ancestor gets that event from the move itself. */
-    void notifyWatchesBelowRemoved() {
-        if (removedTrees == null) {
-            return;
-        }
-        WaysUp ancestors = new WaysUp(reads, removedTrees::contains);
-        for (long directory : changes.shared.feed.watchedDirectories(mount)) {
-            if (!removedTrees.contains(directory) && reads.directory(directory) != null
-                    && ancestors.isBelow(directory)) {
-                event(WatchEvent.Kind.CHANGED, directory, null, directory);
-            }
-        }
-        removedTrees = null;
+    /** Notes that a directory moves into or out of the trash. */
+    void trashCrossed() {
+        treesChanged = true;
     }
 
     boolean changesTrash() {
@@ -176,14 +179,6 @@ public final class MountChanges {
 
     boolean changesTrees() {
         return treesChanged;
-    }
-
-    boolean changesOrphans() {
-        return orphansChanged;
-    }
-
-    boolean movesDirectories() {
-        return directoriesMoved;
     }
 
     /** The quotas of the mount as this transaction sees them. */
@@ -219,7 +214,7 @@ public final class MountChanges {
     /** A directory has another parent from now on. */
     void directoryMoved(boolean crossesScopes) {
         topologyChanged = true;
-        directoriesMoved = true;
+        
         if (crossesScopes) {
             putMountRow(state.record());
         }
@@ -241,6 +236,11 @@ public final class MountChanges {
         return state.record().sessions();
     }
 
+    /** Returns whether a session exists at the transaction's version. */
+    public boolean hasSession(long session) {
+        return changes.shared.liveSessions.exists(txn, mount, session);
+    }
+
     /** From now on whoever removes the last name of a file asks whether it is open. */
     void firstSession() {
         putMountRow(state.record().withSessions());
@@ -259,6 +259,13 @@ public final class MountChanges {
     public List<SubtreeAuthority> authorities() {
         admit();
         return state.record().authorities();
+    }
+
+    /** Returns the cache of {@link Mounts.State#enclosingAuthorities}, or null if this transaction's own changes make it unusable. */
+    @Nullable
+    Map<Long, Long> enclosingAuthorities() {
+        admit();
+        return topologyChanged || state.version() == 0 ? null : state.enclosingAuthorities();
     }
 
     public void putAuthorities(List<SubtreeAuthority> all) {

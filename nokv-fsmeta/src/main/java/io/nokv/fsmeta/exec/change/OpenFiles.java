@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.change;
 
-import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -14,6 +13,8 @@ import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
+import io.nokv.fsmeta.exec.read.PrefixScan;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
@@ -21,16 +22,16 @@ import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.OpenFileRecord;
 import io.nokv.fsmeta.record.RowKey;
-import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 
 /**
  * Open and Close, and what becomes of an open file that loses its last name: it moves to {@link Inodes#ORPHANS}, where it goes with its last
  * session.
  *
- * <p>Whoever opens a file checks its I row and adds to a counter of openings; whoever takes its last name writes the one and checks the other.
- * So of two at once one runs again, and two openings of a file do not meet.
+ * <p>Whoever opens a file checks its I row and increments its counter of openings; whoever takes its last name writes the one and checks the other.
+ * So of two at once one runs again, and further openings of an open file do not conflict. The first opening creates the counter, and the last close deletes it.
  */
 public final class OpenFiles {
     private OpenFiles() {}
@@ -45,8 +46,14 @@ public final class OpenFiles {
         m.txn.check(Keys.inode(m.mount, o.inode()));
         byte[] key = Keys.openFile(m.mount, o.inode(), o.session());
         if (m.txn.get(key) == null) {
-            m.txn.put(key, new OpenFileRecord(Math.floorDiv(m.nowNs(), 1_000_000)).encode());
-            m.txn.add(Keys.openings(m.mount, o.inode()), List.of(OpenFileRecord.opening()));
+            long anchor = m.changes.shared.sessionFiles.add(m, o.inode(), o.session());
+            m.txn.put(key, new OpenFileRecord(Math.floorDiv(m.nowNs(), 1_000_000), anchor).encode());
+            byte[] counter = Keys.openings(m.mount, o.inode());
+            if (m.txn.get(counter) == null) {
+                m.txn.insert(counter, OpenFileRecord.noOpenings());
+            } else {
+                m.txn.add(counter, List.of(OpenFileRecord.opening()));
+            }
         } else {
             m.txn.check(key);
         }
@@ -55,11 +62,10 @@ public final class OpenFiles {
 
     /** Its end conflicts with this transaction. */
     private static void requireSession(MountChanges m, long session) {
-        byte[] key = Keys.session(m.mount, session);
-        if (m.txn.get(key) == null) {
+        if (!m.hasSession(session)) {
             throw noSession(m.reads, session);
         }
-        m.txn.check(key);
+        m.txn.requireUnchanged(Topic.ofSession(m.mount, session), m.txn.version());
     }
 
     public static NamespaceException noSession(NamespaceReads reads, long session) {
@@ -86,12 +92,20 @@ public final class OpenFiles {
 
     /** Ends that a session has a file open; whether the file went. */
     public static boolean release(MountChanges m, long inode, long session) {
-        m.txn.delete(Keys.openFile(m.mount, inode, session));
+        byte[] key = Keys.openFile(m.mount, inode, session);
+        long anchor = NamespaceReads.decoded(key, m.txn.get(key), OpenFileRecord::decode).anchor();
+        m.txn.delete(key);
+        m.txn.delete(Keys.sessionFile(m.mount, anchor, session, inode));
         LockRows.release(m, inode, session);
         m.txn.check(Keys.inode(m.mount, inode));
         FoundInode found = m.reads.inode(inode);
-        if (found == null || !(found.record() instanceof InodeRecord.Located at) || at.parent() != Inodes.ORPHANS
-                || isOpen(m, inode)) {
+        if (found == null || !(found.record() instanceof InodeRecord.Located at) || at.parent() != Inodes.ORPHANS) {
+            if (PrefixScan.firstKey(m.txn, Keys.openFiles(m.mount, inode)) == null) {
+                dropCounter(m, inode);
+            }
+            return false;
+        }
+        if (isOpen(m, inode)) {
             return false;
         }
         Found dentry = m.reads.requireDentry(Inodes.ORPHANS, at.name());
@@ -109,11 +123,22 @@ public final class OpenFiles {
         if (!m.hasSessions()) {
             return false;
         }
-        byte[] prefix = Keys.openFiles(m.mount, inode);
-        try (View.Rows rows = m.txn.scan(prefix, Bytes.prefixEnd(prefix), false)) {
-            boolean open = rows.next();
-            m.txn.check(open ? rows.key() : Keys.openings(m.mount, inode));
-            return open;
+        byte[] open = PrefixScan.firstKey(m.txn, Keys.openFiles(m.mount, inode));
+        if (open == null) {
+            dropCounter(m, inode);
+        } else {
+            m.txn.check(open);
+        }
+        return open != null;
+    }
+
+    /** Deletes the counter of a file that is not open, and conflicts with a concurrent opening. Two concurrent closes may have left the counter. */
+    private static void dropCounter(MountChanges m, long inode) {
+        byte[] counter = Keys.openings(m.mount, inode);
+        if (m.txn.get(counter) == null) {
+            m.txn.check(counter);
+        } else {
+            m.txn.delete(counter);
         }
     }
 
@@ -133,23 +158,13 @@ public final class OpenFiles {
         }
         m.firstSession();
         RemoveSubtreePrimitive.makeRoot(m, Inodes.ORPHANS);
-        for (int share = 0; share < Keys.OPENINGS; share++) {
-            m.txn.put(Keys.openingsOfShare(m.mount, share), OpenFileRecord.noOpenings());
         }
-    }
 
     /** By inode and session. */
     public static List<OpenFile> list(NamespaceReads reads) {
-        byte[] prefix = Keys.openFiles(reads.mount);
-        List<RowKey.OpenFile> keys = new ArrayList<>();
-        List<Long> times = new ArrayList<>();
-        try (View.Rows rows = reads.view.scan(prefix, Bytes.prefixEnd(prefix), false)) {
-            while (rows.next()) {
-                byte[] key = rows.key();
-                keys.add((RowKey.OpenFile) RowKey.parse(key));
-                times.add(NamespaceReads.decoded(key, rows.value(), OpenFileRecord::decode).openedAtMillis());
-            }
-        }
+        SortedMap<RowKey.OpenFile, OpenFileRecord> all = SessionFiles.all(reads.view, reads.mount);
+        List<RowKey.OpenFile> keys = List.copyOf(all.keySet());
+        List<Long> times = all.values().stream().map(OpenFileRecord::openedAtMillis).toList();
         List<Attributes> attributes = EntryBatch.attributes(reads,
                 keys.stream().map(RowKey.OpenFile::inode).toList());
         List<OpenFile> files = new ArrayList<>(keys.size());

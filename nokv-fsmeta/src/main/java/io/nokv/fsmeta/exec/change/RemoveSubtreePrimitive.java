@@ -68,10 +68,6 @@ public final class RemoveSubtreePrimitive {
         }
         RenamePrimitive.apply(m, new Mutation.Rename(r.mount(), r.parent(), r.name(), r.mount(), into, name,
                 Mutation.RenameMode.NO_REPLACE), false);
-        m.changes.removedSubtree();
-        if (live && found.isDirectory()) {
-            m.treeRemoved(found.inode());
-        }
         return into;
     }
 

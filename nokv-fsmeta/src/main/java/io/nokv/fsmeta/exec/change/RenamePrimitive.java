@@ -9,15 +9,11 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
-import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
-import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.LinkNameRecord;
-import java.util.HashSet;
-import java.util.Set;
 
 /**
  * Rename. A parent or the source missing: NOT_FOUND; a parent of another type: NOT_A_DIRECTORY; then, in this order:
@@ -33,9 +29,8 @@ import java.util.Set;
  * REPLACE, over a directory with entries   NOT_EMPTY
  * </pre>
  *
- * A directory that gets another parent checks the I rows of its old and new ancestors up to the root. Every move of a directory
- * puts its I row, so of two moves that together would make a cycle one conflicts.
- */
+ * {@link MoveCheck} keeps concurrent moves of directories from making a cycle.
+        */
 final class RenamePrimitive {
     private RenamePrimitive() {}
 
@@ -59,7 +54,7 @@ final class RenamePrimitive {
             return nothing(m, r, from, to);
         }
         if (from.isDirectory() && r.fromParent() != r.toParent()) {
-            checkMove(m, from, r.toParent());
+            MoveCheck.run(m, from.inode(), from.parent(), r.toParent());
         }
         Effects effects = new Effects(m);
         if (r.mode() == RenameMode.EXCHANGE) {
@@ -96,7 +91,7 @@ final class RenamePrimitive {
 
     private static MutationResult exchange(MountChanges m, Effects effects, Found from, Found to) {
         if (to.isDirectory() && from.parent() != to.parent()) {
-            checkMove(m, to, from.parent());
+            MoveCheck.run(m, to.inode(), to.parent(), from.parent());
         }
         move(m, effects, from, to.parent(), to.name(), false);
         move(m, effects, to, from.parent(), from.name(), false);
@@ -146,7 +141,7 @@ final class RenamePrimitive {
                 if (body.isDirectory()) {
                     moveDirectory(m, effects, moved, toParent);
                 }
-                m.txn.put(Keys.inode(m.mount, inode), new InodeRecord.Located(toParent, toName).encode());
+                m.txn.put(Keys.inode(m.mount, inode), InodeRecord.Located.of(toParent, toName, body).encode());
                 yield new DentryRecord.Embedded(inode, body);
             }
             case DentryRecord.Remote remote -> {
@@ -182,33 +177,6 @@ final class RenamePrimitive {
         }
     }
 
-    /** Of a directory that gets another parent. */
-    private static void checkMove(MountChanges m, Found directory, long toParent) {
-        checkNotReclaimed(m, directory.parent(), checkNotBelow(m, directory.inode(), toParent));
-    }
-
-    /**
-     * The reclaimer empties a directory by its number, wherever it is by then. So no directory leaves what was removed for good, and a move
-     * conflicts with the removal of one of its old ancestors.
-     *
-     * @param newAncestors are checked already, their root included
-     */
-    private static void checkNotReclaimed(MountChanges m, long fromParent, Set<Long> newAncestors) {
-        int depth = 0;
-        for (long at = fromParent; !newAncestors.contains(at); at = m.reads.parentOf(at)) {
-            if (at == Inodes.RECLAIMED) {
-                throw TrashKnowledge.removedForGood(m, fromParent);
-            }
-            if (Inodes.isRoot(at)) {
-                return;
-            }
-            m.txn.check(Keys.inode(m.mount, at));
-            if (++depth > Limits.MAX_DEPTH) {
-                throw m.reads.damaged("directory " + fromParent + " is in a cycle");
-            }
-        }
-    }
-
     private static void moveLink(MountChanges m, Effects effects, Found moved, long toParent, FileName toName) {
         long inode = moved.inode();
         InodeRecord.Whole before = (InodeRecord.Whole) m.reads.requireWhole(inode).record();
@@ -225,27 +193,5 @@ final class RenamePrimitive {
         Removal.changedAtOtherNames(m, inode, toParent, toName);
     }
 
-    /**
-     * INTO_ITSELF when {@code directory} is {@code newParent} or above it; every row that says so is checked at commit.
-     *
-     * @return {@code newParent} and all above it
-     */
-    private static Set<Long> checkNotBelow(MountChanges m, long directory, long newParent) {
-        Set<Long> ancestors = new HashSet<>();
-        int depth = 0;
-        long at = newParent;
-        for (; !Inodes.isRoot(at); at = m.reads.parentOf(at)) {
-            ancestors.add(at);
-            if (at == directory) {
-                throw new NamespaceException(Reason.INTO_ITSELF, "directory " + directory + " of mount "
-                        + m.reads.mountName + " would come below itself, in directory " + newParent);
-            }
-            m.txn.check(Keys.inode(m.mount, at));
-            if (++depth > Limits.MAX_DEPTH) {
-                throw m.reads.damaged("directory " + newParent + " is in a cycle");
-            }
-        }
-        ancestors.add(at);
-        return ancestors;
-    }
+    
 }

@@ -37,6 +37,9 @@ final class SetAttrPrimitive {
                     m.txn.put(Keys.dentry(m.mount, at.parent(), at.name()),
                             new DentryRecord.Embedded(s.inode(), after).encode(at.parent()));
                 }
+                if (s.mode() != null || s.uid() != null || s.gid() != null) {
+                    m.accessChanged(s.inode(), at, after);
+                }
                 resize(effects, at.parent(), before, after);
                 effects.owned(before, after);
                 m.event(WatchEvent.Kind.CHANGED, at.parent(), at.name(), s.inode());

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
@@ -48,7 +49,7 @@ public final class XattrPrimitive {
         } else if (m.txn.get(Keys.xattr(m.mount, s.inode(), s.name())) != null) {
             result = remove(m, new Mutation.RemoveXattr(s.mount(), s.inode(), s.name()));
         } else {
-            result = changed(m, s.inode(), require(m, s.inode()), !m.reads.storedXattrs(s.inode()).isEmpty());
+            result = changed(m, s.inode(), s.name(), require(m, s.inode()), !m.reads.storedXattrs(s.inode()).isEmpty());
         }
         int mode = access && !empty ? (of.mode() & ~0777) | acl.mode() : of.mode();
         return mode == of.mode()
@@ -84,7 +85,7 @@ public final class XattrPrimitive {
         checkRoom(m, s);
         m.txn.put(key, new XattrRecord(s.value()).encode());
         IndexEntries.changed(m, s.inode(), s.name(), exists ? value(key, before) : null, s.value());
-        return changed(m, s.inode(), found, true);
+        return changed(m, s.inode(), s.name(), found, true);
     }
 
     private static void checkRoom(MountChanges m, Mutation.SetXattr s) {
@@ -112,7 +113,7 @@ public final class XattrPrimitive {
         }
         m.txn.delete(key);
         IndexEntries.changed(m, r.inode(), r.name(), value(key, before), null);
-        return changed(m, r.inode(), found, !m.reads.storedXattrs(r.inode()).isEmpty());
+        return changed(m, r.inode(), r.name(), found, !m.reads.storedXattrs(r.inode()).isEmpty());
     }
 
     private static byte[] value(byte[] key, byte[] row) {
@@ -128,7 +129,7 @@ public final class XattrPrimitive {
     }
 
     /** @param has whether the inode has extended attributes now */
-    private static MutationResult changed(MountChanges m, long inode, FoundInode found, boolean has) {
+    private static MutationResult changed(MountChanges m, long inode, XattrName name, FoundInode found, boolean has) {
         boolean directory = switch (found.record()) {
             case InodeRecord.Located at -> {
                 Found dentry = m.reads.requireDentry(at.parent(), at.name());
@@ -136,6 +137,9 @@ public final class XattrPrimitive {
                 m.txn.put(Keys.dentry(m.mount, at.parent(), at.name()),
                         new DentryRecord.Embedded(inode, touched(m, body, has)).encode(at.parent()));
                 m.event(WatchEvent.Kind.CHANGED, at.parent(), at.name(), inode);
+                if (PosixAcl.isAcl(name)) {
+                    m.accessChanged(inode, at, body);
+                }
                 yield body.isDirectory();
             }
             case InodeRecord.Whole whole -> {

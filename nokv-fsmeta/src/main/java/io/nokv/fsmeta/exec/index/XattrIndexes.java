@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec.index;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
@@ -10,12 +9,14 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.change.MountChanges;
+import io.nokv.fsmeta.exec.mount.LedMounts;
+import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.MountScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
-import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.IndexRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
@@ -42,7 +43,7 @@ import java.util.function.Predicate;
  * 3. put the mount row (READY)             from this version on readers go by the index
  * </pre>
  *
- * What there is to do stands in the rows alone: whoever opens the namespace next goes on. Thread-safe.
+ * What there is to do stands in the rows alone: the next leader of the mount continues. Thread-safe.
  */
 public final class XattrIndexes {
     /** Entries that one transaction writes. */
@@ -54,26 +55,18 @@ public final class XattrIndexes {
 
     private final TxnRunner runner;
     private final Ports ports;
-    private final ExecutorOptions options;
     private final Mounts mounts;
     private final Transactions transactions;
-    private final BackgroundRounds rounds;
+    private final MountWorker worker;
 
-    public XattrIndexes(TxnRunner runner, Ports ports, ExecutorOptions options, Mounts mounts,
+    public XattrIndexes(TxnRunner runner, Ports ports, Mounts mounts, LedMounts led,
             Transactions transactions) {
         this.runner = runner;
         this.ports = ports;
-        this.options = options;
+        
         this.mounts = mounts;
         this.transactions = transactions;
-        this.rounds = new BackgroundRounds(ports.scheduler(), "indexes", this::work);
-    }
-
-    /** Goes on with what others left unfinished. */
-    public void adopt() {
-        if (options.trashMillis() != Long.MAX_VALUE) {
-            rounds.wake();
-        }
+        this.worker = led.worker("indexes", this::work, Topic.SETTINGS);
     }
 
     public XattrIndex create(String mount, String name, XattrName attribute) {
@@ -97,7 +90,6 @@ public final class XattrIndexes {
             m.putIndexes(indexes);
             return indexes.getLast();
         }).value();
-        rounds.wake();
         return describe(mount, made);
     }
 
@@ -119,7 +111,6 @@ public final class XattrIndexes {
             m.putIndexes(replaced(m.indexes(), found, found.in(IndexState.DROPPED)));
             return found;
         }).value();
-        rounds.wake();
         return describe(mount, dropped);
     }
 
@@ -134,8 +125,8 @@ public final class XattrIndexes {
     }
 
     /** In the order in which they were made. */
-    public static List<XattrIndex> list(NamespaceReads reads) {
-        return Mounts.state(reads.view, reads.mount, reads.mountName).record().indexes().stream()
+    public static List<XattrIndex> list(Mounts mounts, NamespaceReads reads) {
+        return mounts.cachedState(reads.view, reads.mount, reads.mountName).record().indexes().stream()
                 .filter(index -> index.state() != IndexState.DROPPED)
                 .sorted(Comparator.comparingLong(Index::id)).map(index -> describe(reads.mountName, index))
                 .toList();
@@ -145,47 +136,20 @@ public final class XattrIndexes {
 
     /** Waits until all indexes are built or gone. */
     public void await() {
-        rounds.await();
+        worker.await();
     }
 
-    /** Waits for the transaction under way. */
-    public void close() {
-        rounds.close();
-    }
-
-    private long work() {
-        long due = BackgroundRounds.NEVER;
-        try {
-            View view = runner.latest();
-            for (Mounts.Registered mount : mounts.own(view)) {
-                MountRecord record = Mounts.state(view, mount.mount(), mount.name()).record();
-                if (record.state() == Mount.State.ACTIVE && !finish(mount, record.indexes())) {
-                    due = BackgroundRounds.RETRY_NANOS;
+    private long work(Mounts.Registered mount) {
+        MountRecord record = mounts.cachedState(runner.latest(), mount.mount(), mount.name()).record();
+        for (Index index : record.state() == Mount.State.ACTIVE ? record.indexes() : List.<Index>of()) {
+            switch (index.state()) {
+                case BUILDING -> repeat(mount, () -> build(mount, index));
+                case DROPPED -> repeat(mount, () -> clear(mount, index));
+                case READY -> {
                 }
             }
-            return due;
-        } catch (NokvException | NamespaceException e) {
-            // Nothing can be read now.
-            return BackgroundRounds.RETRY_NANOS;
         }
-    }
-
-    /** False when there is more to do. */
-    private boolean finish(Mounts.Registered mount, List<Index> indexes) {
-        try {
-            for (Index index : indexes) {
-                switch (index.state()) {
-                    case BUILDING -> repeat(() -> build(mount, index));
-                    case DROPPED -> repeat(() -> clear(mount, index));
-                    case READY -> {
-                    }
-                }
-            }
-            return true;
-        } catch (NokvException | NamespaceException e) {
-            // The store takes no writes now, or another one has the mount.
-            return false;
-        }
+        return BackgroundRounds.NEVER;
     }
 
     private interface Step {
@@ -193,9 +157,9 @@ public final class XattrIndexes {
         boolean run();
     }
 
-    private void repeat(Step step) {
+    private void repeat(Mounts.Registered mount, Step step) {
         boolean more = true;
-        while (more && !rounds.isClosed()) {
+        while (more && !worker.shouldStop(mount)) {
             long began = ports.clock().monotonicNanos();
             more = step.run();
             ports.scheduler().pause(REST * (ports.clock().monotonicNanos() - began));
@@ -214,6 +178,10 @@ public final class XattrIndexes {
                 : NamespaceReads.decoded(place, row, IndexRecord::decode).next();
         Found found = find(view, mount.mount(), index.attribute(), from);
         return change(mount, index, m -> {
+            if (mounts.cachedState(m.txn, m.mount, mount.name()).version() > view.version()) {
+                // Another leader may have finished this index, and a new one may have the same id and name.
+                return true;
+            }
             for (long inode : found.inodes) {
                 ports.scheduler().makeWay();
                 byte[] key = Keys.xattr(m.mount, inode, index.attribute());

@@ -7,11 +7,15 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
+import io.nokv.fsmeta.exec.read.WaysUp;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.Ancestry;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.stream.LongStream;
 
 /** Finds out by the I rows of a directory and those above it what it lies below. */
@@ -49,6 +53,27 @@ public record Below(TxnRunner runner, Mounts mounts, String mount) implements An
         } catch (NamespaceException | NokvException e) {
             return false;
         }
+    }
+
+    @Override
+    public boolean isBelow(long directory, long root, long version, Map<Long, Boolean> cache) {
+        try {
+            try {
+                return isBelow(runner.viewAt(version), directory, root, cache);
+            } catch (NokvException e) {
+                if (e.code() != FailureCode.VERSION_TOO_OLD) {
+                    throw e;
+                }
+                return isBelow(runner.latest(), directory, root, new HashMap<>());
+            }
+        } catch (NokvException e) {
+            throw NamespaceException.of(e);
+        }
+    }
+
+    private boolean isBelow(View view, long directory, long root, Map<Long, Boolean> cache) {
+        NamespaceReads reads = mounts.reads(view, mount);
+        return reads.directory(directory) != null && new WaysUp(reads, at -> at == root, cache).isBelow(directory);
     }
 
     @Override

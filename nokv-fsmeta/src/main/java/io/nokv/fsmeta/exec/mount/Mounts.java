@@ -10,8 +10,11 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
+import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.exec.support.TopicCache;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.FenceRecord;
 import io.nokv.fsmeta.record.InodeBody;
@@ -29,6 +32,7 @@ import io.nokv.fsmeta.txn.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -46,8 +50,17 @@ public final class Mounts {
     /** @param since the version of the registration: readers of older versions do not see the mount */
     private record Known(long mount, long since) {}
 
-    /** @param version of the row; 0 when the reading transaction wrote it */
-    public record State(MountRecord record, long version) {}
+    /**
+     * The row of a mount.
+     *
+     * @param version of the row; 0 when the reading transaction wrote it
+     * @param enclosingAuthorities a cache: for a directory, the nearest one at or above it that has an authority, or 0
+     */
+    public record State(MountRecord record, long version, Map<Long, Long> enclosingAuthorities) {
+        public State(MountRecord record, long version) {
+            this(record, version, new ConcurrentHashMap<>());
+        }
+    }
 
     /** The commit of a transaction that changes a mount's settings. */
     public interface QuotaCommit {
@@ -61,12 +74,12 @@ public final class Mounts {
     private final Attempts attempts;
     private final MountSettings settings;
     private final QuotaCommit quotaCommit;
-    private final Runnable wakeReclaimer;
+    private final TopicCache<List<Registered>> registry;
     private final ExecutorCounters counters;
     private final ConcurrentHashMap<String, Known> known = new ConcurrentHashMap<>();
 
     public Mounts(TxnRunner runner, Ports ports, MountNames names, ExecutorCounters executorCounters, Attempts attempts,
-            MountSettings settings, QuotaCommit quotaCommit, Runnable wakeReclaimer) {
+            MountSettings settings, QuotaCommit quotaCommit) {
         this.runner = runner;
         this.ports = ports;
         this.names = names;
@@ -74,7 +87,7 @@ public final class Mounts {
         this.attempts = attempts;
         this.settings = settings;
         this.quotaCommit = quotaCommit;
-        this.wakeReclaimer = wakeReclaimer;
+        this.registry = new TopicCache<>(runner, Topic.REGISTRY.of(Keys.SYSTEM_MOUNT));
         this.counters = executorCounters;
     }
 
@@ -155,11 +168,22 @@ public final class Mounts {
 
     public static State state(View view, long mount, String name) {
         byte[] key = Keys.mount(mount);
-        View.Versioned row = view.getVersioned(key);
+        View.Versioned row = SettingsRows.mount(view, mount);
         if (row == null) {
             throw new NamespaceException(Reason.CORRUPTION, "mount " + name + " is registered and has no state row");
         }
         return new State(NamespaceReads.decoded(key, row.value(), MountRecord::decode), row.version());
+    }
+
+    /** As {@link #state}, from the cache if possible. */
+    public State cachedState(View view, long mount, String name) {
+        return settings.state(view, mount, name);
+    }
+
+    /** Returns the number of a mount if it is cached, and otherwise 0. */
+    public long cachedNumber(String name) {
+        Known cached = known.get(name);
+        return cached == null ? 0 : cached.mount;
     }
 
     /** The state of a mount that takes changes, for a transaction that changes its rows; it checks this one at its commit. */
@@ -169,7 +193,7 @@ public final class Mounts {
         return state;
     }
 
-    /** The settings with which a transaction changes the namespace; they go to {@link MountSettings#commit} with it. */
+    /** The settings with which a transaction changes the namespace; they go to {@link MountSettings#prepareCommit} with it. */
     public State settings(Txn txn, long mount, String name, boolean reclaiming) {
         State state = settings.state(txn, mount, name);
         return reclaiming && state.record.purged() ? state : active(state, name);
@@ -187,8 +211,9 @@ public final class Mounts {
     public <T> Attempts.Done<T> change(String name, Function<Txn, T> body) {
         return attempts.run(body, txn -> {
             long number = number(txn, name);
-            return settings.commit(txn, List.of(new MountSettings.Used(number, MountSettings.READ_BY_ITSELF)),
-                    () -> quotaCommit.commit(txn, number, name));
+            return settings.prepareCommit(txn, number, name)
+                    ? quotaCommit.commit(txn, number, name)
+                    : new CommitOutcome.Conflict(Keys.mount(number));
         });
     }
 
@@ -197,7 +222,7 @@ public final class Mounts {
     }
 
     public Mount mount(View view, String name) {
-        return describe(name, state(view, number(view, name), name).record);
+        return describe(name, cachedState(view, number(view, name), name).record);
     }
 
     private static Mount describe(String name, MountRecord r) {
@@ -211,7 +236,8 @@ public final class Mounts {
     /** Those that are in this store, in name order. */
     public List<Registered> own(View view) {
         if (names == null) {
-            return registered(view).stream().filter(mount -> isHere(view, mount.mount)).toList();
+            return registry.get(view.version(), () -> registered(view)).stream().filter(mount -> isHere(view, mount.mount))
+                    .toList();
         }
         return names.all().entrySet().stream()
                 .map(named -> new Registered(named.getKey(), named.getValue()))
@@ -245,7 +271,7 @@ public final class Mounts {
     public List<Mount> list(View view) {
         List<Mount> mounts = new ArrayList<>();
         for (Registered registered : own(view)) {
-            mounts.add(describe(registered.name, state(view, registered.mount, registered.name).record));
+            mounts.add(describe(registered.name, cachedState(view, registered.mount, registered.name).record));
         }
         return mounts;
     }
@@ -306,6 +332,7 @@ public final class Mounts {
         MountRecord record = new MountRecord(Mount.State.ACTIVE, MountRecord.SCHEMA_VERSION,
                 Math.floorDiv(nowNs, 1_000_000), 0, 0, false);
         txn.insert(Keys.mount(number), record.encode());
+        Topic.REGISTRY.announce(txn, Keys.SYSTEM_MOUNT);
         txn.insert(Keys.groupFence(number), new FenceRecord(Inodes.ROOT_GROUP + 1).encode());
         InodeBody root = new InodeBody(FileType.DIRECTORY, ROOT_MODE, 0, 0, 0, 0, nowNs, 0, 0, nowNs, null,
                 false);
@@ -330,7 +357,7 @@ public final class Mounts {
     }
 
     public Mount purge(String name) {
-        Mount purged = change(name, txn -> {
+        return change(name, txn -> {
             long number = number(txn, name);
             MountRecord before = state(txn, number, name).record;
             if (before.state() != Mount.State.RETIRED) {
@@ -340,7 +367,6 @@ public final class Mounts {
             txn.put(Keys.mount(number), before.asPurged().encode());
             return describe(name, before);
         }).value();
-        wakeReclaimer.run();
-        return purged;
+        
     }
 }

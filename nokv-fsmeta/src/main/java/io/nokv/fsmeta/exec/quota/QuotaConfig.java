@@ -1,15 +1,10 @@
 package io.nokv.fsmeta.exec.quota;
 
-import io.nokv.base.codec.Bytes;
-import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.record.Inodes;
-import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.QuotaRecord;
-import io.nokv.fsmeta.record.RowKey;
-import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.View;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -30,16 +25,7 @@ public final class QuotaConfig {
     }
 
     public static QuotaConfig load(View view, long mount, long mountRowVersion) {
-        SortedMap<Long, QuotaRecord> quotas = new TreeMap<>();
-        byte[] prefix = Keys.kindPrefix(mount, Keys.MOUNT_GROUP, RowKind.QUOTA);
-        try (View.Rows rows = view.scan(prefix, Bytes.prefixEnd(prefix), false)) {
-            while (rows.next()) {
-                byte[] key = rows.key();
-                quotas.put(((RowKey.Quota) RowKey.parse(key)).scope(),
-                        NamespaceReads.decoded(key, rows.value(), QuotaRecord::decode));
-            }
-        }
-        return new QuotaConfig(mountRowVersion, quotas);
+        return new QuotaConfig(mountRowVersion, SettingsRows.quotas(view, mount));
     }
 
     /** Null when the scopes around {@code directory} are not known yet. */

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
@@ -180,8 +181,7 @@ public final class Quotas {
 
     /** NOT_FOUND for a scope without a quota; the root always has a usage. */
     public Quota get(NamespaceReads reads, long scope) {
-        byte[] key = Keys.quota(reads.mount, scope);
-        byte[] stored = reads.view.get(key);
+        QuotaRecord stored = SettingsRows.quota(reads.view, reads.mount, scope);
         if (stored == null && scope != Namespace.ROOT_INODE) {
             requireScope(reads, scope);
             throw new NamespaceException(Reason.NOT_FOUND,
@@ -189,7 +189,7 @@ public final class Quotas {
         }
         QuotaRecord record = stored == null
                 ? new QuotaRecord(0, 0, false)
-                : NamespaceReads.decoded(key, stored, QuotaRecord::decode);
+                : stored;
         return describe(reads, scope, record);
     }
 

@@ -4,7 +4,6 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.Usage;
@@ -52,15 +51,15 @@ public final class UsageLedger {
     private final Ports ports;
     private final long openedAt;
     private final Attempts attempts;
-    private final MountSettings settings;
+    
     private final ConcurrentHashMap<Long, MountUsage> mounts = new ConcurrentHashMap<>();
 
-    public UsageLedger(TxnRunner runner, Ports ports, long openedAt, Attempts attempts, MountSettings settings) {
+    public UsageLedger(TxnRunner runner, Ports ports, long openedAt, Attempts attempts) {
         this.runner = runner;
         this.ports = ports;
         this.openedAt = openedAt;
         this.attempts = attempts;
-        this.settings = settings;
+        
     }
 
     public MountUsage of(long mount, String name) {
@@ -124,7 +123,7 @@ public final class UsageLedger {
         for (int from = 0; from < changed.size(); from += MOUNTS_AT_ONCE) {
             List<Long> some = changed.subList(from, Math.min(changed.size(), from + MOUNTS_AT_ONCE));
             try {
-                settings.alone(some, () -> writeDown(some));
+                writeDown(some);
             } catch (NokvException | NamespaceException e) {
                 // The store takes no more writes.
                 return;

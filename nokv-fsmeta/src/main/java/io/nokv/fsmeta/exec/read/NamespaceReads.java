@@ -324,6 +324,16 @@ public class NamespaceReads {
         return entryOf(inode).attributes();
     }
 
+    /** Returns attributes for a permission check: only the inode, type, mode, owner and group are meaningful. A directory's come from its I row. */
+    public Attributes accessAttributes(long inode, FoundInode found) {
+        return switch (found.record) {
+            case InodeRecord.Located(_, _, InodeRecord.Access access) when access != null -> new Attributes(inode,
+                    FileType.DIRECTORY, access.mode(), access.uid(), access.gid(), 0, 0, 0, 0, 0, 0, 0, 0, null);
+            case InodeRecord.Located _ -> getAttr(inode);
+            case InodeRecord.Whole _ -> wholeAttributes(inode, found);
+        };
+    }
+
     public NamespaceException noXattr(long inode, XattrName name) {
         return new NamespaceException(Reason.XATTR_NOT_FOUND,
                 "inode " + inode + " of mount " + mountName + " has no attribute " + name);

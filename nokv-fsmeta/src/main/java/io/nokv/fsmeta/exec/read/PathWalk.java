@@ -25,22 +25,24 @@ import java.util.List;
  * are not names and are refused.
  */
 public final class PathWalk {
-    private final NamespaceReads reads;
+    private NamespaceReads reads;
+    private final PathHints hints;
     private final byte[] path;
     private final Deque<byte[]> rest = new ArrayDeque<>();
     private int symlinks;
 
-    private PathWalk(NamespaceReads reads, byte[] path) {
+    private PathWalk(NamespaceReads reads, PathHints hints, byte[] path) {
+        this.hints = hints;
         this.reads = reads;
         this.path = path;
     }
 
-    public static Entry lookup(NamespaceReads reads, byte[] path, boolean followLast) {
-        return lookup(reads, path, followLast, (_, _) -> true);
+    public static Entry lookup(NamespaceReads reads, PathHints hints, byte[] path, boolean followLast) {
+        return lookup(reads, hints, path, followLast, (_, _) -> true);
     }
 
-    public static Entry lookup(NamespaceReads reads, byte[] path, boolean followLast, PathFilter filter) {
-        PathWalk walk = new PathWalk(reads, path);
+    public static Entry lookup(NamespaceReads reads, PathHints hints, byte[] path, boolean followLast, PathFilter filter) {
+        PathWalk walk = new PathWalk(reads, hints, path);
         if (path.length > NamespaceLimits.MAX_PATH_BYTES) {
             throw walk.refuse(Reason.PATH_TOO_LONG,
                     "path of " + path.length + " bytes, the limit is " + NamespaceLimits.MAX_PATH_BYTES);
@@ -52,6 +54,7 @@ public final class PathWalk {
         for (byte[] component : walk.rest) {
             FileName.of(component);
         }
+        walk.reads = hints.prefetch(reads, walk.rest);
         return walk.run(followLast, path.length > 1 && path[path.length - 1] == '/', filter);
     }
 
@@ -129,6 +132,7 @@ public final class PathWalk {
             }
             if (found.isDirectory()) {
                 directory = found.inode();
+                hints.found(reads.mount, found);
             }
             last = found;
         }

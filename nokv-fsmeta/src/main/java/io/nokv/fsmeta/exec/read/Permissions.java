@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.XattrRecord;
 import java.util.function.LongFunction;
@@ -35,8 +36,11 @@ public final class Permissions {
     /** For a read of {@code directory}, when the call has an identity. What is none is refused by the read itself. */
     public static void ofCall(NamespaceReads reads, long directory, int wanted) {
         Identity who = CallContext.current().identity();
-        if (who != null && !who.isRoot() && reads.directory(directory) != null) {
-            new Permissions(reads, who).require(reads.getAttr(directory), wanted);
+        NamespaceReads.FoundInode found = who == null || who.isRoot() || !Inodes.mayBeDirectory(directory)
+                ? null
+                : reads.inode(directory);
+        if (found != null) {
+            new Permissions(reads, who).require(reads.accessAttributes(directory, found), wanted);
         }
     }
 

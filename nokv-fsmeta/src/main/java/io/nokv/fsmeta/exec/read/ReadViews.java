@@ -13,10 +13,10 @@ public final class ReadViews {
     private ReadViews() {}
 
     /** Returns the store at {@code version}. For 0 it returns the latest version that the current call's context requires. */
-    public static View at(TxnRunner runner, long openedAt, long version) {
+    public static View at(TxnRunner runner, long asyncLeader, long version) {
         if (version == 0) {
             CallContext context = CallContext.current();
-            if (context.asyncLeader() == openedAt) {
+            if (context.asyncLeader() == asyncLeader) {
                 return runner.ordered();
             }
             return context.maxStalenessMillis() == 0

@@ -49,7 +49,7 @@ public final class Transactions {
 
     private final TxnRunner runner;
     private final ExecutorOptions options;
-    private final long openedAt;
+    private final long asyncLeader;
     private final ExecutorCounters counters;
     private final Attempts attempts;
     private final Mounts mounts;
@@ -58,12 +58,12 @@ public final class Transactions {
     private final ChangeSets changeSets;
     private final Function<View, NamespaceView> views;
 
-    public Transactions(TxnRunner runner, ExecutorOptions options, long openedAt, ExecutorCounters counters,
+    public Transactions(TxnRunner runner, ExecutorOptions options, long asyncLeader, ExecutorCounters counters,
             Attempts attempts, Mounts mounts, EarlierAnswers earlierAnswers, AsynchronousChanges asynchronous,
             ChangeSets changeSets, Function<View, NamespaceView> views) {
         this.runner = runner;
         this.options = options;
-        this.openedAt = openedAt;
+        this.asyncLeader = asyncLeader;
         this.counters = counters;
         this.attempts = attempts;
         this.mounts = mounts;
@@ -84,10 +84,10 @@ public final class Transactions {
 
     private List<MutationResult> run(List<? extends Operation> steps, boolean subtree, RequestId id) {
         long leader = CallContext.current().asyncLeader();
-        if (leader == 0) {
+        if (leader == 0 || leader == AsynchronousChanges.ALWAYS_DURABLE) {
             return run(steps, subtree, id, null);
         }
-        if (leader != openedAt) {
+        if (leader != asyncLeader) {
             throw new NamespaceException(Reason.VERSION_TOO_OLD, "leader " + leader
                     + " has ended; call sync before changes are answered sooner than they are durable");
         }
@@ -123,10 +123,11 @@ public final class Transactions {
     private <T> Done<T> run(Function<ChangeSet, T> body, Predicate<T> known,
             Function<ChangeSet, CommitOutcome> commit, ObjLongConsumer<T> early) {
         for (int attempt = 1;; attempt++) {
-            Txn txn = CallContext.current().asyncLeader() == openedAt
+            Txn txn = CallContext.current().asyncLeader() == asyncLeader
                     ? runner.beginOrdered()
                     : runner.begin();
             ChangeSet changes = changeSets.begin(txn);
+            changes.retriedOnConflict();
             if (early != null) {
                 changes.mayBeToldEarly();
             }

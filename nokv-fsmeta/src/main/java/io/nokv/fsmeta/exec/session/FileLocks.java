@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.session;
 
-import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
@@ -14,18 +13,32 @@ import io.nokv.fsmeta.exec.change.LockRows;
 import io.nokv.fsmeta.exec.change.LockWaits;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.OpenFiles;
+import io.nokv.fsmeta.exec.change.SessionFiles;
+import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.request.Transactions;
+import io.nokv.fsmeta.exec.support.BackgroundRounds;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.LegacyKeys;
 import io.nokv.fsmeta.record.LocksRecord;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
-/** Advisory locks: those of a file are one row, which each request reads and writes. Thread-safe. */
+/**
+ * Advisory locks. Those of a file are one row, which each request reads and writes. Requests wait only at the {@linkplain LedMounts leader of the mount},
+ * which therefore sees every deadlock. Another node that releases a lock wakes them through {@link Topic#LOCKS}. Thread-safe.
+ */
 public final class FileLocks {
     /** The longest that a request waits; whoever wants to wait longer asks again. */
     public static final long MOST_WAIT_MILLIS = 5_000;
@@ -35,15 +48,24 @@ public final class FileLocks {
     private final TxnRunner runner;
     private final Ports ports;
     private final Mounts mounts;
+    private final LedMounts led;
     private final LockWaits lockWaits;
     private final Transactions transactions;
 
-    public FileLocks(TxnRunner runner, Ports ports, Mounts mounts, LockWaits lockWaits, Transactions transactions) {
+    public FileLocks(TxnRunner runner, Ports ports, Mounts mounts, LedMounts led, LockWaits lockWaits, Transactions transactions) {
         this.runner = runner;
         this.ports = ports;
         this.mounts = mounts;
         this.lockWaits = lockWaits;
         this.transactions = transactions;
+        this.led = led;
+        led.whenLost(lockWaits::wakeAll);
+        if (runner.isDistributed()) {
+            led.worker("lock-waits", mount -> {
+                lockWaits.wakeAll(mount.mount());
+                return BackgroundRounds.NEVER;
+            }, Topic.LOCKS);
+        }
     }
 
     public LockResult set(String mount, FileLock wanted, long waitMillis) {
@@ -65,6 +87,7 @@ public final class FileLocks {
                 if (result.outcome() == Outcome.GRANTED || left <= 0) {
                     return result;
                 }
+                led.requireLeader(number, mount);
                 // Linux looks for circles of these only.
                 if (wanted.kind() == FileLock.Kind.POSIX && !lockWaits.waitFor(owner,
                         new LockWaits.Owner(number, result.lock().session(), result.lock().owner()))) {
@@ -90,7 +113,7 @@ public final class FileLocks {
         OpenFiles.requireOpen(m, wanted.inode(), wanted.session());
         byte[] key = Keys.locks(m.mount, wanted.inode());
         List<FileLock> held = LockRows.held(m.txn, key, wanted.inode());
-        FileLock inTheWay = LockRanges.inTheWay(held, wanted, lock -> isAlive(m.txn, m.mount, lock));
+        FileLock inTheWay = LockRanges.inTheWay(held, wanted, lock -> m.hasSession(lock.session()));
         if (inTheWay != null) {
             return new LockResult(Outcome.HELD, inTheWay);
         }
@@ -116,21 +139,31 @@ public final class FileLocks {
             throw reads.noInode(wanted.inode());
         }
         List<FileLock> held = LockRows.held(reads.view, Keys.locks(reads.mount, wanted.inode()), wanted.inode());
+        if (held.isEmpty()) {
+            held = LockRows.held(reads.view, LegacyKeys.locks(reads.mount, wanted.inode()), wanted.inode());
+        }
         return LockRanges.inTheWay(held, wanted, lock -> isAlive(reads.view, reads.mount, lock));
     }
 
     /** By inode, kind and first byte. */
     public static List<FileLock> list(NamespaceReads reads) {
-        byte[] prefix = Keys.locks(reads.mount);
-        List<FileLock> locks = new ArrayList<>();
-        try (View.Rows rows = reads.view.scan(prefix, Bytes.prefixEnd(prefix), false)) {
-            while (rows.next()) {
-                byte[] key = rows.key();
-                long inode = ((RowKey.Locks) RowKey.parse(key)).inode();
-                locks.addAll(NamespaceReads.decoded(key, rows.value(), value -> LocksRecord.decode(value, inode)));
+        SortedMap<Long, List<FileLock>> byInode = new TreeMap<>();
+        BiConsumer<byte[], byte[]> add = (key, row) -> {
+            long inode = ((RowKey.Locks) RowKey.parse(key)).inode();
+            byInode.put(inode, NamespaceReads.decoded(key, row, value -> LocksRecord.decode(value, inode)));
+        };
+        PrefixScan.forEach(reads.view, LegacyKeys.prefix(reads.mount, RowKind.LOCKS), add);
+        // Only open files have locks.
+        Set<Long> open = new TreeSet<>();
+        SessionFiles.forEach(reads.view, reads.mount, file -> open.add(file.inode()));
+        List<byte[]> keys = open.stream().map(inode -> Keys.locks(reads.mount, inode)).toList();
+        List<byte[]> rows = reads.view.multiGet(keys);
+        for (int i = 0; i < keys.size(); i++) {
+            if (rows.get(i) != null) {
+                add.accept(keys.get(i), rows.get(i));
             }
         }
-        return locks;
+        return byInode.values().stream().flatMap(List::stream).toList();
     }
 
     /** A session that has ended has no locks, also before they are cleared away. */

@@ -5,16 +5,21 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.OpenFiles;
+import io.nokv.fsmeta.exec.mount.LedMounts;
+import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.request.Transactions;
-import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.fsmeta.exec.support.BackgroundRounds;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.SessionRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -27,15 +32,15 @@ import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The sessions of clients: rows, and in memory when each was last heard of. Whoever opens the namespace takes over those that he finds, with all
- * their time anew, so a restart or another leader costs no session. Thread-safe.
- */
+ * The sessions of clients. They are rows, and any node creates and destroys them. The {@linkplain LedMounts leader of the mount} takes the renewals and has
+ * their times in memory. On startup or leader change, stored sessions are reloaded and their TTLs reset. Thread-safe.
+        */
 public final class Sessions {
     private static final long NANOS_PER_MILLI = 1_000_000;
     /** A process whose timers are later was stopped. */
     private static final long LATE_NANOS = 1_000_000_000L;
 
-    private record Key(String mount, long session) {}
+    private record Key(Mounts.Registered mount, long session) {}
 
     /** A session as it is heard of. */
     private static final class Lease {
@@ -56,7 +61,8 @@ public final class Sessions {
 
     private final TxnRunner runner;
     private final Ports ports;
-    private final ExecutorOptions options;
+    private final LedMounts led;
+    private final MountWorker adoption;
     private final Mounts mounts;
     private final Transactions transactions;
     private final SessionEnds ends;
@@ -68,24 +74,35 @@ public final class Sessions {
     private long timerNanos;
     private boolean closed;
 
-    public Sessions(TxnRunner runner, Ports ports, ExecutorOptions options, Mounts mounts, Transactions transactions) {
+    public Sessions(TxnRunner runner, Ports ports, Mounts mounts, LedMounts led, Transactions transactions) {
         this.runner = runner;
         this.ports = ports;
-        this.options = options;
         this.mounts = mounts;
+        this.led = led;
         this.transactions = transactions;
-        this.ends = new SessionEnds(runner, ports, mounts, transactions, this::found);
+        this.ends = new SessionEnds(runner, ports, mounts, led, transactions);
+        this.adoption = led.worker("sessions", this::adopt, Topic.SESSION_STARTS);
+        led.whenLost(this::forgetMount);
     }
 
-    /** Takes over the sessions that the store has, and closes what ended ones left open. */
-    public void adopt() {
-        if (options.trashMillis() != Long.MAX_VALUE) {
-            ends.lookEverywhere();
+    static boolean mayHaveSessions(Mounts mounts, View view, Mounts.Registered mount) {
+        MountRecord record = mounts.cachedState(view, mount.mount(), mount.name()).record();
+        return record.sessions() && record.state() == Mount.State.ACTIVE;
+    }
+
+    /** Starts the TTL of every stored session that has no lease here. */
+    private long adopt(Mounts.Registered mount) {
+        View view = runner.latest();
+        if (mayHaveSessions(mounts, view, mount)) {
+            for (Session session : list(new NamespaceReads(view, mount.mount(), mount.name()))) {
+                heard(new Key(mount, session.id()), session.ttlMillis(), false);
+            }
         }
+        return BackgroundRounds.NEVER;
     }
 
-    private void found(String mount, Session session) {
-        heard(new Key(mount, session.id()), session.ttlMillis(), false);
+    private Key key(String mount, long session) {
+        return new Key(new Mounts.Registered(mount, mounts.cachedNumber(mount)), session);
     }
 
     public Session create(String mount, String client, long ttlMillis) {
@@ -105,16 +122,21 @@ public final class Sessions {
             SessionRecord record = new SessionRecord(client, ports.clock().wallMillis(), ttl,
                     CallContext.current().actorId());
             m.txn.insert(Keys.session(m.mount, id), record.encode());
+            Topic.SESSION_STARTS.announce(m.txn, m.mount);
             return session(mount, id, record);
         }).value();
-        heard(new Key(mount, made.id()), ttl, true);
+        heard(key(mount, made.id()), ttl, true);
         return made;
     }
 
     public Session renew(String mount, long session) {
-        Session found = require(mounts.reads(runner.latest(), mount), session);
-        if (!heard(new Key(mount, session), found.ttlMillis(), true)) {
-            throw OpenFiles.noSession(mounts.reads(runner.latest(), mount), session);
+        NamespaceReads reads = mounts.reads(runner.latest(), mount);
+        Session found = require(reads, session);
+        boolean alive = heard(key(mount, session), found.ttlMillis(), true);
+        // A later leader starts the TTL after this moment.
+        led.requireLeader(reads.mount, mount);
+        if (!alive) {
+            throw OpenFiles.noSession(reads, session);
         }
         // A session that has ended since the first read is forgotten, and was taken for a new one.
         return require(mounts.reads(runner.latest(), mount), session);
@@ -125,10 +147,11 @@ public final class Sessions {
             MountChanges m = changes.on(mount);
             Session found = require(m.reads, session);
             m.txn.delete(Keys.session(m.mount, session));
+            m.txn.announce(Topic.ofSession(m.mount, session));
+            Topic.SESSION_ENDS.announce(m.txn, m.mount);
             return found;
         }).value();
-        forget(new Key(mount, session));
-        ends.look(mount);
+        forget(key(mount, session));
         return ended;
     }
 
@@ -178,6 +201,9 @@ public final class Sessions {
         long now = ports.clock().monotonicNanos();
         lock.lock();
         try {
+            if (!led.leads(key.mount.mount())) {
+                return true;
+            }
             Lease lease = leases.get(key);
             if (lease == null) {
                 lease = new Lease(ttlMillis, now);
@@ -196,6 +222,15 @@ public final class Sessions {
         lock.lock();
         try {
             leases.remove(key);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void forgetMount(long mount) {
+        lock.lock();
+        try {
+            leases.keySet().removeIf(key -> key.mount.mount() == mount);
         } finally {
             lock.unlock();
         }
@@ -244,16 +279,34 @@ public final class Sessions {
 
     private void expire(Key key) {
         try {
-            destroy(key.mount, key.session);
+            if (isOver(key)) {
+                destroy(key.mount.name(), key.session);
+            }
         } catch (NamespaceException | NokvException e) {
-            // Somebody ended it, the store takes no writes now, or another one has the mount. What is still ours is found again.
+            // The session has already ended, or the store takes no writes now. If it still exists, it gets a new TTL.
             forget(key);
-            ends.look(key.mount);
+            adoption.wake(key.mount);
+        }
+    }
+
+    /** Returns whether the session is still due. It is not if the leadership has moved since. */
+    private boolean isOver(Key key) {
+        lock.lock();
+        try {
+            Lease lease = leases.get(key);
+            if (lease != null && !led.leads(key.mount.mount())) {
+                leases.remove(key);
+                return false;
+            }
+            return lease != null && lease.over;
+        } finally {
+            lock.unlock();
         }
     }
 
     /** Waits until what ended sessions had open is closed. */
     public void await() {
+        adoption.await();
         ends.await();
     }
 
@@ -267,6 +320,6 @@ public final class Sessions {
         } finally {
             lock.unlock();
         }
-        ends.close();
+        
     }
 }

@@ -7,212 +7,313 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.change.XattrPrimitive;
+import io.nokv.fsmeta.exec.mount.JobLeases;
+import io.nokv.fsmeta.exec.mount.LedMounts;
+import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.UsageLedger;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.request.Transactions;
+import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.List;
-import java.util.Queue;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The restores that need several transactions. Each is recorded before its first change and rolled forward in the background if its caller fails or
- * the server restarts. The record is an extended attribute of {@link Inodes#RECLAIMED}, which no client can change. While a mount has a job, its
- * trash does not expire and the job's version is retained. Thread-safe.
+ * The restores that need several transactions. Each is recorded before its first change. The leader of the mount rolls a recorded restore forward when
+ * no node holds its {@linkplain JobLeases lease}. The record is an extended attribute of {@link Inodes#RECLAIMED}, which no client can change. A takeover
+ * rewrites the record, and every transaction of a job checks its version, so an earlier owner that is still running commits nothing more.
+ *
+ * <p>While a mount has a job, its trash does not expire and the job's version is retained. Thread-safe.
  */
 public final class RestoreJobs {
     private static final String PREFIX = "trusted.nokv.restore.";
     /** How long opening the namespace waits for interrupted restores before it serves requests. */
     private static final long STARTUP_WAIT_NANOS = 5_000_000_000L;
+    private static final long POLL_NANOS = 100_000_000L;
+    /** Enough for the lease of a dead node to expire, and for the leader to notice. */
+    private static final long MAX_POLLS = (JobLeases.TTL_MILLIS * 1_000_000 + 3 * JobLeases.RENEWAL_NANOS) / POLL_NANOS;
 
-    /** A restore and the name of its record. */
-    record Job(XattrName name, RestoreRequest request) {}
+    /** A restore and the name of its record. It belongs to one thread. */
+    static final class Job {
+        private final Mounts.Registered mount;
+        private final XattrName name;
+        private final RestoreRequest request;
+        /** The version at which this executor wrote the record; 0 before that. */
+        private long recordedAt;
+        private boolean takenOver;
+        private boolean resumed;
+
+        private Job(Mounts.Registered mount, XattrName name, RestoreRequest request) {
+            this.mount = mount;
+            this.name = name;
+            this.request = request;
+        }
+
+        private byte[] key() {
+            return Keys.xattr(mount.mount(), Inodes.RECLAIMED, name);
+        }
+
+        private String holder() {
+            return "restore " + mount.name() + ":" + name;
+        }
+    }
 
     private final TxnRunner runner;
     private final Ports ports;
-    private final long openedAt;
     private final Mounts mounts;
+    private final JobLeases leases;
     private final UsageLedger usage;
     private final ChangeSets changeSets;
     private final Reclaimer reclaimer;
     private final Transactions transactions;
-    private final BackgroundRounds rounds;
-    private final AtomicLong numbers = new AtomicLong();
-    private final Set<Job> jobs = ConcurrentHashMap.newKeySet();
-    /** The jobs that have no caller. */
-    private final Queue<Job> interrupted = new ConcurrentLinkedQueue<>();
+    private final MountWorker worker;
+    /** The jobs whose version this executor keeps, by holder. */
+    private final Map<String, Job> kept = new ConcurrentHashMap<>();
 
-    public RestoreJobs(TxnRunner runner, Ports ports, long openedAt, Mounts mounts, UsageLedger usage,
+    public RestoreJobs(TxnRunner runner, Ports ports, Mounts mounts, LedMounts led, JobLeases leases, UsageLedger usage,
             ChangeSets changeSets, Reclaimer reclaimer, Transactions transactions) {
         this.runner = runner;
         this.ports = ports;
-        this.openedAt = openedAt;
         this.mounts = mounts;
+        this.leases = leases;
         this.usage = usage;
         this.changeSets = changeSets;
         this.reclaimer = reclaimer;
         this.transactions = transactions;
-        this.rounds = new BackgroundRounds(ports.scheduler(), "restore", this::resumeAll);
+        this.worker = led.worker("restore", this::resumeAll, Topic.TRASH);
     }
 
-    /** Loads the jobs that a previous leader left. Call before the trash can expire. */
-    public void load() {
-        View view = runner.latest();
-        for (Mounts.Registered mount : mounts.own(view)) {
-            if (Mounts.state(view, mount.mount(), mount.name()).record().state() != Mount.State.ACTIVE) {
-                continue;
-            }
-            for (Xattr row : new NamespaceReads(view, mount.mount(), mount.name()).storedXattrs(Inodes.RECLAIMED)) {
-                if (row.name().toString().startsWith(PREFIX)) {
-                    interrupted.add(register(new Job(row.name(), RestoreRequest.decode(mount.name(), row.value()))));
-                }
-            }
+    private List<Job> recorded(View view, Mounts.Registered mount) {
+        if (mounts.cachedState(view, mount.mount(), mount.name()).record().state() != Mount.State.ACTIVE) {
+            return List.of();
         }
+        return new NamespaceReads(view, mount.mount(), mount.name()).storedXattrs(Inodes.RECLAIMED).stream()
+                .filter(row -> row.name().toString().startsWith(PREFIX))
+                .map(row -> new Job(mount, row.name(), RestoreRequest.decode(mount.name(), row.value()))).toList();
     }
 
-    /** Resumes the loaded jobs, and waits a few seconds for them so that clients rarely see a partial restore. */
-    public void resume() {
-        if (!interrupted.isEmpty()) {
-            rounds.wake();
-            rounds.await(STARTUP_WAIT_NANOS);
+    /** Keeps the versions of the recorded jobs. A single server calls this before its first transaction. */
+    public void keepAll() {
+        View view = runner.latest();
+        mounts.own(view).forEach(mount -> recorded(view, mount).forEach(this::keep));
+    }
+
+    /** Returns the lowest version that a recorded job of the mount restores, or {@link Long#MAX_VALUE}. */
+    public long oldest(View view, Mounts.Registered mount) {
+        return recorded(view, mount).stream().mapToLong(job -> job.request.version()).min().orElse(Long.MAX_VALUE);
+    }
+
+    private void keep(Job job) {
+        runner.keep(job.request.version(), job.holder());
+        kept.put(job.holder(), job);
+    }
+
+    private void letGo(Job job) {
+        kept.remove(job.holder());
+        runner.letGo(job.request.version(), job.holder());
+    }
+
+    /** Waits a few seconds for the jobs that {@link #keepAll} found, so that clients rarely see a partial restore. */
+    public void awaitAtStartup() {
+        if (!kept.isEmpty()) {
+            kept.values().forEach(job -> worker.wake(job.mount));
+            worker.await(STARTUP_WAIT_NANOS);
         }
     }
 
     /** Waits for the interrupted jobs of a mount, which would otherwise undo a later restore. OVERLOADED if they cannot finish now. */
-    void awaitInterrupted(String mount) {
-        if (hasInterrupted(mount)) {
-            rounds.wake();
-            rounds.await();
+    void awaitInterrupted(String name) {
+        View view = runner.latest();
+        Mounts.Registered mount = new Mounts.Registered(name, mounts.number(view, name));
+        long since = view.version();
+        for (int polls = 0; mayHaveInterrupted(view, mount, since); polls++) {
+            if (polls == (runner.isDistributed() ? MAX_POLLS : 1)) {
+                throw new NamespaceException(Reason.OVERLOADED,
+                        "an interrupted restore in mount " + name + " has not finished yet; try again later");
+            }
+            if (polls > 0) {
+                ports.scheduler().pause(POLL_NANOS);
+            }
+            requireOpen();
+            worker.wake(mount);
+            worker.await();
+            view = runner.latest();
         }
-        if (hasInterrupted(mount)) {
-            throw new NamespaceException(Reason.OVERLOADED,
-                    "an interrupted restore in mount " + mount + " has not finished yet; try again later");
+    }
+
+    /** A job on another node counts as interrupted until that node has renewed its lease after version {@code since}. */
+    private boolean mayHaveInterrupted(View view, Mounts.Registered mount, long since) {
+        for (Job job : recorded(view, mount)) {
+            JobLeases.Held lease = lease(view, job);
+            if (lease == null || lease.resumed() || (lease.renewedAt() != 0 && lease.renewedAt() <= since)) {
+                return true;
+            }
         }
+        return false;
     }
 
-    private boolean hasInterrupted(String mount) {
-        return interrupted.stream().anyMatch(job -> job.request().mount().equals(mount));
+    private JobLeases.@Nullable Held lease(View view, Job job) {
+        return leases.find(view, job.mount.mount(), job.name.toString());
     }
 
-    public boolean isRunning(String mount) {
-        return jobs.stream().anyMatch(job -> job.request().mount().equals(mount));
+    /** Returns whether the mount has a job, running or interrupted. */
+    public boolean isRunning(NamespaceReads reads) {
+        return leases.isAnyHeld(reads.view, reads.mount, PREFIX)
+                || !recorded(reads.view, new Mounts.Registered(reads.mountName, reads.mount)).isEmpty();
     }
 
-    /** Registers a job in memory. The caller must end it with {@link #finish} or {@link #interrupt}. */
-    Job create(RestoreRequest request) {
-        return register(new Job(XattrName.of(PREFIX + openedAt + "." + numbers.incrementAndGet()), request));
-    }
-
-    private Job register(Job job) {
-        runner.keep(job.request().version(), holder(job));
-        jobs.add(job);
+    /** Starts a job. The caller must end it with {@link #finish} or {@link #interrupt}. */
+    Job create(long mount, RestoreRequest request) {
+        Job job = new Job(new Mounts.Registered(request.mount(), mount), XattrName.of(leases.newName(PREFIX)), request);
+        leases.acquire(mount, job.name.toString(), false);
+        try {
+            keep(job);
+        } catch (RuntimeException e) {
+            leases.release(mount, job.name.toString());
+            throw e;
+        }
         return job;
-    }
-
-    private static String holder(Job job) {
-        return "restore " + job.request().mount() + ":" + job.name();
     }
 
     /** Stores the job. From this commit on the restore is rolled forward. */
     void record(Job job) {
-        String mount = job.request().mount();
-        transactions.run(changes -> {
-            MountChanges m = changes.on(mount);
-            RemoveSubtreePrimitive.makeRoot(m, Inodes.RECLAIMED);
-            return XattrPrimitive.set(m, new Mutation.SetXattr(mount, Inodes.RECLAIMED, job.name(),
-                    job.request().encode(), Mutation.XattrMode.ANY));
-        });
+        job.recordedAt = transactions.run(changes -> write(changes, job)).version();
     }
 
-    private static boolean isRecorded(NamespaceReads reads, Job job) {
-        return reads.view.get(Keys.xattr(reads.mount, Inodes.RECLAIMED, job.name())) != null;
+    private static boolean write(ChangeSet changes, Job job) {
+        MountChanges m = changes.on(job.mount.name());
+        RemoveSubtreePrimitive.makeRoot(m, Inodes.RECLAIMED);
+        XattrPrimitive.set(m, new Mutation.SetXattr(job.mount.name(), Inodes.RECLAIMED, job.name, job.request.encode(),
+                Mutation.XattrMode.ANY));
+        if (!job.resumed) {
+            // The leader checks the lease from now on.
+            Topic.TRASH.announce(m.txn, m.mount);
+        }
+        return true;
     }
 
-    /** Deletes the record of the job, if there is one, and releases what the job holds. */
+    /** Makes a transaction of a recorded job commit only while this executor owns the job. Throws OVERLOADED if it no longer does. */
+    void fence(ChangeSet changes, Job job) {
+        if (job.recordedAt == 0) {
+            return;
+        }
+        if (changes.txn.versionOf(job.key()) != job.recordedAt) {
+            job.takenOver = true;
+            throw new NamespaceException(Reason.OVERLOADED,
+                    "another node has taken over the restore in mount " + job.mount.name());
+        }
+        changes.txn.check(job.key());
+    }
+
+    /** Deletes the record of the job, if this executor owns one, and releases what the job holds. */
     void finish(Job job) {
-        String mount = job.request().mount();
+        String mount = job.mount.name();
         try {
-            transactions.run(changes -> isRecorded(mounts.reads(changes.txn, mount), job)
-                    ? XattrPrimitive.remove(changes.on(mount),
-                            new Mutation.RemoveXattr(mount, Inodes.RECLAIMED, job.name()))
+            transactions.run(changes -> job.recordedAt != 0 && changes.txn.versionOf(job.key()) == job.recordedAt
+                    ? XattrPrimitive.remove(changes.on(mount), new Mutation.RemoveXattr(mount, Inodes.RECLAIMED, job.name))
                     : null);
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.MOUNT_RETIRED && e.reason() != Reason.MOUNT_NOT_FOUND) {
+            if (e.reason() != Reason.MOUNT_RETIRED) {
                 throw e;
             }
         }
-        jobs.remove(job);
-        interrupted.remove(job);
-        runner.letGo(job.request().version(), holder(job));
-        reclaimer.wake();
+        letGo(job);
+        endLease(job);
+        reclaimer.wake(job.mount);
     }
 
-    /** Hands the job to the background. */
+    /** Leaves the job to the leader of the mount. */
     void interrupt(Job job) {
-        if (!interrupted.contains(job)) {
-            interrupted.add(job);
-            rounds.wake();
+        if (runner.isDistributed()) {
+            letGo(job);
+        }
+        
+        endLease(job);
+        // The worker retries its own failures after a pause.
+        if (!job.resumed) {
+            worker.wake(job.mount);
         }
     }
 
-    private long resumeAll() {
-        for (Job job : List.copyOf(interrupted)) {
-            try {
-                resume(job);
-            } catch (NamespaceException | NokvException e) {
-                // Otherwise the job is still queued, unless it can never finish.
-                if (e instanceof NamespaceException failure && failure.reason() == Reason.MOUNT_NOT_FOUND) {
-                    finish(job);
-                }
+    private void endLease(Job job) {
+        if (job.takenOver) {
+            leases.abandon(job.mount.mount(), job.name.toString());
+        } else {
+            leases.release(job.mount.mount(), job.name.toString());
+        }
+    }
+
+    private long resumeAll(Mounts.Registered mount) {
+        List<Job> stopped = kept.values().stream()
+                .filter(job -> job.mount.equals(mount) && !leases.isOwn(mount.mount(), job.name.toString())).toList();
+        View view = runner.latest();
+        List<Job> jobs = recorded(view, mount);
+        // A job may have failed before it was recorded, or while its record was being deleted.
+        stopped.stream().filter(job -> jobs.stream().noneMatch(other -> other.name.equals(job.name))).forEach(this::letGo);
+        long due = BackgroundRounds.NEVER;
+        for (Job job : jobs) {
+            if (lease(view, job) != null) {
+                due = Math.min(due, JobLeases.RENEWAL_NANOS);
+            } else if (!worker.shouldStop(mount) && !resume(job)) {
+                due = Math.min(due, BackgroundRounds.RETRY_NANOS);
             }
         }
-        return interrupted.isEmpty() ? BackgroundRounds.NEVER : BackgroundRounds.RETRY_NANOS;
+        return due;
     }
 
-    private void resume(Job job) {
-        RestoreRequest request = job.request();
-        if (!isRecorded(mounts.reads(runner.latest(), request.mount()), job)) {
-            finish(job);
-            return;
+    /** Returns false if the job may be unfinished. */
+    private boolean resume(Job job) {
+        if (!leases.acquire(job.mount.mount(), job.name.toString(), true)) {
+            return false;
         }
+        job.resumed = true;
+        RestoreRequest request = job.request;
         SubtreeRestore.Trees trees = (version, held) -> {
             View view = version == 0 ? runner.latest() : runner.viewAt(version);
             held.add(runner.retain(view.version(), "comparison"));
             return new TreeSide(mounts.reads(view, request.mount()), request.directory());
         };
-        CallContext.PLAIN.withEra(request.era())
-                .call(() -> new SubtreeRestore(runner, ports, mounts, usage, changeSets, this, transactions, trees,
-                        request, SubtreeRestore.AT_ONCE, _ -> {}).resume(job));
+        try {
+            Attempts.Done<Boolean> takeover = transactions
+                    .run(changes -> changes.txn.get(job.key()) != null && write(changes, job));
+            if (takeover.value()) {
+                job.recordedAt = takeover.version();
+                CallContext.PLAIN.withEra(request.era()).call(() -> new SubtreeRestore(runner, ports, mounts, usage,
+                        changeSets, this, transactions, trees, request, SubtreeRestore.AT_ONCE, _ -> {}).resume(job));
+            }
+            return true;
+        } catch (NamespaceException | NokvException e) {
+            // The record is still there, unless the job can never finish.
+            return false;
+        } finally {
+            endLease(job);
+        }
     }
 
     /** Throws CLOSED if the namespace is closing. The next leader resumes the job. */
     void requireOpen() {
-        if (rounds.isClosed()) {
+        if (worker.isClosed()) {
             throw new NamespaceException(Reason.CLOSED, "the namespace is closed");
         }
     }
 
     /** Waits until the background is idle. */
     public void await() {
-        rounds.await();
-    }
-
-    public void close() {
-        rounds.close();
+        worker.await();
     }
 }

@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.exec.snapshot;
 
-import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
@@ -10,11 +9,11 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
-import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.SnapshotRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner.Retention;
@@ -28,7 +27,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * Snapshots: a row that names a version, and a hold on the store's safe point for as long as the row is there. The hold
  * is taken before the row is committed and let go after the row is gone; {@link #keepAll} takes it again when the
  * namespace is opened. Closing the namespace lets nothing go: the store may move its safe point after that, until it is
- * closed itself. Thread-safe.
+ * closed itself. In a cluster no node keeps a hold: the safe point is computed from {@link #oldest}. Thread-safe.
  */
 public final class Snapshots {
     /** One that is being published, and the hold that it has until the outcome is known. */
@@ -80,7 +79,9 @@ public final class Snapshots {
     }
 
     private void keep(SnapshotInfo info) {
-        runner.keep(info.readVersion(), holder(info));
+        if (!runner.isDistributed()) {
+            runner.keep(info.readVersion(), holder(info));
+        }
     }
 
     private static void letGo(Attempt attempt) {
@@ -120,17 +121,15 @@ public final class Snapshots {
     }
 
     private static List<SnapshotInfo> list(View view, long mount, String name) {
-        byte[] prefix = Keys.kindPrefix(mount, Keys.MOUNT_GROUP, RowKind.SNAPSHOT);
         List<SnapshotInfo> snapshots = new ArrayList<>();
-        try (View.Rows rows = view.scan(prefix, Bytes.prefixEnd(prefix), false)) {
-            while (rows.next()) {
-                byte[] key = rows.key();
-                RowKey.Snapshot at = (RowKey.Snapshot) RowKey.parse(key);
-                snapshots.add(info(name, at.root(), at.version(),
-                        NamespaceReads.decoded(key, rows.value(), SnapshotRecord::decode)));
-            }
-        }
+        SettingsRows.snapshots(view, mount).forEach((at, record) -> snapshots.add(info(name, at.root(), at.version(), record)));
         return snapshots;
+    }
+
+    /** Returns the lowest version of a mount's snapshots, or {@link Long#MAX_VALUE}. */
+    public static long oldest(View view, long mount) {
+        return SettingsRows.snapshots(view, mount).keySet().stream().mapToLong(RowKey.Snapshot::version).min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** Takes the holds of all published snapshots. */

@@ -14,6 +14,7 @@ import io.nokv.fsmeta.exec.change.CreatePrimitive;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
+import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -111,14 +112,15 @@ public final class SubtreeClone {
 
     /** Answers the inode of the copy. */
     public long run() {
-        FileName keeper = reclaimer.beginCopy();
+        Mounts.Registered registered = new Mounts.Registered(mount, from.reads.mount);
+        FileName keeper = reclaimer.beginCopy(registered);
         boolean complete = false;
         try {
             long inode = build(keeper);
             complete = true;
             return inode;
         } finally {
-            reclaimer.endCopy(mount, keeper, complete);
+            reclaimer.endCopy(registered, keeper, complete);
         }
     }
 

@@ -168,7 +168,7 @@ public final class SubtreeRestore {
             List<Found> rows = differences(now, then);
             boolean single = rows.size() <= atOnce && (applied || !recorded);
             if (!single && job == null) {
-                job = restores.create(new RestoreRequest(mount, then.top(), then.version(), request.missing(),
+                job = restores.create(then.reads.mount, new RestoreRequest(mount, then.top(), then.version(), request.missing(),
                         request.fromItself(), request.era()));
             }
             long files = missingFiles(rows, then);
@@ -290,6 +290,9 @@ public final class SubtreeRestore {
     }
 
     private void runSteps(ChangeSet set, Restoration restoration, List<Step> steps) {
+        if (job != null && !set.isTrial()) {
+            restores.fence(set, job);
+        }
         set.deferQuotas();
         restoration.begin(set);
         for (Step step : steps) {

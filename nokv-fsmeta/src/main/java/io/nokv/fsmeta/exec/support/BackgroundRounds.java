@@ -78,6 +78,12 @@ public final class BackgroundRounds {
 
     /** Waits for the round under way. */
     public void close() {
+        stop();
+        await();
+    }
+
+    /** Starts no further round. */
+    public void stop() {
         lock.lock();
         try {
             closed = true;
@@ -87,7 +93,6 @@ public final class BackgroundRounds {
         } finally {
             lock.unlock();
         }
-        await();
     }
 
     private void work() {

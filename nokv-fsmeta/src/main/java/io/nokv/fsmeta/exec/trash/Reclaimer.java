@@ -11,6 +11,9 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
+import io.nokv.fsmeta.exec.mount.JobLeases;
+import io.nokv.fsmeta.exec.mount.LedMounts;
+import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -19,25 +22,23 @@ import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.exec.support.Limits;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.txn.TxnRunner;
-import io.nokv.fsmeta.txn.View;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Gives back the space of removed trees and purged mounts in the background. What was long enough in the trash leaves it whole, in one step; then its entries
- * go, those below a directory before it, in small transactions with pauses between them. Where it is stands in the rows alone: whoever opens
- * the namespace next goes on. Thread-safe.
+ * go, those below a directory before it, in small transactions with pauses between them. Where it is stands in the rows alone: the next
+ * leader of the mount continues. Thread-safe.
  */
 public final class Reclaimer {
     /** Starts the name of the trash directory that holds a partial copy. It sorts before the names of removed trees. */
@@ -48,6 +49,7 @@ public final class Reclaimer {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long NEVER = Long.MAX_VALUE;
     private static final long MOST_MILLIS = 3_600_000;
+    private static final long LEASE_CHECK_MILLIS = JobLeases.RENEWAL_NANOS / NANOS_PER_MILLI;
     /** The minimum time in the trash of an entry that a restore displaced, so that a restore that was fenced can be repeated. */
     private static final long DISPLACED_MILLIS = 24 * 3_600_000L;
 
@@ -80,45 +82,41 @@ public final class Reclaimer {
     private final TxnRunner runner;
     private final Ports ports;
     private final ExecutorOptions options;
-    private final long openedAt;
+    
     private final Attempts attempts;
     private final Mounts mounts;
     private final ChangeSets changeSets;
-    private final Predicate<String> isRestoring;
-    private final BackgroundRounds rounds;
-    private final AtomicLong copyNumbers = new AtomicLong();
-    /** The trash directories in which clones are being built. Any other partial copy is garbage. */
-    private final Set<FileName> copies = ConcurrentHashMap.newKeySet();
+    private final JobLeases leases;
+    private final Predicate<NamespaceReads> isRestoring;
+    private final MountWorker worker;
 
-    public Reclaimer(TxnRunner runner, Ports ports, ExecutorOptions options, long openedAt, Attempts attempts,
-            Mounts mounts, ChangeSets changeSets, Predicate<String> isRestoring) {
+    public Reclaimer(TxnRunner runner, Ports ports, ExecutorOptions options, Attempts attempts, Mounts mounts,
+            LedMounts led, JobLeases leases, ChangeSets changeSets, Predicate<NamespaceReads> isRestoring) {
         this.runner = runner;
         this.ports = ports;
         this.options = options;
-        this.openedAt = openedAt;
         this.attempts = attempts;
         this.mounts = mounts;
+        this.leases = leases;
         this.changeSets = changeSets;
         this.isRestoring = isRestoring;
-        this.rounds = new BackgroundRounds(ports.scheduler(), "trash", this::pass);
+        this.worker = led.worker("trash", this::pass, Topic.TRASH, Topic.SETTINGS);
     }
 
-    /** Something was removed, or may have been before the namespace was opened. */
-    public void wake() {
-        if (options.trashMillis() != Long.MAX_VALUE) {
-            rounds.wake();
-        }
+    /** Schedules a pass over the mount's trash, if this node leads the mount. */
+    public void wake(Mounts.Registered mount) {
+        worker.wake(mount);
     }
 
-    /** Returns the name of a trash directory for a clone. It does not expire before {@link #endCopy}. */
-    public FileName beginCopy() {
-        FileName name = FileName.of(CLONE_PREFIX + openedAt + "-" + copyNumbers.incrementAndGet());
-        copies.add(name);
-        return name;
+    /** Returns the name of a trash directory for a clone. Its lease keeps the directory until {@link #endCopy}; any other partial copy is garbage. */
+    public FileName beginCopy(Mounts.Registered mount) {
+        String name = leases.newName(CLONE_PREFIX);
+        leases.acquire(mount.mount(), name, false);
+        return FileName.of(name);
     }
 
     /** Deletes the copy unless it is complete, so that a failed clone leaves usage as it was. */
-    public void endCopy(String mount, FileName name, boolean complete) {
+    public void endCopy(Mounts.Registered mount, FileName name, boolean complete) {
         boolean gone = complete;
         try {
             gone = complete || CallContext.PLAIN.call(() -> deleteCopy(mount, name));
@@ -126,53 +124,40 @@ public final class Reclaimer {
             // The caller reports its own failure. The background retries.
             gone = false;
         } finally {
-            copies.remove(name);
+            leases.release(mount.mount(), name.toString());
             if (!gone) {
-                wake();
+                wake(mount);
             }
         }
     }
 
-    private boolean deleteCopy(String mount, FileName name) {
-        NamespaceReads reads = mounts.reads(runner.latest(), mount);
-        Found holder = reads.dentry(Inodes.TRASH, name);
+    private boolean deleteCopy(Mounts.Registered mount, FileName name) {
+        Found holder = latest(mount).dentry(Inodes.TRASH, name);
         if (holder != null) {
-            reclaim(new Mounts.Registered(mount, reads.mount), new Level(holder, holder.inode()), 0);
+            reclaim(mount, new Level(holder, holder.inode()), 0, worker::isClosed);
         }
         return holder != null;
     }
 
     /** Waits until all that is due is gone. */
     public void await() {
-        rounds.await();
+        worker.await();
     }
 
-    /** Waits for the transaction under way. */
-    public void close() {
-        rounds.close();
-    }
-
-    /** Does what is due in all mounts. Answers in how many nanoseconds more will be. */
-    private long pass() {
-        long due = NEVER;
-        try {
-            View view = runner.latest();
-            for (Mounts.Registered mount : mounts.own(view)) {
-                NamespaceReads reads = new NamespaceReads(view, mount.mount(), mount.name());
-                boolean used = reads.directory(Inodes.TRASH) != null || reads.directory(Inodes.RECLAIMED) != null;
-                MountRecord settings = Mounts.state(view, mount.mount(), mount.name()).record();
-                if (settings.purged()) {
-                    List.of(Namespace.ROOT_INODE, Inodes.TRASH, Inodes.RECLAIMED).forEach(root -> reclaim(mount, root));
-                } else if (used && settings.state() == Mount.State.ACTIVE) {
-                    due = Math.min(due, expire(mount));
-                    reclaim(mount, Inodes.RECLAIMED);
-                }
-            }
-            return due == NEVER ? BackgroundRounds.NEVER : Math.min(due, MOST_MILLIS) * NANOS_PER_MILLI;
-        } catch (NokvException | NamespaceException e) {
-            // Others changed the same, or the store takes no writes now.
-            return BackgroundRounds.RETRY_NANOS;
+    /** Does what is due in a mount. Returns the nanoseconds until more is due. */
+    private long pass(Mounts.Registered mount) {
+        if (options.trashMillis() == Long.MAX_VALUE) {
+            return BackgroundRounds.NEVER;
         }
+        long due = NEVER;
+        MountRecord settings = mounts.cachedState(runner.latest(), mount.mount(), mount.name()).record();
+        if (settings.purged()) {
+            List.of(Namespace.ROOT_INODE, Inodes.TRASH, Inodes.RECLAIMED).forEach(root -> reclaim(mount, root));
+        } else if (settings.state() == Mount.State.ACTIVE) {
+            due = expire(mount);
+            reclaim(mount, Inodes.RECLAIMED);
+        }
+        return due == NEVER ? BackgroundRounds.NEVER : Math.min(due, MOST_MILLIS) * NANOS_PER_MILLI;
     }
 
     private NamespaceReads latest(Mounts.Registered mount) {
@@ -187,11 +172,15 @@ public final class Reclaimer {
         long due = NEVER;
         Level trash = new Level(null, Inodes.TRASH);
         for (Found next = trash.next(() -> latest(mount)); next != null
-                && !rounds.isClosed(); next = trash.next(() -> latest(mount))) {
+                && !worker.shouldStop(mount); next = trash.next(() -> latest(mount))) {
             long removedAt = ((DentryRecord.Embedded) next.record()).body().createdNs() / NANOS_PER_MILLI;
             long age = ports.clock().wallMillis() - removedAt;
             if (next.name().toString().startsWith(CLONE_PREFIX)) {
-                if (copies.contains(next.name()) || latest(mount).dentry(Inodes.TRASH, next.name()) == null) {
+                if (leases.find(runner.latest(), mount.mount(), next.name().toString()) != null) {
+                    due = Math.min(due, LEASE_CHECK_MILLIS);
+                    continue;
+                }
+                if (latest(mount).dentry(Inodes.TRASH, next.name()) == null) {
                     continue;
                 }
             } else if (age < options.trashMillis()) {
@@ -199,9 +188,9 @@ public final class Reclaimer {
             } else if (age < DISPLACED_MILLIS && next.name().toString().contains(RemoveSubtreePrimitive.DISPLACED)) {
                 due = Math.min(due, DISPLACED_MILLIS - age);
                 continue;
-            } else if (isRestoring.test(mount.name())) {
-                // The restore may need the entry, and wakes this when it ends.
-                return NEVER;
+            } else if (isRestoring.test(latest(mount))) {
+                // The restore may need the entry.
+                return Math.min(due, LEASE_CHECK_MILLIS);
             }
             apply(List.of(new Mutation.RemoveSubtree(mount.name(), Inodes.TRASH, next.name())), REST);
         }
@@ -210,16 +199,16 @@ public final class Reclaimer {
 
     private void reclaim(Mounts.Registered mount, long root) {
         if (latest(mount).directory(root) != null) {
-            reclaim(mount, new Level(null, root), REST);
+            reclaim(mount, new Level(null, root), REST, () -> worker.shouldStop(mount));
         }
     }
 
     /** Deletes everything below {@code top}, and then {@code top} itself unless it is a root. */
-    private void reclaim(Mounts.Registered mount, Level top, int rest) {
+    private void reclaim(Mounts.Registered mount, Level top, int rest, BooleanSupplier shouldStop) {
         List<Mutation> steps = new ArrayList<>();
         Deque<Level> levels = new ArrayDeque<>();
         levels.push(top);
-        while (!levels.isEmpty() && !rounds.isClosed()) {
+        while (!levels.isEmpty() && !shouldStop.getAsBoolean()) {
             Found next = levels.peek().next(() -> latest(mount));
             if (next != null && next.isDirectory()) {
                 levels.push(new Level(next, next.inode()));

@@ -1,0 +1,82 @@
+package io.nokv.fsmeta.exec.mount;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.LegacyKeys;
+import io.nokv.fsmeta.record.MarkerRecord;
+import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Moves the rows of a mount from their {@link LegacyKeys} to the current ones. Each batch is an ordinary transaction that deletes what it moves. So the
+ * conversion resumes after a crash, and of several executors that move the same row only one commits. The mount's row moves last, and marks the end.
+ */
+public final class LegacyConversion {
+    private static final int BATCH_ROWS = 500;
+    private static final int BATCH_BYTES = 1 << 20;
+    private static final List<RowKind> KINDS = List.of(RowKind.OPENINGS, RowKind.OPEN_FILE, RowKind.LOCKS, RowKind.QUOTA,
+            RowKind.SNAPSHOT, RowKind.MOUNT);
+
+    private record Row(byte[] key, byte[] value) {}
+
+    private LegacyConversion() {}
+
+    /** Converts all mounts that need it. An executor must not change a mount before this has returned. */
+    public static void run(TxnRunner runner, Attempts attempts, Mounts mounts) {
+        View view = runner.latest();
+        List<Mounts.Registered> all = mounts.own(view);
+        List<byte[]> rows = view.multiGet(all.stream().map(mount -> Keys.mount(mount.mount())).toList());
+        for (int i = 0; i < all.size(); i++) {
+            long mount = all.get(i).mount();
+            boolean more = rows.get(i) == null;
+            while (more) {
+                more = attempts.run(txn -> moveBatch(txn, mount)).value();
+            }
+        }
+    }
+
+    /** Returns false if nothing is left to move. */
+    private static boolean moveBatch(Txn txn, long mount) {
+        List<Row> batch = new ArrayList<>();
+        int bytes = 0;
+        boolean more = false;
+        for (int i = 0; i < KINDS.size() && !more; i++) {
+            byte[] prefix = LegacyKeys.prefix(mount, KINDS.get(i));
+            try (View.Rows rows = txn.scan(prefix, Bytes.prefixEnd(prefix), false)) {
+                while (!more && rows.next()) {
+                    batch.add(new Row(rows.key(), rows.value()));
+                    bytes += batch.getLast().value.length;
+                    more = batch.size() == BATCH_ROWS || bytes >= BATCH_BYTES;
+                }
+            }
+        }
+        batch.forEach(row -> move(txn, mount, row));
+        Topic.SETTINGS.announce(txn, mount);
+        return more;
+    }
+
+    private static void move(Txn txn, long mount, Row row) {
+        txn.delete(row.key);
+        switch (RowKey.parse(row.key)) {
+            case RowKey.OpenFile open -> {
+                txn.put(Keys.openFile(mount, open.inode(), open.session()), row.value);
+                txn.put(Keys.sessionFile(mount, Keys.MOUNT_GROUP, open.session(), open.inode()),
+                        MarkerRecord.encode(RowKind.SESSION_FILE));
+            }
+            case RowKey.Locks locks -> txn.put(Keys.locks(mount, locks.inode()), row.value);
+            case RowKey.Quota quota -> txn.put(Keys.quota(mount, quota.scope()), row.value);
+            case RowKey.Snapshot snapshot -> txn.put(Keys.snapshot(mount, snapshot.root(), snapshot.version()), row.value);
+            case RowKey.MountState _ -> txn.put(Keys.mount(mount), row.value);
+            default -> {
+                // A shared counter of openings. The next opening of a file creates its own.
+            }
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.nokv.fsmeta.exec.read;
+
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Identity;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.record.Keys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The directory numbers that recent path lookups found. They let a lookup read all its components in one batch. The lookup still follows the rows, so
+ * a stale hint only costs the reads behind it. Thread-safe.
+ */
+public final class PathHints {
+    private static final int MAX_HINTS = 100_000;
+
+    private record Name(long mount, long parent, FileName name) {}
+
+    private final boolean enabled;
+    private final Map<Name, Long> directories = new ConcurrentHashMap<>();
+
+    /** Creates hints. They are worthwhile only if reads go to other machines. */
+    public PathHints(boolean enabled) {
+        this.enabled = enabled;
+    }
+
+    /** Returns reads that have fetched the rows that a walk of {@code components} will probably need. */
+    NamespaceReads prefetch(NamespaceReads reads, Iterable<byte[]> components) {
+        if (!enabled) {
+            return reads;
+        }
+        Identity who = CallContext.current().identity();
+        List<byte[]> keys = new ArrayList<>();
+        Long directory = Namespace.ROOT_INODE;
+        for (byte[] component : components) {
+            if (directory == null) {
+                break;
+            }
+            FileName name = FileName.of(component);
+            if (who != null && !who.isRoot()) {
+                keys.add(Keys.inode(reads.mount, directory));
+            }
+            keys.add(Keys.dentry(reads.mount, directory, name));
+            directory = directories.get(new Name(reads.mount, directory, name));
+        }
+        if (directory != null) {
+            keys.add(Keys.directory(reads.mount, directory));
+        }
+        return keys.size() < 2
+                ? reads
+                : new NamespaceReads(new PrefetchedView(reads.view, keys), reads.mount, reads.mountName);
+    }
+
+    void found(long mount, NamespaceReads.Found directory) {
+        if (enabled && directories.put(new Name(mount, directory.parent(), directory.name()), directory.inode()) == null
+                && directories.size() > MAX_HINTS) {
+            directories.clear();
+        }
+    }
+}

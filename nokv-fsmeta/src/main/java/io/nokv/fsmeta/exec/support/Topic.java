@@ -1,0 +1,56 @@
+package io.nokv.fsmeta.exec.support;
+
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.Txn;
+
+/**
+ * The kinds of rows that executors cache or wait for. A commit that changes such rows announces the topic, which tells every executor of the store; see
+ * {@link TxnRunner#lastChange}. The codes travel between nodes and must not change.
+ */
+public enum Topic {
+    /** Accompanies every topic that starts background work, so that an idle executor compares one number. Of mount 0. */
+    BACKGROUND(0, false),
+    /** The names of the mounts. Of mount 0. */
+    REGISTRY(1, true),
+    /** The users. Of mount 0. */
+    USERS(2, false),
+    /** The row of a mount, and with it the quotas and the scopes and authorities around each directory. */
+    SETTINGS(3, true),
+    /** The removed trees, and which directories are in them; also the start of a large restore. */
+    TRASH(4, true),
+    /** The open files without a name. */
+    ORPHANS(5, false),
+    SESSION_STARTS(6, true),
+    SESSION_ENDS(7, true),
+    /** File locks that a node has released while another node may have waiters. */
+    LOCKS(8, true);
+
+    private static final int CODE_BITS = 8;
+    /** Sessions are spread over this many topics, so that the end of one disturbs few others. Their codes follow this number. */
+    private static final int SESSION_SHARES = 64;
+
+    private final int code;
+    private final boolean startsWork;
+
+    Topic(int code, boolean startsWork) {
+        this.code = code;
+        this.startsWork = startsWork;
+    }
+
+    /** Returns the store's number for this topic of a mount. */
+    public long of(long mount) {
+        return (mount << CODE_BITS) | code;
+    }
+
+    /** Returns the store's number for the topic that the end of a session announces. */
+    public static long ofSession(long mount, long session) {
+        return (mount << CODE_BITS) | (SESSION_SHARES + (session >>> 1) % SESSION_SHARES);
+    }
+
+    public void announce(Txn txn, long mount) {
+        txn.announce(of(mount));
+        if (startsWork) {
+            txn.announce(BACKGROUND.of(Keys.SYSTEM_MOUNT));
+        }
+    }
+}

@@ -1,0 +1,354 @@
+package io.nokv.fsmeta.forward;
+
+import io.nokv.base.port.Entropy;
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.DiskUsage;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileLock;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.LockResult;
+import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.NamePage;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceLimits;
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.Session;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TreePage;
+import io.nokv.fsmeta.api.TreeRange;
+import io.nokv.fsmeta.api.UsageReport;
+import io.nokv.fsmeta.api.Users;
+import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.api.XattrIndex;
+import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.api.XattrPage;
+import io.nokv.fsmeta.api.XattrValues;
+import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.exec.mount.LedMounts;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The namespace of one node of a cluster. Session renewals and lock requests must run at the leader of their mount's group 0, which has their timers
+ * and waiters. Changes run at the leader of their {@linkplain HomeKeys home}, where their reads and their commit need no further round trips. All other
+ * calls run on the local executor. Thread-safe.
+ */
+public final class ForwardingNamespace implements LocalNamespace {
+    private final NamespaceExecutor local;
+    private final Leaders leaders;
+    private final Entropy entropy;
+
+    public ForwardingNamespace(NamespaceExecutor local, Leaders leaders, Entropy entropy) {
+        this.local = local;
+        this.leaders = leaders;
+        this.entropy = entropy;
+    }
+
+    @Override
+    public MutationResult apply(Mutation mutation, RequestId id) {
+        return atHome(mutation, id, (there, sent) -> there.apply(mutation, sent));
+    }
+
+    @Override
+    public MutationResult renameSubtree(Mutation.Rename rename, RequestId id) {
+        return atHome(rename, id, (there, sent) -> there.renameSubtree(rename, sent));
+    }
+
+    @Override
+    public List<MutationResult> transact(List<? extends Operation> steps, RequestId id) {
+        return steps.isEmpty() || steps.size() > NamespaceLimits.MAX_STEPS
+                ? local.transact(steps, id)
+                : atHome(steps.getFirst(), id, (there, sent) -> there.transact(steps, sent));
+    }
+
+    private <T> T atHome(Operation first, @Nullable RequestId id, BiFunction<Namespace, @Nullable RequestId, T> change) {
+        // The first change of a mount runs here. It caches the mount's number, or fails with the executor's own error.
+        long mount = first.mount() == null ? 0 : local.cachedMountNumber(first.mount());
+        byte[] home = mount == 0 ? null : HomeKeys.of(mount, first);
+        if (home == null || leaders.isLocal(home)) {
+            return change.apply(local, id);
+        }
+        RequestId sent = id != null ? id : new RequestId(entropy.nextLong(), entropy.nextLong());
+        return leaders.call(home, Leaders.Retry.BY_REQUEST_ID, there -> change.apply(there, sent));
+    }
+
+    @Override
+    public Session renewSession(String mount, long session) {
+        return atSessions(mount, there -> there.renewSession(mount, session));
+    }
+
+    @Override
+    public LockResult setLock(String mount, FileLock wanted, long waitMillis) {
+        return atSessions(mount, there -> there.setLock(mount, wanted, waitMillis));
+    }
+
+    private <T> T atSessions(String mount, Function<Namespace, T> call) {
+        if (local.cachedMountNumber(mount) == 0) {
+            local.mount(mount);
+        }
+        return leaders.call(LedMounts.leaderKey(local.cachedMountNumber(mount)), Leaders.Retry.IDEMPOTENT, call);
+    }
+
+    // ---- local calls ------------------------------------------------------------------------------------------
+
+    @Override
+    public Users users() {
+        return local.users();
+    }
+
+    @Override
+    public Mount registerMount(String name) {
+        return local.registerMount(name);
+    }
+
+    @Override
+    public Mount retireMount(String name) {
+        return local.retireMount(name);
+    }
+
+    @Override
+    public Mount purgeMount(String name) {
+        return local.purgeMount(name);
+    }
+
+    @Override
+    public Mount mount(String name) {
+        return local.mount(name);
+    }
+
+    @Override
+    public List<Mount> mounts() {
+        return local.mounts();
+    }
+
+    @Override
+    public long readVersion() {
+        return local.readVersion();
+    }
+
+    @Override
+    public long safePoint() {
+        return local.safePoint();
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return local.isReadOnly();
+    }
+
+    @Override
+    public Entry lookup(String mount, long parent, FileName name, long version) {
+        return local.lookup(mount, parent, name, version);
+    }
+
+    @Override
+    public Entry lookupPath(String mount, byte[] path, boolean followLast, long version) {
+        return local.lookupPath(mount, path, followLast, version);
+    }
+
+    @Override
+    public Attributes getAttr(String mount, long inode, long version) {
+        return local.getAttr(mount, inode, version);
+    }
+
+    @Override
+    public Entry lookupInode(String mount, long inode, long version) {
+        return local.lookupInode(mount, inode, version);
+    }
+
+    @Override
+    public byte[] getXattr(String mount, long inode, XattrName name, long version) {
+        return local.getXattr(mount, inode, name, version);
+    }
+
+    @Override
+    public List<Xattr> listXattrs(String mount, long inode, long version) {
+        return local.listXattrs(mount, inode, version);
+    }
+
+    @Override
+    public List<Entry> batchLookup(String mount, long parent, List<FileName> names, long version) {
+        return local.batchLookup(mount, parent, names, version);
+    }
+
+    @Override
+    public List<Attributes> batchGetAttr(String mount, List<Long> inodes, long version) {
+        return local.batchGetAttr(mount, inodes, version);
+    }
+
+    @Override
+    public NamePage readDir(String mount, long directory, FileName after, int limit, long version) {
+        return local.readDir(mount, directory, after, limit, version);
+    }
+
+    @Override
+    public DirPage readDirPlus(String mount, long directory, FileName after, int limit, long version) {
+        return local.readDirPlus(mount, directory, after, limit, version);
+    }
+
+    @Override
+    public List<DirPage> batchReadDir(String mount, List<Long> directories, int limit, long version) {
+        return local.batchReadDir(mount, directories, limit, version);
+    }
+
+    @Override
+    public TreePage listSubtree(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit, long version) {
+        return local.listSubtree(mount, directory, range, xattrs, limit, version);
+    }
+
+    @Override
+    public DiskUsage du(String mount, long directory, long version) {
+        return local.du(mount, directory, version);
+    }
+
+    @Override
+    public Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
+        return local.diff(mount, directory, from, to, progress);
+    }
+
+    @Override
+    public NamespaceView view(long version) {
+        return local.view(version);
+    }
+
+    @Override
+    public NamespaceTxn begin(long version) {
+        return local.begin(version);
+    }
+
+    @Override
+    public long sync(String mount, long leader, long version) {
+        return local.sync(mount, leader, version);
+    }
+
+    @Override
+    public Quota setQuota(String mount, long scope, long limitBytes, long limitInodes) {
+        return local.setQuota(mount, scope, limitBytes, limitInodes);
+    }
+
+    @Override
+    public Quota quota(String mount, long scope) {
+        return local.quota(mount, scope);
+    }
+
+    @Override
+    public List<Quota> quotas(String mount) {
+        return local.quotas(mount);
+    }
+
+    @Override
+    public UsageReport checkUsage(String mount, boolean repair, LongConsumer progress) {
+        return local.checkUsage(mount, repair, progress);
+    }
+
+    @Override
+    public XattrIndex createIndex(String mount, String name, XattrName attribute) {
+        return local.createIndex(mount, name, attribute);
+    }
+
+    @Override
+    public XattrIndex dropIndex(String mount, String name) {
+        return local.dropIndex(mount, name);
+    }
+
+    @Override
+    public List<XattrIndex> indexes(String mount) {
+        return local.indexes(mount);
+    }
+
+    @Override
+    public XattrPage findByXattr(String mount, XattrName attribute, XattrValues values, byte[] after, int limit, long version) {
+        return local.findByXattr(mount, attribute, values, after, limit, version);
+    }
+
+    @Override
+    public SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner, long era) {
+        return local.changeAuthority(mount, directory, action, owner, era);
+    }
+
+    @Override
+    public List<SubtreeAuthority> authorities(String mount) {
+        return local.authorities(mount);
+    }
+
+    @Override
+    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
+        return local.snapshotSubtree(mount, rootInode, label);
+    }
+
+    @Override
+    public SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion) {
+        return local.retireSnapshot(mount, rootInode, readVersion);
+    }
+
+    @Override
+    public List<SnapshotInfo> snapshots(String mount) {
+        return local.snapshots(mount);
+    }
+
+    @Override
+    public RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing, boolean fromItself, LongConsumer progress) {
+        return local.restoreSubtree(mount, directory, version, missing, fromItself, progress);
+    }
+
+    @Override
+    public long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName, LongConsumer progress) {
+        return local.cloneSubtree(mount, directory, version, toParent, toName, progress);
+    }
+
+    @Override
+    public Session createSession(String mount, String client, long ttlMillis) {
+        return local.createSession(mount, client, ttlMillis);
+    }
+
+    @Override
+    public Session destroySession(String mount, long session) {
+        return local.destroySession(mount, session);
+    }
+
+    @Override
+    public List<Session> sessions(String mount) {
+        return local.sessions(mount);
+    }
+
+    @Override
+    public FileLock getLock(String mount, FileLock wanted) {
+        return local.getLock(mount, wanted);
+    }
+
+    @Override
+    public Watch watch(String mount, long directory, long cursor, int windowEvents) {
+        return local.watch(mount, directory, cursor, windowEvents);
+    }
+
+    @Override
+    public Watch watchSubtree(String mount, long directory, long cursor) {
+        return local.watchSubtree(mount, directory, cursor);
+    }
+
+    @Override
+    public DatabaseCopy copyDatabase() {
+        return local.copyDatabase();
+    }
+
+    @Override
+    public void close() {
+        local.close();
+    }
+}

@@ -1,0 +1,24 @@
+package io.nokv.fsmeta.forward;
+
+import io.nokv.fsmeta.api.Namespace;
+import java.util.function.Function;
+
+/** The port to the executors of the nodes that lead regions. Thread-safe. */
+public interface Leaders {
+    /** The reason why a call may be sent more than once. */
+    enum Retry {
+        /** Repeating the call has no further effect. A call without a response fails with OVERLOADED. */
+        IDEMPOTENT,
+        /** The call is a change with a request id. A call without a response fails with UNKNOWN_OUTCOME. */
+        BY_REQUEST_ID
+    }
+
+    /** Returns whether this node leads the region of {@code key}, from memory. */
+    boolean isLocal(byte[] key);
+
+    /**
+     * Runs {@code call} with the current {@code CallContext} on the executor of the node that leads {@code key}, which may be this one. Repeats it
+     * for some seconds while that node is unreachable or fails with OVERLOADED.
+     */
+    <T> T call(byte[] key, Retry retry, Function<Namespace, T> call);
+}
