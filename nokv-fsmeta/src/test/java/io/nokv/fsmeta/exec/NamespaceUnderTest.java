@@ -18,7 +18,11 @@ import io.nokv.fsmeta.txn.ReferenceTxnRunner;
 import io.nokv.fsmeta.txn.SeededEntropy;
 import io.nokv.fsmeta.txn.SpreadStore;
 import io.nokv.fsmeta.txn.TxnRunner;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
@@ -38,6 +42,7 @@ public final class NamespaceUnderTest implements AutoCloseable {
     /** Null unless there are several executors. */
     public final SpreadStore spread;
     private final NamespaceExecutor[] executors;
+    private final Map<Integer, Object> incarnations = new ConcurrentHashMap<>();
     private final AtomicInteger turn = new AtomicInteger();
 
     private NamespaceUnderTest(Function<Ports, TxnRunner> store, ExecutorOptions options, int nodes) {
@@ -97,9 +102,34 @@ public final class NamespaceUnderTest implements AutoCloseable {
     /** Opens the namespace over the same store without having closed it, as after a crash. */
     public LocalNamespace crash() {
         for (int i = 0; i < executors.length; i++) {
-            executors[i] = NamespaceExecutor.start(spread == null ? runner : spread.node(i), ports, options);
+            crash(i);
         }
         return namespace();
+    }
+
+    /** Replaces one executor without closing it. The old one is notified of no further change, and so starts no background work. */
+    public NamespaceExecutor crash(int node) {
+        TxnRunner store = spread == null ? runner : spread.node(node);
+        Object incarnation = new Object();
+        incarnations.put(node, incarnation);
+        TxnRunner mortal = (TxnRunner) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{TxnRunner.class},
+                (_, method, arguments) -> {
+                    if (method.getName().equals("onChange")) {
+                        store.onChange(() -> {
+                            if (incarnations.get(node) == incarnation) {
+                                ((Runnable) arguments[0]).run();
+                            }
+                        });
+                        return null;
+                    }
+                    try {
+                        return method.invoke(store, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
+        executors[node] = NamespaceExecutor.start(mortal, ports, options);
+        return executors[node];
     }
 
     public MutationResult apply(Mutation mutation) {

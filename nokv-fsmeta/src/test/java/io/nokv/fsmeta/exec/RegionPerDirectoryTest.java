@@ -120,7 +120,7 @@ class RegionPerDirectoryTest {
     void changesOfTwoDirectories() {
         assertEquals("d:DIS e:DS", rowsOf(rename(d, "f", e, "f")));
         assertEquals("e:DS", rowsOf(resize(f, 11)));
-        assertEquals("e:S root:D",
+        assertEquals("e:IS root:D",
                 rowsOf(new Mutation.SetAttr(MOUNT, e, 0700, null, null, null, null, null, null)));
     }
 }

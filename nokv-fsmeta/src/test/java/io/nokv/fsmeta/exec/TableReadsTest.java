@@ -123,8 +123,7 @@ class TableReadsTest {
         fs.mkdir(ROOT, "c");
         long moved = fs.namespace().lookup(MOUNT, ROOT, FileName.of("other"), 0).inode();
         fs.rename(moved, "b", ROOT, "b");
-        assertNotEquals(1, asked(0));
-        assertEquals(1, asked(0));
+        assertEquals(1, asked(0), "the move stays outside the trash");
         fs.clock.passMillis(1_000);
         fs.reopen();
         fs.namespace().awaitReclaimed();

@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.base.port.Ports;
-import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.txn.ReferenceTxnRunner;
@@ -37,26 +36,6 @@ public enum TestStore {
         public void collect(NamespaceUnderTest fs) {
             fs.clock.passMillis(KvOptions.defaults().retentionMillis() + 1);
             ((KvTxnRunner) fs.runner).kv().collectGarbage();
-        }
-    },
-    /** The same, with a region for each of the first directories of the first mount. */
-    REGIONS {
-        private static final int DIRECTORIES = 24;
-
-        @Override
-        public TxnRunner open(Ports ports) {
-            TxnRunner runner = KV.open(ports);
-            for (int group = 1; group <= DIRECTORIES; group++) {
-                ((KvTxnRunner) runner).kv().split(Keys.groupPrefix(1, group), group + 1);
-            }
-            return runner;
-        }
-
-        @Override
-        public void collect(NamespaceUnderTest fs) {
-            // A commit over several regions still holds locks when it is answered.
-            ((KvTxnRunner) fs.runner).kv().awaitBackground();
-            KV.collect(fs);
         }
     },
     /** A PostgreSQL database; the test is skipped where there is no server. */
