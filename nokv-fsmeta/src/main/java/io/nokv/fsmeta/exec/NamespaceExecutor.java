@@ -89,7 +89,7 @@ import java.util.stream.Collectors;
  * a {@linkplain TxnRunner#isDistributed distributed} store at once: what they cache follows the store's topics. Closing it does not close the store.
         */
 public final class NamespaceExecutor implements LocalNamespace {
-    
+
     private final NamespaceParts parts;
     private final ChangeFeed feed;
     private final Transactions transactions;
@@ -162,7 +162,8 @@ public final class NamespaceExecutor implements LocalNamespace {
             View view = parts.runner.latest();
             long oldest = Long.MAX_VALUE;
             for (Mounts.Registered mount : parts.mounts.own(view)) {
-                oldest = Math.min(oldest, Math.min(Snapshots.oldest(view, mount.mount()), parts.restores.oldest(view, mount)));
+                oldest = Math.min(oldest,
+                        Math.min(Snapshots.oldest(view, mount.mount()), parts.restores.oldest(view, mount)));
             }
             return oldest;
         });
@@ -487,8 +488,9 @@ public final class NamespaceExecutor implements LocalNamespace {
             if (!parts.runner.isDistributed()) {
                 parts.runner.viewAt(parts.runner.ordered().version());
             }
-            if (version != 0 && leader != parts.asyncLeader && leader != AsynchronousChanges.ALWAYS_DURABLE && !parts.runner.hasCommitted(version,
-                    annotation -> FeedEvents.concern(annotation, of -> of == number))) {
+            if (version != 0 && leader != parts.asyncLeader && leader != AsynchronousChanges.ALWAYS_DURABLE
+                    && !parts.runner.hasCommitted(version,
+                            annotation -> FeedEvents.concern(annotation, of -> of == number))) {
                 throw new NamespaceException(Reason.CHANGES_LOST,
                         "changes of mount " + mount + " up to version " + version
                                 + " were not durable when its leader ended");

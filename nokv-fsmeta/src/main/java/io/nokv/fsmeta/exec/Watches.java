@@ -37,7 +37,8 @@ final class Watches {
     }
 
     Watch ofDirectory(String mount, long directory, long cursor, int windowEvents) {
-        return feed.subscribe(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount), cursor,
+        return feed.subscribe(mountNumber(mount, directory, cursor), directory, new Below(runner, mounts, mount),
+                cursor,
                 windowEvents);
     }
 

@@ -77,7 +77,8 @@ public final class ForwardingNamespace implements LocalNamespace {
                 : atHome(steps.getFirst(), id, (there, sent) -> there.transact(steps, sent));
     }
 
-    private <T> T atHome(Operation first, @Nullable RequestId id, BiFunction<Namespace, @Nullable RequestId, T> change) {
+    private <T> T atHome(Operation first, @Nullable RequestId id,
+            BiFunction<Namespace, @Nullable RequestId, T> change) {
         // The first change of a mount runs here. It caches the mount's number, or fails with the executor's own error.
         long mount = first.mount() == null ? 0 : local.cachedMountNumber(first.mount());
         byte[] home = mount == 0 ? null : HomeKeys.of(mount, first);
@@ -208,7 +209,8 @@ public final class ForwardingNamespace implements LocalNamespace {
     }
 
     @Override
-    public TreePage listSubtree(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit, long version) {
+    public TreePage listSubtree(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
+            long version) {
         return local.listSubtree(mount, directory, range, xattrs, limit, version);
     }
 
@@ -273,12 +275,14 @@ public final class ForwardingNamespace implements LocalNamespace {
     }
 
     @Override
-    public XattrPage findByXattr(String mount, XattrName attribute, XattrValues values, byte[] after, int limit, long version) {
+    public XattrPage findByXattr(String mount, XattrName attribute, XattrValues values, byte[] after, int limit,
+            long version) {
         return local.findByXattr(mount, attribute, values, after, limit, version);
     }
 
     @Override
-    public SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner, long era) {
+    public SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
+            long era) {
         return local.changeAuthority(mount, directory, action, owner, era);
     }
 
@@ -303,12 +307,14 @@ public final class ForwardingNamespace implements LocalNamespace {
     }
 
     @Override
-    public RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing, boolean fromItself, LongConsumer progress) {
+    public RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
+            boolean fromItself, LongConsumer progress) {
         return local.restoreSubtree(mount, directory, version, missing, fromItself, progress);
     }
 
     @Override
-    public long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName, LongConsumer progress) {
+    public long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
+            LongConsumer progress) {
         return local.cloneSubtree(mount, directory, version, toParent, toName, progress);
     }
 

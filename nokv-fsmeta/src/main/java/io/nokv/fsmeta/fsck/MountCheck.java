@@ -83,7 +83,7 @@ final class MountCheck {
             while (rows.next()) {
                 byte[] key = rows.key();
                 RowKey parsed = parse(key);
-                if (parsed == null ||  openFiles.row(parsed, key, rows.value())) {
+                if (parsed == null || openFiles.row(parsed, key, rows.value())) {
                     continue;
                 }
                 long number = groupOf(parsed);
@@ -154,24 +154,25 @@ final class MountCheck {
     private void checkMountRows(byte[] prefix) {
         boolean converted = view.get(Keys.mount(mount)) != null;
         try (View.Rows rows = view.scan(prefix, Bytes.prefixEnd(prefix), false)) {
-        while (rows.next()) {
+            while (rows.next()) {
                 byte[] key = rows.key();
                 RowKey parsed = parse(key);
                 if (converted && RowKey.group(key) == Keys.MOUNT_GROUP && isMovedByConversion(parsed)) {
-                    finding(Kind.STRAY_ROW, 0, null, Bytes.show(key) + " was left behind by the conversion of the mount");
+                    finding(Kind.STRAY_ROW, 0, null,
+                            Bytes.show(key) + " was left behind by the conversion of the mount");
                     continue;
                 }
                 try {
                     switch (parsed) {
                         case null -> {}
                         case RowKey.Quota q -> quotas.put(q.scope(), QuotaRecord.decode(rows.value()));
-        case RowKey.Request _ -> RequestRecord.decode(rows.value());
+                        case RowKey.Request _ -> RequestRecord.decode(rows.value());
                         case RowKey.Snapshot _ -> SnapshotRecord.decode(rows.value());
                         case RowKey.Session _ -> SessionRecord.decode(rows.value());
                         case RowKey.Openings _,RowKey.Locks _,RowKey.OpenFile _,RowKey.SessionFile _,RowKey.Anchor _ ->
                             openFiles.row(parsed, key, rows.value());
                         case RowKey.JobLease _ -> JobLeaseRecord.decode(rows.value());
-        case RowKey.IndexBuild b -> indexes.build(b, rows.value());
+                        case RowKey.IndexBuild b -> indexes.build(b, rows.value());
                         case RowKey.IndexEntry e -> indexes.entry(e, rows.value());
                         case RowKey.MountState _,RowKey.Fence _ -> {}
                         case RowKey.Usage u -> checkOwner(u.scope(), key);

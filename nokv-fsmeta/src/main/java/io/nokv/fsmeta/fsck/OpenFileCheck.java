@@ -54,7 +54,8 @@ final class OpenFileCheck {
     private void checkIndexEntry(RowKey.SessionFile file, byte[] value) {
         MarkerRecord.verify(value, RowKind.SESSION_FILE);
         if (isMissing(Keys.openFile(mount.mount, file.inode(), file.session()))) {
-            stray(file.inode(), "the index of open files has it, but session " + file.session() + " does not have it open");
+            stray(file.inode(),
+                    "the index of open files has it, but session " + file.session() + " does not have it open");
         }
         if (file.anchor() != Keys.MOUNT_GROUP && isMissing(Keys.anchor(mount.mount, file.anchor()))) {
             stray(file.inode(), "it is indexed as open in group " + file.anchor() + ", which the mount does not list");

@@ -28,7 +28,8 @@ public sealed interface InodeRecord {
 
         /** Returns the row of an inode whose dentry has {@code body}. */
         public static Located of(long parent, FileName name, InodeBody body) {
-            return new Located(parent, name, body.isDirectory() ? new Access(body.mode(), body.uid(), body.gid()) : null);
+            return new Located(parent, name,
+                    body.isDirectory() ? new Access(body.mode(), body.uid(), body.gid()) : null);
         }
     }
 
@@ -53,7 +54,8 @@ public sealed interface InodeRecord {
             case Located(long parent, FileName name, Access access) -> {
                 out.u8(access == null ? LOCATED : LOCATED_WITH_ACCESS).varint(parent).bytes(name.bytes());
                 if (access != null) {
-                    out.varint(access.mode).varint(Integer.toUnsignedLong(access.uid)).varint(Integer.toUnsignedLong(access.gid));
+                    out.varint(access.mode).varint(Integer.toUnsignedLong(access.uid))
+                            .varint(Integer.toUnsignedLong(access.gid));
                 }
             }
             case Whole whole -> {

@@ -20,7 +20,8 @@ public record OpenFileRecord(long openedAtMillis, long anchor) {
     public static OpenFileRecord decode(byte[] value) {
         ByteReader in = new ByteReader(value);
         int version = ValueHeader.read(in, RowKind.OPEN_FILE);
-        OpenFileRecord record = new OpenFileRecord(in.varint(), version >= WITH_ANCHOR ? in.varint() : Keys.MOUNT_GROUP);
+        OpenFileRecord record = new OpenFileRecord(in.varint(),
+                version >= WITH_ANCHOR ? in.varint() : Keys.MOUNT_GROUP);
         ValueHeader.end(in, version, WITH_ANCHOR);
         return record;
     }

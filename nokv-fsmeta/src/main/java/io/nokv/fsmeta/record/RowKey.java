@@ -235,7 +235,7 @@ public sealed interface RowKey {
             case SESSION_FILE -> new SessionFile(mount, group, in.orderedUnsigned(), in.orderedUnsigned());
             case ANCHOR -> new Anchor(mount, in.orderedUnsigned());
             case JOB_LEASE -> new JobLease(mount, new String(in.rest(), StandardCharsets.UTF_8));
-        case INDEX_BUILD -> new IndexBuild(mount, in.orderedUnsigned());
+            case INDEX_BUILD -> new IndexBuild(mount, in.orderedUnsigned());
             case INDEX_ENTRY -> new IndexEntry(mount, in.orderedUnsigned(), IndexedValue.read(in),
                     in.orderedUnsigned());
             case CHUNK, SESSION -> {

@@ -2,7 +2,8 @@ package io.nokv.fsmeta.record;
 
 /** The kinds of rows; the letter is in every key and value and never changes. The drawing is in the package's page. */
 public enum RowKind {
-    USER('A'), INDEX_BUILD('B'), CHUNK('C'), DENTRY('D'), OPENINGS('E'), FENCE('F'), GRANT('G'), SESSION_FILE('H'), INODE('I'), JOB_LEASE('J'), LOCKS('K'),
+    USER('A'), INDEX_BUILD('B'), CHUNK('C'), DENTRY('D'), OPENINGS('E'), FENCE('F'), GRANT('G'), SESSION_FILE('H'),
+    INODE('I'), JOB_LEASE('J'), LOCKS('K'),
     SESSION('L'),
     MOUNT('M'), ANCHOR('N'),
     OPEN_FILE('O'), LINK_NAME('P'), QUOTA('Q'),

@@ -18,7 +18,8 @@ public sealed interface SettingsChange {
 
     /** A write of a snapshot. The record is null if the snapshot was retired. */
     record SnapshotChanged(long mount, long root, long version, @Nullable SnapshotRecord record)
-            implements SettingsChange {}
+            implements
+                SettingsChange {}
 
     /**
      * Decodes a write.
@@ -33,7 +34,8 @@ public sealed interface SettingsChange {
         return switch (RowKey.parse(key)) {
             case RowKey.Registry r when value != null -> new Registered(r.name(), RegistryRecord.decode(value).mount());
             case RowKey.MountState m when value != null -> new MountChanged(m.mount(), MountRecord.decode(value));
-            case RowKey.Quota q -> new QuotaChanged(q.mount(), q.scope(), value == null ? null : QuotaRecord.decode(value));
+            case RowKey.Quota q ->
+                new QuotaChanged(q.mount(), q.scope(), value == null ? null : QuotaRecord.decode(value));
             case RowKey.Snapshot s -> new SnapshotChanged(s.mount(), s.root(), s.version(),
                     value == null ? null : SnapshotRecord.decode(value));
             default -> null;

@@ -93,7 +93,8 @@ public final class MountFacts {
     }
 
     private static void scan(View view, long mount, RowKind kind, BiConsumer<RowKey, byte[]> each) {
-        try (View.Rows rows = view.scan(Keys.settings(mount, kind), Bytes.prefixEnd(Keys.settings(mount, kind)), false)) {
+        try (View.Rows rows = view.scan(Keys.settings(mount, kind), Bytes.prefixEnd(Keys.settings(mount, kind)),
+                false)) {
             while (rows.next()) {
                 each.accept(RowKey.parse(rows.key()), rows.value());
             }

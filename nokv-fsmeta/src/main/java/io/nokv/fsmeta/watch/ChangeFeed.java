@@ -137,7 +137,8 @@ public final class ChangeFeed implements CommitObserver {
 
     private void deliver(Commit commit, Set<Subscription> toWake) {
         commit.forEach((cursor, event, removed) -> {
-            for (Subscription watcher : subscriptions.getOrDefault(new Watched(event.mount(), event.directory()), List.of())) {
+            for (Subscription watcher : subscriptions.getOrDefault(new Watched(event.mount(), event.directory()),
+                    List.of())) {
                 if (watcher.isOpen() && cursor > watcher.position()) {
                     if (watcher.offer(event.at(cursor, commit.version()))) {
                         deliveredTotal++;

@@ -95,7 +95,8 @@ public final class FeedEvents {
             long mount = in.varint();
             in.skipBytes();
             long directory = in.varint();
-            if (mount == watched.mount() && (directory == watched.directory() || created && Inodes.isTrash(directory))) {
+            if (mount == watched.mount()
+                    && (directory == watched.directory() || created && Inodes.isTrash(directory))) {
                 return true;
             }
             in.skipBytes();

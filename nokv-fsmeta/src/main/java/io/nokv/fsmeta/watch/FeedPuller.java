@@ -51,7 +51,8 @@ final class FeedPuller {
                     ports.scheduler().pause(BATCH_NANOS);
                 } catch (NokvException e) {
                     NamespaceException failure = NamespaceException.of(e);
-                    if (!failure.reason().retryable() || ports.clock().monotonicNanos() - healthyAt > MAX_OUTAGE_NANOS) {
+                    if (!failure.reason().retryable()
+                            || ports.clock().monotonicNanos() - healthyAt > MAX_OUTAGE_NANOS) {
                         feed.fail(failure);
                     }
                     ports.scheduler().pause(RETRY_NANOS);

@@ -68,7 +68,8 @@ final class RemovedTree {
     WatchEvent eventFor(ChangeFeed.Watched watched, Ancestry ancestry) {
         long directory = watched.directory();
         if (!mayConcern(watched) || !ancestry.isBelow(directory, move.inode(), commit.version(), below)
-                || ancestry.isBelow(move.otherDirectory(), Inodes.TRASH, commit.version() - commit.events(), new HashMap<>())) {
+                || ancestry.isBelow(move.otherDirectory(), Inodes.TRASH, commit.version() - commit.events(),
+                        new HashMap<>())) {
             return null;
         }
         return new WatchEvent(cursor, commit.version(), WatchEvent.Kind.CHANGED, move.mountName(), directory, null,

@@ -50,7 +50,8 @@ public final class Subscription implements Namespace.Watch {
     private boolean closed;
     private Promise<Void> waiting;
 
-    Subscription(ChangeFeed feed, Scheduler scheduler, ChangeFeed.Watched watched, Ancestry ancestry, long cursor, int windowEvents) {
+    Subscription(ChangeFeed feed, Scheduler scheduler, ChangeFeed.Watched watched, Ancestry ancestry, long cursor,
+            int windowEvents) {
         this.ancestry = ancestry;
         this.feed = feed;
         this.scheduler = scheduler;
@@ -209,7 +210,8 @@ public final class Subscription implements Namespace.Watch {
             throw new NamespaceException(ended, switch (ended) {
                 case WATCH_OVERFLOW -> "more than " + windowEvents + " events of directory " + watched.directory()
                         + " waited unread; go on from cursor " + cursor;
-                case WATCH_EXPIRED -> "events after cursor " + cursor + " are not kept; list the directory and watch from now";
+                case WATCH_EXPIRED ->
+                    "events after cursor " + cursor + " are not kept; list the directory and watch from now";
                 default -> "the watch of directory " + watched.directory() + " is closed";
             });
         }

@@ -87,7 +87,8 @@ final class SubtreeRouter {
             }
             Member member = new Member(mount, root, seen);
             members.add(member);
-            mounts.computeIfAbsent(mount, _ -> new OfMount(ancestry, new DirectoryPaths(ancestry), new HashMap<>())).byRoot
+            mounts.computeIfAbsent(mount,
+                    _ -> new OfMount(ancestry, new DirectoryPaths(ancestry), new HashMap<>())).byRoot
                     .computeIfAbsent(root, _ -> new LinkedHashSet<>()).add(member);
             return member;
         } finally {

@@ -313,7 +313,8 @@ final class ModelHistory {
                     events.add(new WatchEvent(at, commit.version(), e.kind(), MOUNT, e.directory(), e.name(), e.inode(),
                             e.otherDirectory(), e.otherName()));
                 } else if (at > cursor && e.mount() == mount && removesAncestor(commit, e, directory)) {
-                    events.add(new WatchEvent(at, commit.version(), WatchEvent.Kind.CHANGED, MOUNT, directory, null, directory, 0, null));
+                    events.add(new WatchEvent(at, commit.version(), WatchEvent.Kind.CHANGED, MOUNT, directory, null,
+                            directory, 0, null));
                 }
             }
         }
@@ -324,8 +325,9 @@ final class ModelHistory {
     private boolean removesAncestor(CommitRecorder.Recorded commit, FeedEvent event, long directory) {
         List<Long> path = at(commit.version()).pathUp(directory);
         return event.kind() == WatchEvent.Kind.RENAMED_TO && path.contains(event.inode())
-                && commit.events().stream().anyMatch(e -> e.kind() == WatchEvent.Kind.CREATED && e.inode() == event.directory()
-                        && Inodes.isTrash(e.directory()))
+                && commit.events().stream()
+                        .anyMatch(e -> e.kind() == WatchEvent.Kind.CREATED && e.inode() == event.directory()
+                                && Inodes.isTrash(e.directory()))
                 && !at(commit.version() - 1).pathUp(event.otherDirectory()).contains(Inodes.TRASH)
                 && commit.events().stream().noneMatch(
                         e -> e.kind() == WatchEvent.Kind.CHANGED && e.name() == null && e.directory() == directory);

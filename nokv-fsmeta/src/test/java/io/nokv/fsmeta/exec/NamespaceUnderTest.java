@@ -112,7 +112,8 @@ public final class NamespaceUnderTest implements AutoCloseable {
         TxnRunner store = spread == null ? runner : spread.node(node);
         Object incarnation = new Object();
         incarnations.put(node, incarnation);
-        TxnRunner mortal = (TxnRunner) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{TxnRunner.class},
+        TxnRunner mortal = (TxnRunner) Proxy.newProxyInstance(getClass().getClassLoader(),
+                new Class<?>[]{TxnRunner.class},
                 (_, method, arguments) -> {
                     if (method.getName().equals("onChange")) {
                         store.onChange(() -> {

@@ -56,7 +56,8 @@ final class GroupCommit {
     private final ArrayDeque<Request> waiting = new ArrayDeque<>();
     private boolean working;
 
-    GroupCommit(KnownRows known, Lease lease, LeaseRenewer renewer, BatchWriter writer, CommitSequencer sequencer, ChangeMarks marks, LongSupplier nowMillis, Ports ports) {
+    GroupCommit(KnownRows known, Lease lease, LeaseRenewer renewer, BatchWriter writer, CommitSequencer sequencer,
+            ChangeMarks marks, LongSupplier nowMillis, Ports ports) {
         this.known = known;
         this.lease = lease;
         this.renewer = renewer;

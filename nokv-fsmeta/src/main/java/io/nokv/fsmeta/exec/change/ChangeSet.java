@@ -346,7 +346,7 @@ public final class ChangeSet {
         // In one order for all, so that no two commits wait for each other.
         List<MountChanges> changed = new ArrayList<>(mounts.values());
         changed.sort(BY_MOUNT);
-        
+
         List<UsageLedger.Part> parts = new ArrayList<>(changed.size());
         for (MountChanges mount : changed) {
             if (!mount.prepareCommit()) {
@@ -355,7 +355,7 @@ public final class ChangeSet {
             if (mount.changesUsage()) {
                 parts.add(mount.usagePart());
             }
-            }
+        }
         for (LockWaits.File file : unlocked) {
             if (!shared.led.leads(file.mount())) {
                 Topic.LOCKS.announce(txn, file.mount());

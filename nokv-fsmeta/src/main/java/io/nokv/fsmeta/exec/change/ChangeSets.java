@@ -35,7 +35,8 @@ public final class ChangeSets {
     private volatile @Nullable OtherStores others;
 
     /** @param isRestoring tests whether a large restore is running in a mount */
-    public ChangeSets(TxnRunner runner, Ports ports, ExecutorOptions options, ExecutorCounters counters, MountSettings settings,
+    public ChangeSets(TxnRunner runner, Ports ports, ExecutorOptions options, ExecutorCounters counters,
+            MountSettings settings,
             Mounts mounts, InodeNumbers numbers, UsageLedger usage, Quotas quotas, TrashKnowledge trash,
             LockWaits lockWaits, LedMounts led, Predicate<NamespaceReads> isRestoring) {
         this.ports = ports;

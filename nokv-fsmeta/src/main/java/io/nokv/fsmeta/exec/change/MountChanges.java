@@ -46,7 +46,7 @@ public final class MountChanges {
     private boolean topologyChanged;
     private boolean treesChanged;
     private boolean orphansChanged;
-    
+
     /** Directories whose entries are all this transaction's own; what the store has at its version stays as it is. */
     private final Set<Long> emptyInStore = new HashSet<>();
     MountChanges(ChangeSet changes, NamespaceReads reads) {
@@ -214,7 +214,7 @@ public final class MountChanges {
     /** A directory has another parent from now on. */
     void directoryMoved(boolean crossesScopes) {
         topologyChanged = true;
-        
+
         if (crossesScopes) {
             putMountRow(state.record());
         }

@@ -158,7 +158,7 @@ public final class OpenFiles {
         }
         m.firstSession();
         RemoveSubtreePrimitive.makeRoot(m, Inodes.ORPHANS);
-        }
+    }
 
     /** By inode and session. */
     public static List<OpenFile> list(NamespaceReads reads) {

@@ -193,5 +193,4 @@ final class RenamePrimitive {
         Removal.changedAtOtherNames(m, inode, toParent, toName);
     }
 
-    
 }

@@ -35,7 +35,8 @@ public final class TrashKnowledge {
         return known != null
                 ? known
                 : mounts.computeIfAbsent(mount, _ -> new OfMount(new TopicCache<>(runner, Topic.TRASH.of(mount)),
-                        new TopicCache<>(runner, Topic.ORPHANS.of(mount)), new TopicCache<>(runner, Topic.TRASH.of(mount))));
+                        new TopicCache<>(runner, Topic.ORPHANS.of(mount)),
+                        new TopicCache<>(runner, Topic.TRASH.of(mount))));
     }
 
     /** Returns whether tables have nothing to leave out. The reads must see no uncommitted change of the trash. */

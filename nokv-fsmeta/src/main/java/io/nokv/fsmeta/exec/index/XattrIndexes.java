@@ -63,7 +63,7 @@ public final class XattrIndexes {
             Transactions transactions) {
         this.runner = runner;
         this.ports = ports;
-        
+
         this.mounts = mounts;
         this.transactions = transactions;
         this.worker = led.worker("indexes", this::work, Topic.SETTINGS);

@@ -21,7 +21,8 @@ import java.util.List;
 public final class LegacyConversion {
     private static final int BATCH_ROWS = 500;
     private static final int BATCH_BYTES = 1 << 20;
-    private static final List<RowKind> KINDS = List.of(RowKind.OPENINGS, RowKind.OPEN_FILE, RowKind.LOCKS, RowKind.QUOTA,
+    private static final List<RowKind> KINDS = List.of(RowKind.OPENINGS, RowKind.OPEN_FILE, RowKind.LOCKS,
+            RowKind.QUOTA,
             RowKind.SNAPSHOT, RowKind.MOUNT);
 
     private record Row(byte[] key, byte[] value) {}
@@ -72,7 +73,8 @@ public final class LegacyConversion {
             }
             case RowKey.Locks locks -> txn.put(Keys.locks(mount, locks.inode()), row.value);
             case RowKey.Quota quota -> txn.put(Keys.quota(mount, quota.scope()), row.value);
-            case RowKey.Snapshot snapshot -> txn.put(Keys.snapshot(mount, snapshot.root(), snapshot.version()), row.value);
+            case RowKey.Snapshot snapshot ->
+                txn.put(Keys.snapshot(mount, snapshot.root(), snapshot.version()), row.value);
             case RowKey.MountState _ -> txn.put(Keys.mount(mount), row.value);
             default -> {
                 // A shared counter of openings. The next opening of a file creates its own.

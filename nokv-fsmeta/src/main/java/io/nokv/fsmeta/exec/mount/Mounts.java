@@ -236,7 +236,8 @@ public final class Mounts {
     /** Those that are in this store, in name order. */
     public List<Registered> own(View view) {
         if (names == null) {
-            return registry.get(view.version(), () -> registered(view)).stream().filter(mount -> isHere(view, mount.mount))
+            return registry.get(view.version(), () -> registered(view)).stream()
+                    .filter(mount -> isHere(view, mount.mount))
                     .toList();
         }
         return names.all().entrySet().stream()
@@ -367,6 +368,6 @@ public final class Mounts {
             txn.put(Keys.mount(number), before.asPurged().encode());
             return describe(name, before);
         }).value();
-        
+
     }
 }

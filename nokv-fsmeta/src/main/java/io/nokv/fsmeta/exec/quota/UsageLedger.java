@@ -51,7 +51,7 @@ public final class UsageLedger {
     private final Ports ports;
     private final long openedAt;
     private final Attempts attempts;
-    
+
     private final ConcurrentHashMap<Long, MountUsage> mounts = new ConcurrentHashMap<>();
 
     public UsageLedger(TxnRunner runner, Ports ports, long openedAt, Attempts attempts) {
@@ -59,7 +59,7 @@ public final class UsageLedger {
         this.ports = ports;
         this.openedAt = openedAt;
         this.attempts = attempts;
-        
+
     }
 
     public MountUsage of(long mount, String name) {

@@ -41,7 +41,8 @@ public final class PathWalk {
         return lookup(reads, hints, path, followLast, (_, _) -> true);
     }
 
-    public static Entry lookup(NamespaceReads reads, PathHints hints, byte[] path, boolean followLast, PathFilter filter) {
+    public static Entry lookup(NamespaceReads reads, PathHints hints, byte[] path, boolean followLast,
+            PathFilter filter) {
         PathWalk walk = new PathWalk(reads, hints, path);
         if (path.length > NamespaceLimits.MAX_PATH_BYTES) {
             throw walk.refuse(Reason.PATH_TOO_LONG,

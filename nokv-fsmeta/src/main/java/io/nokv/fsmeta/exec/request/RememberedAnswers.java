@@ -66,7 +66,9 @@ final class RememberedAnswers {
     /** Null when the request has not happened. REQUEST_ID_REUSED when another one did under this id. */
     Found find(EarlierAnswers earlier) {
         Found found = findIn(group);
-        return found == null && group != Keys.MOUNT_GROUP && earlier.mayBeIn(txn, mount) ? findIn(Keys.MOUNT_GROUP) : found;
+        return found == null && group != Keys.MOUNT_GROUP && earlier.mayBeIn(txn, mount)
+                ? findIn(Keys.MOUNT_GROUP)
+                : found;
     }
 
     private Found findIn(long where) {

@@ -52,7 +52,8 @@ public final class FileLocks {
     private final LockWaits lockWaits;
     private final Transactions transactions;
 
-    public FileLocks(TxnRunner runner, Ports ports, Mounts mounts, LedMounts led, LockWaits lockWaits, Transactions transactions) {
+    public FileLocks(TxnRunner runner, Ports ports, Mounts mounts, LedMounts led, LockWaits lockWaits,
+            Transactions transactions) {
         this.runner = runner;
         this.ports = ports;
         this.mounts = mounts;

@@ -320,6 +320,6 @@ public final class Sessions {
         } finally {
             lock.unlock();
         }
-        
+
     }
 }

@@ -225,7 +225,8 @@ public final class RestoreJobs {
         String mount = job.mount.name();
         try {
             transactions.run(changes -> job.recordedAt != 0 && changes.txn.versionOf(job.key()) == job.recordedAt
-                    ? XattrPrimitive.remove(changes.on(mount), new Mutation.RemoveXattr(mount, Inodes.RECLAIMED, job.name))
+                    ? XattrPrimitive.remove(changes.on(mount),
+                            new Mutation.RemoveXattr(mount, Inodes.RECLAIMED, job.name))
                     : null);
         } catch (NamespaceException e) {
             if (e.reason() != Reason.MOUNT_RETIRED) {
@@ -242,7 +243,7 @@ public final class RestoreJobs {
         if (runner.isDistributed()) {
             letGo(job);
         }
-        
+
         endLease(job);
         // The worker retries its own failures after a pause.
         if (!job.resumed) {
@@ -264,7 +265,8 @@ public final class RestoreJobs {
         View view = runner.latest();
         List<Job> jobs = recorded(view, mount);
         // A job may have failed before it was recorded, or while its record was being deleted.
-        stopped.stream().filter(job -> jobs.stream().noneMatch(other -> other.name.equals(job.name))).forEach(this::letGo);
+        stopped.stream().filter(job -> jobs.stream().noneMatch(other -> other.name.equals(job.name)))
+                .forEach(this::letGo);
         long due = BackgroundRounds.NEVER;
         for (Job job : jobs) {
             if (lease(view, job) != null) {

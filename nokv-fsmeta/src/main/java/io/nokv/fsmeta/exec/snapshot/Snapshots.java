@@ -122,7 +122,8 @@ public final class Snapshots {
 
     private static List<SnapshotInfo> list(View view, long mount, String name) {
         List<SnapshotInfo> snapshots = new ArrayList<>();
-        SettingsRows.snapshots(view, mount).forEach((at, record) -> snapshots.add(info(name, at.root(), at.version(), record)));
+        SettingsRows.snapshots(view, mount)
+                .forEach((at, record) -> snapshots.add(info(name, at.root(), at.version(), record)));
         return snapshots;
     }
 

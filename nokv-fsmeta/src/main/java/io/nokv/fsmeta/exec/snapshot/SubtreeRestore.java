@@ -168,8 +168,9 @@ public final class SubtreeRestore {
             List<Found> rows = differences(now, then);
             boolean single = rows.size() <= atOnce && (applied || !recorded);
             if (!single && job == null) {
-                job = restores.create(then.reads.mount, new RestoreRequest(mount, then.top(), then.version(), request.missing(),
-                        request.fromItself(), request.era()));
+                job = restores.create(then.reads.mount,
+                        new RestoreRequest(mount, then.top(), then.version(), request.missing(),
+                                request.fromItself(), request.era()));
             }
             long files = missingFiles(rows, then);
             missingFiles = applied ? missingFiles : files;

@@ -82,7 +82,7 @@ public final class Reclaimer {
     private final TxnRunner runner;
     private final Ports ports;
     private final ExecutorOptions options;
-    
+
     private final Attempts attempts;
     private final Mounts mounts;
     private final ChangeSets changeSets;
