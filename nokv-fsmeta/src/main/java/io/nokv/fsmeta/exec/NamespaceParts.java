@@ -65,13 +65,11 @@ final class NamespaceParts {
     final Transactions transactions;
     final Reclaimer reclaimer;
     final RestoreJobs restores;
-    private final ExecutorOptions options;
 
     /** @param names the registry of mounts in another store, or null if this store has it */
     NamespaceParts(TxnRunner runner, Ports ports, ExecutorOptions options, @Nullable MountNames names) {
         this.runner = runner;
         this.ports = ports;
-        this.options = options;
         long openedAt = runner.readVersion();
         asyncLeader = runner.isDistributed() ? AsynchronousChanges.ALWAYS_DURABLE : openedAt;
         attempts = new Attempts(runner, ports, options, counters);
