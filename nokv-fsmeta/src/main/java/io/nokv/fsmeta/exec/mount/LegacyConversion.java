@@ -11,8 +11,9 @@ import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Moves the rows of a mount from their {@link LegacyKeys} to the current ones. Each batch is an ordinary transaction that deletes what it moves. So the
@@ -24,8 +25,6 @@ public final class LegacyConversion {
     private static final List<RowKind> KINDS = List.of(RowKind.OPENINGS, RowKind.OPEN_FILE, RowKind.LOCKS,
             RowKind.QUOTA,
             RowKind.SNAPSHOT, RowKind.MOUNT);
-
-    private record Row(byte[] key, byte[] value) {}
 
     private LegacyConversion() {}
 
@@ -45,37 +44,38 @@ public final class LegacyConversion {
 
     /** Returns false if nothing is left to move. */
     private static boolean moveBatch(Txn txn, long mount) {
-        List<Row> batch = new ArrayList<>();
+        Map<byte[], byte[]> batch = new TreeMap<>(Bytes.ORDER);
         int bytes = 0;
         boolean more = false;
         for (int i = 0; i < KINDS.size() && !more; i++) {
             byte[] prefix = LegacyKeys.prefix(mount, KINDS.get(i));
             try (View.Rows rows = txn.scan(prefix, Bytes.prefixEnd(prefix), false)) {
                 while (!more && rows.next()) {
-                    batch.add(new Row(rows.key(), rows.value()));
-                    bytes += batch.getLast().value.length;
+                    byte[] value = rows.value();
+                    batch.put(rows.key(), value);
+                    bytes += value.length;
                     more = batch.size() == BATCH_ROWS || bytes >= BATCH_BYTES;
                 }
             }
         }
-        batch.forEach(row -> move(txn, mount, row));
+        batch.forEach((key, value) -> move(txn, mount, key, value));
         Topic.SETTINGS.announce(txn, mount);
         return more;
     }
 
-    private static void move(Txn txn, long mount, Row row) {
-        txn.delete(row.key);
-        switch (RowKey.parse(row.key)) {
+    private static void move(Txn txn, long mount, byte[] key, byte[] value) {
+        txn.delete(key);
+        switch (RowKey.parse(key)) {
             case RowKey.OpenFile open -> {
-                txn.put(Keys.openFile(mount, open.inode(), open.session()), row.value);
+                txn.put(Keys.openFile(mount, open.inode(), open.session()), value);
                 txn.put(Keys.sessionFile(mount, Keys.MOUNT_GROUP, open.session(), open.inode()),
                         MarkerRecord.encode(RowKind.SESSION_FILE));
             }
-            case RowKey.Locks locks -> txn.put(Keys.locks(mount, locks.inode()), row.value);
-            case RowKey.Quota quota -> txn.put(Keys.quota(mount, quota.scope()), row.value);
+            case RowKey.Locks locks -> txn.put(Keys.locks(mount, locks.inode()), value);
+            case RowKey.Quota quota -> txn.put(Keys.quota(mount, quota.scope()), value);
             case RowKey.Snapshot snapshot ->
-                txn.put(Keys.snapshot(mount, snapshot.root(), snapshot.version()), row.value);
-            case RowKey.MountState _ -> txn.put(Keys.mount(mount), row.value);
+                txn.put(Keys.snapshot(mount, snapshot.root(), snapshot.version()), value);
+            case RowKey.MountState _ -> txn.put(Keys.mount(mount), value);
             default -> {
                 // A shared counter of openings. The next opening of a file creates its own.
             }
