@@ -7,14 +7,21 @@ package io.nokv.kv;
  * @param safePointIntervalMillis how often the safe point is moved
  * @param timestampWindowMillis how far ahead timestamps are fenced, at least 1; a restart after a crash may begin so far
  *        ahead of the clock
- * @param lockTtlMillis how long locks of a transaction over several regions stand without a sign of life
+ * @param lockTtlMillis how long a home region works on a commit before it gives up and releases the locks
  * @param latchStripes how finely writers of different keys are kept apart; a power of two
  * @param deadRunRows so many deleted rows in a row are remembered by the scan that passes them, so that the next need not; at least 1
  */
 public record KvOptions(long retentionMillis, long safePointIntervalMillis, long timestampWindowMillis,
         long lockTtlMillis, int latchStripes, int deadRunRows) {
+    private static final long LONGEST_TTL_MILLIS = 3_600_000;
+
     public static KvOptions defaults() {
         return new KvOptions(3_600_000, 60_000, 3_000, 3_000, 1024, 64);
+    }
+
+    /** Returns the longest time for which history or an expiring row is promised to stay. */
+    public long longestPromiseMillis() {
+        return Math.max(retentionMillis, LONGEST_TTL_MILLIS);
     }
 
     public KvOptions withRetentionMillis(long millis) {

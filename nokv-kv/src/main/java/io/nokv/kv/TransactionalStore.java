@@ -5,14 +5,10 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
-import io.nokv.kv.mvcc.ChangedKeys;
-import io.nokv.kv.percolator.Mutation;
-import io.nokv.kv.shared.Ballot;
-import io.nokv.kv.store.Annotation;
+import io.nokv.kv.mvcc.KeyCursor;
 import io.nokv.kv.store.CommitListener;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
-import io.nokv.raft.region.KeyRange;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -54,9 +50,6 @@ public interface TransactionalStore extends AutoCloseable {
     /** The marks of the topics that commits announce. */
     ChangeMarks marks();
 
-    /** As {@link #commit}, of a part of a transaction over several stores. */
-    CommitAnswer commitPart(Timestamp readTs, List<Mutation> mutations, Annotation annotation, Ballot ballot);
-
     /** Holds the safe point at or below {@code version} until closed; VERSION_TOO_OLD when it is past that. */
     SafePoint.Hold hold(Timestamp version, String holder);
 
@@ -76,10 +69,7 @@ public interface TransactionalStore extends AutoCloseable {
     CommittedChanges changes(Timestamp after, Timestamp last);
 
     /** The keys that changed above {@code after}, up to {@code last}; null when the store cannot tell without reading everything. */
-    ChangedKeys changedKeys(byte[] from, byte[] to, Timestamp after, Timestamp last);
-
-    /** What this store has of all keys. */
-    KeyRange range();
+    KeyCursor changedKeys(byte[] from, byte[] to, Timestamp after, Timestamp last);
 
     @Override
     void close();

@@ -15,7 +15,6 @@ import io.nokv.kv.client.RowScan;
 import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.percolator.Mutation;
-import io.nokv.kv.percolator.Prewrite;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
@@ -120,20 +119,6 @@ class GarbageCollectionTest {
             collect();
             assertEquals(FailureCode.VERSION_TOO_OLD, assertThrows(NokvException.class, scan::value).code());
         }
-        world.close();
-    }
-
-    @Test
-    void aLockHoldsTheSafePointBack() {
-        Timestamp startTs = world.kv.oracle().next();
-        world.kv.store().prewrite(world.region("a"),
-                new Prewrite.Request(key("a"), startTs, startTs, 3_000, List.of(put("a", "1"))));
-        collect();
-        assertTrue(world.kv.safePoint().value() <= startTs.value());
-        world.pass(10_000);
-        world.get("a");
-        collect();
-        assertTrue(world.kv.safePoint().isAfter(startTs));
         world.close();
     }
 

@@ -8,7 +8,6 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.percolator.Mutation;
-import io.nokv.kv.percolator.Prewrite;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
@@ -23,10 +22,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Concurrent transactions whose invariants every snapshot must show; in one region and over several. */
+/** Concurrent transactions whose invariants every snapshot must show. */
 @Tag(Tier.INTEGRATION)
 class WorkloadTest {
     private static final int ACCOUNTS = 12;
@@ -35,12 +32,8 @@ class WorkloadTest {
     private final long seed = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", System.nanoTime()));
     private final String replay = "./nokv test WorkloadTest --seed " + seed;
 
-    private World world(int regions) {
-        World world = new World(seed, KvOptions.defaults().withLockTtlMillis(2_000), EngineOptions.defaults(), null);
-        for (int i = 1; i < regions; i++) {
-            world.kv.split(key(account(i * ACCOUNTS / regions)), i + 1);
-        }
-        return world;
+    private World world() {
+        return new World(seed, KvOptions.defaults(), EngineOptions.defaults(), null);
     }
 
     private static String account(int number) {
@@ -55,10 +48,9 @@ class WorkloadTest {
         return rows.stream().mapToInt(row -> Integer.parseInt(row.substring(row.indexOf('=') + 1))).sum();
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void theBankNeverGainsOrLosesMoney(int regions) throws Exception {
-        World world = world(regions);
+    @Test
+    void theBankNeverGainsOrLosesMoney() throws Exception {
+        World world = world();
         List<Mutation> opening = new ArrayList<>();
         for (int i = 0; i < ACCOUNTS; i++) {
             opening.add(World.put(account(i), "100"));
@@ -79,7 +71,6 @@ class WorkloadTest {
                     }
                 }));
             }
-            movers.add(pool.submit(() -> dieInTheMiddle(world, new Random(seed))));
             Future<?> reader = pool.submit(() -> {
                 boolean reverse = false;
                 do {
@@ -105,7 +96,6 @@ class WorkloadTest {
         world.kv.awaitBackground();
         world.losePower();
         assertEquals(TOTAL, sum(World.rows(world.latest(), true)), replay);
-        assertEquals(0, world.kv.lockCount(), "locks were resolved, " + replay);
         world.close();
     }
 
@@ -120,21 +110,9 @@ class WorkloadTest {
         return world.kv.commit(reader.at(), mutations, null) instanceof CommitAnswer.Committed;
     }
 
-    /** A client that prewrites transfers of all the money and is never heard of again. */
-    private static void dieInTheMiddle(World world, Random random) {
-        for (int i = 0; i < 5; i++) {
-            int from = random.nextInt(ACCOUNTS);
-            Timestamp startTs = world.kv.oracle().next();
-            world.kv.store().prewrite(world.region(account(from)), new Prewrite.Request(key(account(from)), startTs,
-                    startTs, 50, List.of(World.put(account(from), "1000000"))));
-            world.pass(20);
-        }
-    }
-
-    @ParameterizedTest
-    @ValueSource(ints = {1, 4})
-    void theRingStaysARing(int regions) throws Exception {
-        World world = world(regions);
+    @Test
+    void theRingStaysARing() throws Exception {
+        World world = world();
         List<Mutation> opening = new ArrayList<>();
         for (int i = 0; i < ACCOUNTS; i++) {
             opening.add(World.put(account(i), Integer.toString((i + 1) % ACCOUNTS)));
@@ -183,7 +161,7 @@ class WorkloadTest {
 
     @Test
     void addsOverSeveralRegionsAreAtomicAndLoseNothing() throws Exception {
-        World world = world(3);
+        World world = world();
         world.commit(new Mutation.Put(key(account(0)), TestCounters.counter(0), 0),
                 new Mutation.Put(key(account(11)), TestCounters.counter(0), 0));
         AtomicInteger committed = new AtomicInteger();

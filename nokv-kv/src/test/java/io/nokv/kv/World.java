@@ -12,12 +12,9 @@ import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowScan;
 import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.percolator.Mutation;
-import io.nokv.kv.store.Answer;
-import io.nokv.kv.store.KvStore.ReadAnswer;
+import io.nokv.kv.store.StoredRow;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.MemVfs;
-import io.nokv.raft.region.RegionDescriptor;
-import io.nokv.raft.region.RegionHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,7 +132,7 @@ public final class World implements AutoCloseable {
     }
 
     public static String get(SnapshotReader reader, String key) {
-        ReadAnswer.Row row = reader.get(key(key));
+        StoredRow row = reader.get(key(key));
         return row == null ? null : text(row.value());
     }
 
@@ -151,22 +148,5 @@ public final class World implements AutoCloseable {
             }
         }
         return rows;
-    }
-
-    /** Where a request about {@code key} goes now. */
-    public RegionHeader region(String key) {
-        for (RegionDescriptor region : kv.regions()) {
-            if (region.range().contains(key(key))) {
-                return region.header();
-            }
-        }
-        throw new AssertionError("no region holds " + key);
-    }
-
-    public static <T> T done(Answer<T> answer) {
-        return switch (answer) {
-            case Answer.Done<T>(T value) -> value;
-            case Answer.Refused<T>(var why) -> throw new AssertionError("refused: " + why);
-        };
     }
 }

@@ -1,2 +1,2 @@
-/** Which region holds a key: {@link io.nokv.control.route.RouteTable} and what it is made of. */
+/** Finds the leader of a key's region and calls it. Keys here are keys of the engine. A stale route costs a retry, never a wrong answer. */
 package io.nokv.control.route;

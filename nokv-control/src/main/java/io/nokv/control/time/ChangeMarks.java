@@ -62,7 +62,8 @@ public final class ChangeMarks {
         listeners.add(listener);
     }
 
-    private void notifyListeners() {
+    /** Runs the listeners; also for a change that they should hear of and that moves no mark. */
+    public void notifyListeners() {
         listeners.forEach(Runnable::run);
     }
 }

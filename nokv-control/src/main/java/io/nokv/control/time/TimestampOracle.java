@@ -100,25 +100,9 @@ public final class TimestampOracle {
     }
 
     /** Makes the window reach {@code timestamp}; waits for that. */
-    public void awaitReach(Timestamp timestamp) {
+    private void awaitReach(Timestamp timestamp) {
         while (timestamp.value() > bound) {
             awaitWindow(timestamp.value());
-        }
-    }
-
-    /**
-     * Takes {@code wanted}, which the window {@linkplain #awaitReach reaches}, and the {@code count - 1} timestamps below, which are nobody
-     * else's then. Returns the newest one before; null, and takes nothing, when one of them lies in the past.
-     */
-    public Timestamp tryTake(Timestamp wanted, int count) {
-        while (true) {
-            long before = last.get();
-            if (wanted.value() - count < before) {
-                return null;
-            }
-            if (last.compareAndSet(before, wanted.value())) {
-                return new Timestamp(before);
-            }
         }
     }
 
@@ -164,11 +148,6 @@ public final class TimestampOracle {
     /** True when {@code timestamp} lies ahead of both the clock and everything handed out. */
     public boolean isAhead(Timestamp timestamp) {
         return timestamp.value() > last.get() && timestamp.value() > (now() | (1L << Timestamp.LOGICAL_BITS) - 1);
-    }
-
-    /** Whether {@code timestamp} is above everything handed out. */
-    boolean isBelow(Timestamp timestamp) {
-        return timestamp.value() > last.get();
     }
 
     /** Makes {@code timestamp} lie in the past, as {@link #current} does with the clock. Waits when the window ends below. */

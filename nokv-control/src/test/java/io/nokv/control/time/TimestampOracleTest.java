@@ -48,18 +48,6 @@ class TimestampOracleTest {
     }
 
     @Test
-    void aTimestampOfTheFutureIsTakenOnce() {
-        TimestampOracle oracle = open();
-        Timestamp before = oracle.next();
-        Timestamp wanted = new Timestamp(before.value() + 10);
-        oracle.awaitReach(wanted);
-        assertNull(oracle.tryTake(wanted, 11));
-        assertEquals(before, oracle.tryTake(wanted, 10));
-        assertNull(oracle.tryTake(wanted, 1));
-        assertEquals(wanted.next(), oracle.next());
-    }
-
-    @Test
     void whenTheClockStepsBackTheyGrowOn() {
         TimestampOracle oracle = open();
         Timestamp before = oracle.next();

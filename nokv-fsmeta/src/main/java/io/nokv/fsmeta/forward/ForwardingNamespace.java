@@ -40,8 +40,10 @@ import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,12 +52,19 @@ import org.jspecify.annotations.Nullable;
  * calls run on the local executor. Thread-safe.
  */
 public final class ForwardingNamespace implements LocalNamespace {
-    private final NamespaceExecutor local;
+    private final Supplier<NamespaceExecutor> executor;
+    private final Users users;
     private final Leaders leaders;
     private final Entropy entropy;
 
-    public ForwardingNamespace(NamespaceExecutor local, Leaders leaders, Entropy entropy) {
-        this.local = local;
+    /**
+     * @param executor waits until the node's executor is open
+     * @param isOpen whether it is; does not wait
+     */
+    public ForwardingNamespace(Supplier<NamespaceExecutor> executor, BooleanSupplier isOpen, Leaders leaders,
+            Entropy entropy) {
+        this.executor = executor;
+        this.users = new AwaitedUsers(() -> executor.get().users(), isOpen);
         this.leaders = leaders;
         this.entropy = entropy;
     }
@@ -73,17 +82,17 @@ public final class ForwardingNamespace implements LocalNamespace {
     @Override
     public List<MutationResult> transact(List<? extends Operation> steps, RequestId id) {
         return steps.isEmpty() || steps.size() > NamespaceLimits.MAX_STEPS
-                ? local.transact(steps, id)
+                ? executor.get().transact(steps, id)
                 : atHome(steps.getFirst(), id, (there, sent) -> there.transact(steps, sent));
     }
 
     private <T> T atHome(Operation first, @Nullable RequestId id,
             BiFunction<Namespace, @Nullable RequestId, T> change) {
         // The first change of a mount runs here. It caches the mount's number, or fails with the executor's own error.
-        long mount = first.mount() == null ? 0 : local.cachedMountNumber(first.mount());
+        long mount = first.mount() == null ? 0 : executor.get().cachedMountNumber(first.mount());
         byte[] home = mount == 0 ? null : HomeKeys.of(mount, first);
         if (home == null || leaders.isLocal(home)) {
-            return change.apply(local, id);
+            return change.apply(executor.get(), id);
         }
         RequestId sent = id != null ? id : new RequestId(entropy.nextLong(), entropy.nextLong());
         return leaders.call(home, Leaders.Retry.BY_REQUEST_ID, there -> change.apply(there, sent));
@@ -100,261 +109,262 @@ public final class ForwardingNamespace implements LocalNamespace {
     }
 
     private <T> T atSessions(String mount, Function<Namespace, T> call) {
-        if (local.cachedMountNumber(mount) == 0) {
-            local.mount(mount);
+        if (executor.get().cachedMountNumber(mount) == 0) {
+            executor.get().mount(mount);
         }
-        return leaders.call(LedMounts.leaderKey(local.cachedMountNumber(mount)), Leaders.Retry.IDEMPOTENT, call);
+        return leaders.call(LedMounts.leaderKey(executor.get().cachedMountNumber(mount)), Leaders.Retry.IDEMPOTENT,
+                call);
     }
 
     // ---- local calls ------------------------------------------------------------------------------------------
 
     @Override
     public Users users() {
-        return local.users();
+        return users;
     }
 
     @Override
     public Mount registerMount(String name) {
-        return local.registerMount(name);
+        return executor.get().registerMount(name);
     }
 
     @Override
     public Mount retireMount(String name) {
-        return local.retireMount(name);
+        return executor.get().retireMount(name);
     }
 
     @Override
     public Mount purgeMount(String name) {
-        return local.purgeMount(name);
+        return executor.get().purgeMount(name);
     }
 
     @Override
     public Mount mount(String name) {
-        return local.mount(name);
+        return executor.get().mount(name);
     }
 
     @Override
     public List<Mount> mounts() {
-        return local.mounts();
+        return executor.get().mounts();
     }
 
     @Override
     public long readVersion() {
-        return local.readVersion();
+        return executor.get().readVersion();
     }
 
     @Override
     public long safePoint() {
-        return local.safePoint();
+        return executor.get().safePoint();
     }
 
     @Override
     public boolean isReadOnly() {
-        return local.isReadOnly();
+        return executor.get().isReadOnly();
     }
 
     @Override
     public Entry lookup(String mount, long parent, FileName name, long version) {
-        return local.lookup(mount, parent, name, version);
+        return executor.get().lookup(mount, parent, name, version);
     }
 
     @Override
     public Entry lookupPath(String mount, byte[] path, boolean followLast, long version) {
-        return local.lookupPath(mount, path, followLast, version);
+        return executor.get().lookupPath(mount, path, followLast, version);
     }
 
     @Override
     public Attributes getAttr(String mount, long inode, long version) {
-        return local.getAttr(mount, inode, version);
+        return executor.get().getAttr(mount, inode, version);
     }
 
     @Override
     public Entry lookupInode(String mount, long inode, long version) {
-        return local.lookupInode(mount, inode, version);
+        return executor.get().lookupInode(mount, inode, version);
     }
 
     @Override
     public byte[] getXattr(String mount, long inode, XattrName name, long version) {
-        return local.getXattr(mount, inode, name, version);
+        return executor.get().getXattr(mount, inode, name, version);
     }
 
     @Override
     public List<Xattr> listXattrs(String mount, long inode, long version) {
-        return local.listXattrs(mount, inode, version);
+        return executor.get().listXattrs(mount, inode, version);
     }
 
     @Override
     public List<Entry> batchLookup(String mount, long parent, List<FileName> names, long version) {
-        return local.batchLookup(mount, parent, names, version);
+        return executor.get().batchLookup(mount, parent, names, version);
     }
 
     @Override
     public List<Attributes> batchGetAttr(String mount, List<Long> inodes, long version) {
-        return local.batchGetAttr(mount, inodes, version);
+        return executor.get().batchGetAttr(mount, inodes, version);
     }
 
     @Override
     public NamePage readDir(String mount, long directory, FileName after, int limit, long version) {
-        return local.readDir(mount, directory, after, limit, version);
+        return executor.get().readDir(mount, directory, after, limit, version);
     }
 
     @Override
     public DirPage readDirPlus(String mount, long directory, FileName after, int limit, long version) {
-        return local.readDirPlus(mount, directory, after, limit, version);
+        return executor.get().readDirPlus(mount, directory, after, limit, version);
     }
 
     @Override
     public List<DirPage> batchReadDir(String mount, List<Long> directories, int limit, long version) {
-        return local.batchReadDir(mount, directories, limit, version);
+        return executor.get().batchReadDir(mount, directories, limit, version);
     }
 
     @Override
     public TreePage listSubtree(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
             long version) {
-        return local.listSubtree(mount, directory, range, xattrs, limit, version);
+        return executor.get().listSubtree(mount, directory, range, xattrs, limit, version);
     }
 
     @Override
     public DiskUsage du(String mount, long directory, long version) {
-        return local.du(mount, directory, version);
+        return executor.get().du(mount, directory, version);
     }
 
     @Override
     public Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
-        return local.diff(mount, directory, from, to, progress);
+        return executor.get().diff(mount, directory, from, to, progress);
     }
 
     @Override
     public NamespaceView view(long version) {
-        return local.view(version);
+        return executor.get().view(version);
     }
 
     @Override
     public NamespaceTxn begin(long version) {
-        return local.begin(version);
+        return executor.get().begin(version);
     }
 
     @Override
     public long sync(String mount, long leader, long version) {
-        return local.sync(mount, leader, version);
+        return executor.get().sync(mount, leader, version);
     }
 
     @Override
     public Quota setQuota(String mount, long scope, long limitBytes, long limitInodes) {
-        return local.setQuota(mount, scope, limitBytes, limitInodes);
+        return executor.get().setQuota(mount, scope, limitBytes, limitInodes);
     }
 
     @Override
     public Quota quota(String mount, long scope) {
-        return local.quota(mount, scope);
+        return executor.get().quota(mount, scope);
     }
 
     @Override
     public List<Quota> quotas(String mount) {
-        return local.quotas(mount);
+        return executor.get().quotas(mount);
     }
 
     @Override
     public UsageReport checkUsage(String mount, boolean repair, LongConsumer progress) {
-        return local.checkUsage(mount, repair, progress);
+        return executor.get().checkUsage(mount, repair, progress);
     }
 
     @Override
     public XattrIndex createIndex(String mount, String name, XattrName attribute) {
-        return local.createIndex(mount, name, attribute);
+        return executor.get().createIndex(mount, name, attribute);
     }
 
     @Override
     public XattrIndex dropIndex(String mount, String name) {
-        return local.dropIndex(mount, name);
+        return executor.get().dropIndex(mount, name);
     }
 
     @Override
     public List<XattrIndex> indexes(String mount) {
-        return local.indexes(mount);
+        return executor.get().indexes(mount);
     }
 
     @Override
     public XattrPage findByXattr(String mount, XattrName attribute, XattrValues values, byte[] after, int limit,
             long version) {
-        return local.findByXattr(mount, attribute, values, after, limit, version);
+        return executor.get().findByXattr(mount, attribute, values, after, limit, version);
     }
 
     @Override
     public SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
             long era) {
-        return local.changeAuthority(mount, directory, action, owner, era);
+        return executor.get().changeAuthority(mount, directory, action, owner, era);
     }
 
     @Override
     public List<SubtreeAuthority> authorities(String mount) {
-        return local.authorities(mount);
+        return executor.get().authorities(mount);
     }
 
     @Override
     public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
-        return local.snapshotSubtree(mount, rootInode, label);
+        return executor.get().snapshotSubtree(mount, rootInode, label);
     }
 
     @Override
     public SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion) {
-        return local.retireSnapshot(mount, rootInode, readVersion);
+        return executor.get().retireSnapshot(mount, rootInode, readVersion);
     }
 
     @Override
     public List<SnapshotInfo> snapshots(String mount) {
-        return local.snapshots(mount);
+        return executor.get().snapshots(mount);
     }
 
     @Override
     public RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
             boolean fromItself, LongConsumer progress) {
-        return local.restoreSubtree(mount, directory, version, missing, fromItself, progress);
+        return executor.get().restoreSubtree(mount, directory, version, missing, fromItself, progress);
     }
 
     @Override
     public long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
             LongConsumer progress) {
-        return local.cloneSubtree(mount, directory, version, toParent, toName, progress);
+        return executor.get().cloneSubtree(mount, directory, version, toParent, toName, progress);
     }
 
     @Override
     public Session createSession(String mount, String client, long ttlMillis) {
-        return local.createSession(mount, client, ttlMillis);
+        return executor.get().createSession(mount, client, ttlMillis);
     }
 
     @Override
     public Session destroySession(String mount, long session) {
-        return local.destroySession(mount, session);
+        return executor.get().destroySession(mount, session);
     }
 
     @Override
     public List<Session> sessions(String mount) {
-        return local.sessions(mount);
+        return executor.get().sessions(mount);
     }
 
     @Override
     public FileLock getLock(String mount, FileLock wanted) {
-        return local.getLock(mount, wanted);
+        return executor.get().getLock(mount, wanted);
     }
 
     @Override
     public Watch watch(String mount, long directory, long cursor, int windowEvents) {
-        return local.watch(mount, directory, cursor, windowEvents);
+        return executor.get().watch(mount, directory, cursor, windowEvents);
     }
 
     @Override
     public Watch watchSubtree(String mount, long directory, long cursor) {
-        return local.watchSubtree(mount, directory, cursor);
+        return executor.get().watchSubtree(mount, directory, cursor);
     }
 
     @Override
     public DatabaseCopy copyDatabase() {
-        return local.copyDatabase();
+        return executor.get().copyDatabase();
     }
 
     @Override
     public void close() {
-        local.close();
+        // The node closes its executor.
     }
 }

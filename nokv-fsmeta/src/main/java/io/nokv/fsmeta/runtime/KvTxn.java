@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.runtime;
 
 import io.nokv.control.time.Timestamp;
-import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.client.CommitAnswer;
@@ -17,7 +16,6 @@ final class KvTxn extends BufferedTxn {
     private final TransactionalStore kv;
     private final SafePoint.Hold hold;
     private Annotation annotation;
-    private SharedCommit shared;
     private Consumer<Timestamp> ordered;
 
     KvTxn(TransactionalStore kv, KvView view, SafePoint.Hold hold) {
@@ -33,32 +31,13 @@ final class KvTxn extends BufferedTxn {
     }
 
     @Override
-    public void share(SharedCommit with) {
-        shared = with;
-    }
-
-    @Override
     public void whenOrdered(LongConsumer told) {
         ordered = version -> told.accept(version.value());
-    }
-
-    private CommitOutcome commitPart() {
-        CommitAnswer answer = kv.commitPart(new Timestamp(version()), buffer.toMutations(), annotation,
-                new PartBallot(shared));
-        if (answer instanceof CommitAnswer.NotYet(Timestamp present)) {
-            shared.notBefore(present.value());
-            return new CommitOutcome.NotYet();
-        }
-        return outcome(answer);
     }
 
     @Override
     public CommitOutcome commit() {
         requireOpen();
-        if (shared != null && buffer.hopelessKey() == null) {
-            // It stays open until the caller closes it.
-            return commitPart();
-        }
         try {
             if (buffer.size() == 0) {
                 return new CommitOutcome.Committed(version());
@@ -79,7 +58,6 @@ final class KvTxn extends BufferedTxn {
             case CommitAnswer.Committed(Timestamp commitTs) -> new CommitOutcome.Committed(commitTs.value());
             case CommitAnswer.Busy(byte[] key) -> new CommitOutcome.Conflict(key.clone());
             case CommitAnswer.Outdated(long topic) -> new CommitOutcome.Outdated(topic);
-            case CommitAnswer.NotYet _ -> new CommitOutcome.NotYet();
             case CommitAnswer.Refused(MutationRefusal.Conflict(byte[] key, _)) -> new CommitOutcome.Conflict(
                     key.clone());
             case CommitAnswer.Refused(MutationRefusal.AlreadyExists(byte[] key)) -> new CommitOutcome.AlreadyExists(

@@ -13,7 +13,6 @@ import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.mvcc.ChangedKeys;
-import io.nokv.kv.replica.ReplicaKv;
 import io.nokv.lsm.EngineOptions;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,12 +21,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The transactional store, in a local directory as a rule. Thread-safe. Views are thread-safe, too; transactions are not. */
-public final class KvTxnRunner implements TxnRunner {
+public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner {
     private record Kept(long version, String holder) {}
 
     private final TransactionalStore kv;
-    /** Null when nobody else can lead the store. */
-    private final ReplicaKv replica;
     private final ConcurrentHashMap<Kept, SafePoint.Hold> kept = new ConcurrentHashMap<>();
 
     /** Keeps the safe point where it was when the store was opened; empty from the first transaction on. */
@@ -35,18 +32,13 @@ public final class KvTxnRunner implements TxnRunner {
 
     /** Takes over {@code kv}: closing this closes it. */
     public KvTxnRunner(TransactionalStore kv) {
-        this(kv, null);
+        this(kv, kv.hold(kv.safePoint(), "opening, until the first transaction"));
     }
 
-    /**
-     * Takes over {@code kv}, which this node has open as long as it leads a region.
-     *
-     * @param replica of the region on this node, with which views go on afterwards
-     */
-    public KvTxnRunner(TransactionalStore kv, ReplicaKv replica) {
+    /** @param opening null for none */
+    KvTxnRunner(TransactionalStore kv, SafePoint.Hold opening) {
         this.kv = kv;
-        this.replica = replica;
-        this.opening = new AtomicReference<>(kv.hold(kv.safePoint(), "opening, until the first transaction"));
+        this.opening = new AtomicReference<>(opening);
     }
 
     /** Opens or creates the store in {@code directory}, a path of {@code ports.vfs()}; see {@link LocalKv#open}. */
@@ -59,7 +51,7 @@ public final class KvTxnRunner implements TxnRunner {
         return kv;
     }
 
-    /** What lies below in a local directory; for statistics, the list of regions and locks, and garbage collection by command. */
+    /** What lies below in a local directory; for statistics and garbage collection by command. */
     public LocalKv kv() {
         return (LocalKv) kv;
     }
@@ -71,12 +63,12 @@ public final class KvTxnRunner implements TxnRunner {
 
     @Override
     public View latest() {
-        return new KvView(kv::requireOpen, kv.readerAtReadVersion(kv.readVersion()), kv.range());
+        return new KvView(kv::requireOpen, kv.readerAtReadVersion(kv.readVersion()));
     }
 
     @Override
     public View ordered() {
-        return new KvView(kv::requireOpen, kv.readerAtOrderedVersion(kv.orderedVersion()), kv.range());
+        return new KvView(kv::requireOpen, kv.readerAtOrderedVersion(kv.orderedVersion()));
     }
 
     @Override
@@ -84,15 +76,7 @@ public final class KvTxnRunner implements TxnRunner {
         if (version < 0) {
             throw NokvException.invalid("negative version " + version);
         }
-        return new KvView(kv::requireOpen, kv.readerAt(new Timestamp(version)), kv.range());
-    }
-
-    @Override
-    public View lasting(View view) {
-        // What is not durable yet may never come to the replica.
-        return replica == null || new Timestamp(view.version()).isAfter(kv.readVersion())
-                ? view
-                : LastingReader.view((KvView) view, kv, replica);
+        return new KvView(kv::requireOpen, kv.readerAt(new Timestamp(version)));
     }
 
     private void endOpening() {
@@ -107,7 +91,7 @@ public final class KvTxnRunner implements TxnRunner {
         SafePoint.Hold hold = kv.hold(new Timestamp(version), "transaction");
         try {
             endOpening();
-            return new KvTxn(kv, new KvView(kv::requireOpen, kv.readerAt(hold.version()), kv.range()), hold);
+            return new KvTxn(kv, new KvView(kv::requireOpen, kv.readerAt(hold.version())), hold);
         } catch (RuntimeException e) {
             hold.close();
             throw e;
@@ -130,7 +114,7 @@ public final class KvTxnRunner implements TxnRunner {
             Timestamp version = present.get();
             try {
                 SafePoint.Hold hold = kv.hold(version, "transaction");
-                return new KvTxn(kv, new KvView(kv::requireOpen, reader.apply(version), kv.range()), hold);
+                return new KvTxn(kv, new KvView(kv::requireOpen, reader.apply(version)), hold);
             } catch (NokvException e) {
                 // The safe point passed between the two calls, which takes a retention of next to nothing.
                 if (e.code() != FailureCode.VERSION_TOO_OLD) {

@@ -5,9 +5,7 @@ import io.nokv.base.codec.KeyValues;
 import io.nokv.base.codec.Slice;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.client.RowReader;
-import io.nokv.kv.layout.VersionedKey;
-import io.nokv.kv.store.KvStore.ReadAnswer;
-import io.nokv.raft.region.KeyRange;
+import io.nokv.kv.store.StoredRow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -17,26 +15,11 @@ import java.util.List;
 final class KvView implements View {
     private final Runnable requireOpen;
     private final RowReader reader;
-    /** Null when that is all. */
-    private final KeyRange range;
 
-    /**
-     * @param requireOpen runs before every read; throws when nothing may be read any more
-     * @param range what the store has
-     */
-    KvView(Runnable requireOpen, RowReader reader, KeyRange range) {
+    /** @param requireOpen runs before every read; throws when nothing may be read any more */
+    KvView(Runnable requireOpen, RowReader reader) {
         this.requireOpen = requireOpen;
         this.reader = reader;
-        this.range = range.equals(KeyRange.ALL) ? null : range;
-    }
-
-    RowReader reader() {
-        return reader;
-    }
-
-    @Override
-    public boolean covers(byte[] prefix) {
-        return range == null || range.contains(VersionedKey.escapedBeginning(prefix));
     }
 
     @Override
@@ -47,7 +30,7 @@ final class KvView implements View {
     @Override
     public byte[] get(byte[] key) {
         requireOpen.run();
-        ReadAnswer.Row row = reader.get(key);
+        StoredRow row = reader.get(key);
         return row == null ? null : row.value();
     }
 
@@ -92,11 +75,11 @@ final class KvView implements View {
             }
             rank[i] = distinct.size() - 1;
         }
-        List<ReadAnswer.Row> found = reader.multiGet(distinct);
+        List<StoredRow> found = reader.multiGet(distinct);
         boolean[] taken = new boolean[distinct.size()];
         Row[] rows = new Row[count];
         for (int i = 0; i < count; i++) {
-            ReadAnswer.Row row = found.get(rank[i]);
+            StoredRow row = found.get(rank[i]);
             if (row != null) {
                 // A key asked for twice gets an array for each answer.
                 rows[i] = new Row(taken[rank[i]] ? row.value().clone() : row.value(), row.commitTs().value());
@@ -109,7 +92,7 @@ final class KvView implements View {
     @Override
     public long versionOf(byte[] key) {
         requireOpen.run();
-        ReadAnswer.Row row = reader.get(key);
+        StoredRow row = reader.get(key);
         return row == null ? 0 : row.commitTs().value();
     }
 
@@ -119,7 +102,7 @@ final class KvView implements View {
         return versioned(reader.get(key));
     }
 
-    private static Versioned versioned(ReadAnswer.Row row) {
+    private static Versioned versioned(StoredRow row) {
         return row == null ? null : new Versioned(row.value(), row.commitTs().value());
     }
 

@@ -4,7 +4,6 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.root.Fact;
-import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.record.Keys;
@@ -15,8 +14,6 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.SnapshotRecord;
 import io.nokv.fsmeta.txn.View;
-import io.nokv.kv.replica.ReplicaKv;
-import io.nokv.raft.region.KeyRange;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -32,14 +29,6 @@ public final class MountFacts {
             .unmodifiableSet(EnumSet.of(Fact.Kind.MOUNT, Fact.Kind.QUOTA, Fact.Kind.SNAPSHOT, Fact.Kind.AUTHORITY));
 
     private MountFacts() {}
-
-    /**
-     * The newest rows of all regions of the node that has {@code replica}. It needs no leader and takes no timestamp, and so it is no more than a
-     * hint: it may lag, and it shows parts of transactions that are not decided.
-     */
-    public static View peek(ReplicaKv replica) {
-        return new KvView(() -> {}, replica.readerAtKept(Timestamp.MAX.previous()), KeyRange.ALL);
-    }
 
     /** The numbers of all mounts, by name. @param first of the first region */
     public static SortedMap<String, Long> mounts(View first) {

@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.runtime;
 
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.watch.FeedEvents;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.raft.region.KeyRange;
 import java.util.Arrays;
@@ -23,10 +22,5 @@ public final class MountRegions {
             byte[] boundary = VersionedKey.escapedBeginning(prefix);
             return range.contains(boundary) && !Arrays.equals(range.from(), boundary);
         }).toList();
-    }
-
-    /** Whether the annotation of a commit tells of a mount in {@code range}. */
-    public static boolean concerns(KeyRange range, byte[] annotation) {
-        return FeedEvents.concern(annotation, mount -> has(range, mount));
     }
 }

@@ -7,14 +7,13 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
-import io.nokv.fsmeta.txn.View;
 import java.util.List;
 
 /** A transaction in a store that takes no changes. Not thread-safe. */
 final class ReadOnlyTxn implements Txn {
-    private final View view;
+    private final Txn view;
 
-    ReadOnlyTxn(View view) {
+    ReadOnlyTxn(Txn view) {
         this.view = view;
     }
 
@@ -151,6 +150,6 @@ final class ReadOnlyTxn implements Txn {
 
     @Override
     public void close() {
-        // Holds nothing.
+        view.close();
     }
 }

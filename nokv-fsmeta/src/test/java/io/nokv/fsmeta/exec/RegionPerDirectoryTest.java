@@ -10,9 +10,6 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Inodes;
-import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.runtime.KvTxnRunner;
-import io.nokv.kv.LocalKv;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +26,6 @@ class RegionPerDirectoryTest {
         touched = new TouchedRows(TestStore.KV.open(ports));
         return touched;
     });
-    private final LocalKv kv = ((KvTxnRunner) touched.store()).kv();
     private long d;
     private long e;
     private long f;
@@ -40,10 +36,6 @@ class RegionPerDirectoryTest {
         d = fs.mkdir(ROOT, "d");
         e = fs.mkdir(ROOT, "e");
         f = fs.file(d, "f", 10);
-        long region = 1;
-        for (long directory : new long[]{ROOT, d, e, e + (1L << Inodes.SEQ_BITS)}) {
-            kv.split(Keys.groupPrefix(1, Inodes.group(directory)), ++region);
-        }
         touched.name(0, "mount");
         touched.name(Inodes.group(ROOT), "root");
         touched.name(Inodes.group(d), "d");
@@ -56,14 +48,10 @@ class RegionPerDirectoryTest {
         fs.close();
     }
 
-    /** The rows that {@code change} wrote, added to or checked; whether it took two phases must agree with them. */
+    /** The rows that {@code change} wrote, added to or checked. */
     private String rowsOf(Runnable change) {
-        kv.awaitBackground();
-        long before = kv.commitsOverRegions();
         change.run();
-        String rows = touched.last();
-        assertEquals(rows.indexOf(' ') < 0 ? 0 : 1, kv.commitsOverRegions() - before, rows);
-        return rows;
+        return touched.last();
     }
 
     private String rowsOf(Mutation change) {

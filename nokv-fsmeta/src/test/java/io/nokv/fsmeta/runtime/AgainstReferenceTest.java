@@ -26,8 +26,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /**
  * Interleaved random transactions go to this store and to the reference store, which is right by inspection; every read
@@ -62,13 +61,9 @@ class AgainstReferenceTest {
         return "step " + step + "; replay: ./nokv test AgainstReferenceTest --seed " + seed;
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1, 4})
-    void everyAnswerIsTheSame(int splits) {
+    @Test
+    void everyAnswerIsTheSame() {
         store = open();
-        for (int i = 0; i < splits; i++) {
-            store.kv().split(key(1 + i * KEYS / splits), i + 2);
-        }
         List<Pair> running = new ArrayList<>();
         List<Views> views = new ArrayList<>();
         int committed = 0;
@@ -77,7 +72,7 @@ class AgainstReferenceTest {
             if (roll < 12 && running.size() < 4) {
                 running.add(new Pair(store.begin(), reference.begin(), new ArrayList<>()));
             } else if (roll < 20 && !running.isEmpty()) {
-                if (end(running.remove(random.nextInt(running.size())), splits)) {
+                if (end(running.remove(random.nextInt(running.size())))) {
                     committed++;
                 }
             } else if (roll < 22) {
@@ -220,7 +215,7 @@ class AgainstReferenceTest {
         return bytes == null ? null : HexFormat.of().formatHex(bytes);
     }
 
-    private boolean end(Pair pair, int splits) {
+    private boolean end(Pair pair) {
         if (random.nextInt(10) == 0) {
             pair.real.close();
             pair.model.close();
@@ -228,8 +223,7 @@ class AgainstReferenceTest {
         }
         CommitOutcome model = pair.model.commit();
         CommitOutcome real = pair.real.commit();
-        // With several regions, another refusal of the same transaction may come first; a refusal it is.
-        if (splits == 0 && !(model instanceof CommitOutcome.Conflict || real instanceof CommitOutcome.Missing)) {
+        if (!(model instanceof CommitOutcome.Conflict || real instanceof CommitOutcome.Missing)) {
             assertEquals(model.getClass(), real.getClass(), where());
         }
         assertEquals(model instanceof CommitOutcome.Committed, real instanceof CommitOutcome.Committed,

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.grpc.Gate;
 import io.nokv.fsmeta.runtime.PostgresRelay.Fault;
 import io.nokv.fsmeta.runtime.PostgresRelay.Point;
 import io.nokv.fsmeta.runtime.PostgresRelay.Request;
 import io.nokv.fsmeta.runtime.PostgresRelay.Timing;
 import io.nokv.kv.percolator.Mutation;
+import io.nokv.kv.store.WriteSet;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
@@ -120,7 +122,8 @@ class PostgresBatchSizeTest {
         byte[] value = new byte[MIB];
         List<Mutation> puts = IntStream.range(0, 257)
                 .<Mutation>mapToObj(i -> new Mutation.Put(RelayedStore.key("big" + i), value, 0)).toList();
-        assertFails(FailureCode.TOO_LARGE, () -> store.kv.commit(store.kv.readVersion(), puts, null, null));
+        assertFails(FailureCode.TOO_LARGE,
+                () -> store.kv.commit(new WriteSet(store.kv.readVersion(), puts, null, Topics.NONE), null));
         store.insert("next");
         store.assertConsistent();
     }

@@ -15,10 +15,4 @@ public sealed interface CommitAnswer {
 
     /** Another transaction held {@code key} for too long, or took it over; start again. */
     record Busy(byte[] key) implements CommitAnswer {}
-
-    /**
-     * Of a part of a transaction over several stores, which may be tried again at a later version. This one lay below {@code present}; ZERO when
-     * another transaction, or another part, was in the way.
-     */
-    record NotYet(Timestamp present) implements CommitAnswer {}
 }

@@ -1,165 +1,141 @@
 package io.nokv.kv.client;
 
-import io.nokv.base.port.Ports;
-import io.nokv.base.port.Promise;
-import io.nokv.base.port.Scheduler;
-import io.nokv.control.route.RouteTable;
+import io.nokv.control.time.ChangeMarks;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampOracle;
-import io.nokv.control.time.Topics;
-import io.nokv.kv.layout.LockRecord;
-import io.nokv.kv.percolator.Mutation;
+import io.nokv.kv.gc.SafePoint;
+import io.nokv.kv.mvcc.WriteObserver;
 import io.nokv.kv.percolator.OnePhaseCommit;
-import io.nokv.kv.store.Annotation;
-import io.nokv.kv.store.Answer;
+import io.nokv.kv.store.ChangeLog;
 import io.nokv.kv.store.CommitSequencer;
+import io.nokv.kv.store.CommitSlot;
 import io.nokv.kv.store.KvStore;
-import io.nokv.kv.store.KvStore.OnePhaseAnswer;
-import io.nokv.kv.store.ReadPoint;
+import io.nokv.kv.store.LatchTable;
 import io.nokv.kv.store.WriteSet;
-import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.lsm.Engine;
+import io.nokv.lsm.WriteBatch;
+import io.nokv.lsm.WriteTicket;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
-/**
- * Commits transactions: in one phase when all keys lie in one region, else in two. Thread-safe.
- *
- * @see TwoPhaseCommit
- */
+/** Commits the transactions of a single server, in one phase. Thread-safe. */
 public final class Committer {
-    /** Waits for another transaction that holds a key to be written, before giving up: together about 0.7 s. */
-    static final int LOCK_PAUSES = 16;
-
-    private static final long IN_DOUBT_NANOS = 5_000_000_000L;
-
+    private final Engine engine;
     private final KvStore store;
-    private final Routed routed;
-    private final LockResolver resolver;
+    private final WriteObserver observer;
+    private final LatchTable latches;
     private final CommitSequencer sequencer;
     private final TimestampOracle oracle;
-    private final Ports ports;
-    private final BackgroundWork background;
-    private final long lockTtlMillis;
-    private final LongAdder overRegions = new LongAdder();
+    private final SafePoint safePoint;
+    private final ChangeMarks marks;
+    /** The latest ticket; what an answer without writes may rest on. */
+    private volatile WriteTicket newest;
 
-    /** @param lockTtlMillis how long locks of this client stand without a sign of life */
-    public Committer(KvStore store, RouteTable routes, CommitSequencer sequencer, TimestampOracle oracle, Ports ports,
-            BackgroundWork background, long lockTtlMillis) {
+    public Committer(Engine engine, KvStore store, WriteObserver observer, LatchTable latches,
+            CommitSequencer sequencer,
+            TimestampOracle oracle, SafePoint safePoint) {
+        this.engine = engine;
         this.store = store;
-        this.routed = new Routed(routes, ports);
-        this.resolver = new LockResolver(store, routed, oracle);
+        this.observer = observer;
+        this.latches = latches;
         this.sequencer = sequencer;
         this.oracle = oracle;
-        this.ports = ports;
-        this.background = background;
-        this.lockTtlMillis = lockTtlMillis;
+        this.safePoint = safePoint;
+        this.marks = new ChangeMarks(oracle.current());
     }
 
-    /** Reads at {@code at}, which read versions have reached. */
-    public SnapshotReader reader(Timestamp at) {
-        return new SnapshotReader(store, routed, resolver, ports, new ReadPoint(at));
-    }
-
-    /** Reads at {@code at}, which {@link CommitSequencer#orderedVersion} has reached: also what a crash can undo. */
-    public SnapshotReader orderedReader(Timestamp at) {
-        return new SnapshotReader(store, routed, resolver, ports, new ReadPoint(at, false));
+    public ChangeMarks marks() {
+        return marks;
     }
 
     /**
-     * Commits all of {@code mutations} or nothing, durably.
+     * Commits all of {@code writes} or nothing, durably.
      *
-     * @param readTs what the transaction saw
-     * @param mutations at least one, at most one for each key
-     * @param annotation for the commit listeners and the change log, or null
-     * @param ordered as in {@link KvStore#commitOnePhase}; never told of a commit in two phases
+     * @param ordered is told the version as soon as {@link CommitSequencer#orderedVersion} has reached it, before it is durable, unless other
+     *     commits are in the way; or null
      * @throws io.nokv.base.error.NokvException UNKNOWN_OUTCOME when it cannot be known whether it committed
      */
     public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
-        Timestamp readTs = writes.readTs();
-        List<Mutation> mutations = writes.mutations();
-        Annotation annotation = writes.annotation();
-        OnePhaseCommit.Request request = new OnePhaseCommit.Request(oracle.next(), readTs, mutations, false);
-        LockWait lockWait = null;
-        int moves = 0;
-        while (true) {
-            RegionDescriptor region = routed.locate(mutations.getFirst().key());
-            if (!allWithin(region, mutations) || moves > Routed.ROUTE_PAUSES) {
-                store.marks().admit(new Topics(writes.topics().announced(), Map.of()), oracle.next());
-                return commitInTwoPhases(readTs, mutations, annotation);
+        Timestamp startTs = oracle.next();
+        List<byte[]> keys = writes.keys();
+        safePoint.ofRows().check(writes.readTs(), keys);
+        Placement placement = new Placement(writes);
+        CommitSlot slot = null;
+        WriteTicket seen;
+        LatchTable.Held held = latches.acquire(keys);
+        try {
+            if (placement.judge(startTs)) {
+                slot = sequencer.place(writes.annotation(), placement);
             }
-            switch (store.commitOnePhase(region.header(), request, annotation, writes.topics(), ordered)) {
-                case Answer.Refused<OnePhaseAnswer> _ -> {
-                    routed.refresh();
-                    moves++;
-                }
-                case Answer.Done<OnePhaseAnswer>(OnePhaseAnswer.Committed(Timestamp commitTs)) -> {
-                    return new CommitAnswer.Committed(commitTs);
-                }
-                case Answer.Done<OnePhaseAnswer>(OnePhaseAnswer.Refused(var why)) -> {
-                    return new CommitAnswer.Refused(why);
-                }
-                case Answer.Done<OnePhaseAnswer>(OnePhaseAnswer.Outdated(long topic)) -> {
-                    return new CommitAnswer.Outdated(topic);
-                }
-                case Answer.Done<OnePhaseAnswer>(OnePhaseAnswer.InDoubt(byte[] key, Promise<Void> over)) -> {
-                    if (!awaitEnd(over)) {
-                        return new CommitAnswer.Busy(key);
-                    }
-                }
-                case Answer.Done<OnePhaseAnswer>(OnePhaseAnswer.Locked(byte[] key, LockRecord lock)) -> {
-                    if (!resolver.clear(key, lock)) {
-                        lockWait = lockWait == null ? new LockWait(store, ports, LOCK_PAUSES) : lockWait;
-                        if (!lockWait.await(key, lock)) {
-                            return new CommitAnswer.Busy(key);
-                        }
-                    }
-                }
-            }
+            seen = newest;
+        } finally {
+            held.close();
         }
-    }
-
-    /** False when that takes longer than a transaction is in doubt whose stores are all led. */
-    private boolean awaitEnd(Promise<Void> over) {
-        Promise<Boolean> ended = ports.scheduler().promise();
-        Scheduler.Timer timer = ports.scheduler().after(IN_DOUBT_NANOS, "in-doubt", () -> ended.complete(false));
-        over.whenDone((_, _) -> ended.complete(true));
-        boolean isOver = ended.await();
-        timer.cancel();
-        return isOver;
-    }
-
-    /** How many transactions were to commit in two phases. */
-    public long overRegions() {
-        return overRegions.sum();
-    }
-
-    private CommitAnswer commitInTwoPhases(Timestamp readTs, List<Mutation> mutations, Annotation annotation) {
-        overRegions.increment();
-        LockWait lockWait = new LockWait(store, ports, LOCK_PAUSES);
-        while (true) {
-            TwoPhaseCommit attempt = new TwoPhaseCommit(store, routed, resolver, sequencer, oracle, ports, background,
-                    lockTtlMillis, oracle.next(), readTs, mutations, annotation);
-            switch (attempt.run()) {
-                case TwoPhaseCommit.Try.Ended(CommitAnswer answer) -> {
-                    return answer;
-                }
-                case TwoPhaseCommit.Try.Yielded(byte[] key, LockRecord lock) -> {
-                    if (!lockWait.await(key, lock)) {
-                        return new CommitAnswer.Busy(key);
-                    }
-                }
+        if (slot == null) {
+            // Nothing was written, so a failure here leaves nothing in doubt.
+            if (seen != null) {
+                seen.awaitDurable();
             }
+            return placement.unwritten;
         }
+        if (ordered != null && !sequencer.orderedVersion().isBefore(slot.commitTs())) {
+            ordered.accept(slot.commitTs());
+        }
+        sequencer.acknowledge(slot);
+        return new CommitAnswer.Committed(slot.commitTs());
     }
 
-    private static boolean allWithin(RegionDescriptor region, List<Mutation> mutations) {
-        for (Mutation mutation : mutations) {
-            if (!region.range().contains(mutation.key())) {
+    /** One commit on its way into the log. */
+    private final class Placement implements Function<Timestamp, WriteTicket> {
+        private final WriteSet writes;
+        private OnePhaseCommit.Outcome.Ready ready;
+        /** The answer if nothing is written. */
+        private CommitAnswer unwritten;
+
+        Placement(WriteSet writes) {
+            this.writes = writes;
+        }
+
+        /** Returns whether there is something to write. */
+        boolean judge(Timestamp startTs) {
+            OnePhaseCommit.Outcome outcome = OnePhaseCommit.evaluate(
+                    new OnePhaseCommit.Request(startTs, writes.readTs(), writes.mutations(), null),
+                    store.latestState(_ -> null, startTs.millis()));
+            if (outcome instanceof OnePhaseCommit.Outcome.Refused(var why)) {
+                unwritten = new CommitAnswer.Refused(why);
                 return false;
             }
+            ready = (OnePhaseCommit.Outcome.Ready) outcome;
+            unwritten = new CommitAnswer.Committed(writes.readTs());
+            return !isOutdated(marks.outdated(writes.topics())) && !ready.isEmpty();
         }
-        return true;
+
+        private boolean isOutdated(OptionalLong topic) {
+            if (topic.isPresent()) {
+                unwritten = new CommitAnswer.Outdated(topic.getAsLong());
+            }
+            return topic.isPresent();
+        }
+
+        @Override
+        public WriteTicket apply(Timestamp commitTs) {
+            if (isOutdated(marks.admit(writes.topics(), commitTs))) {
+                return null;
+            }
+            WriteBatch batch = ChangeLog.note(ready.seal(commitTs), commitTs, writes.annotation());
+            observer.applying(batch);
+            WriteTicket ticket;
+            try {
+                ticket = engine.submit(batch);
+            } catch (RuntimeException | Error e) {
+                observer.refused(batch);
+                throw e;
+            }
+            observer.applied(batch);
+            newest = ticket;
+            return ticket;
+        }
     }
 }

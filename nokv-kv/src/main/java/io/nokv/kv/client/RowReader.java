@@ -3,7 +3,7 @@ package io.nokv.kv.client;
 import io.nokv.base.codec.KeyValues;
 import io.nokv.base.codec.Slice;
 import io.nokv.control.time.Timestamp;
-import io.nokv.kv.store.KvStore.ReadAnswer;
+import io.nokv.kv.store.StoredRow;
 import java.util.List;
 
 /** Reads at one version. Thread-safe, unlike the rows of its scans. */
@@ -11,10 +11,10 @@ public interface RowReader {
     Timestamp at();
 
     /** A row, or null. */
-    ReadAnswer.Row get(byte[] key);
+    StoredRow get(byte[] key);
 
     /** @param sortedKeys ascending, without duplicates; the i-th answer belongs to the i-th key, null when absent */
-    List<ReadAnswer.Row> multiGet(List<byte[]> sortedKeys);
+    List<StoredRow> multiGet(List<byte[]> sortedKeys);
 
     /** The rows with {@code from <= key < to} ({@code to} null: no end). Close it. */
     Rows scan(byte[] from, byte[] to, boolean reverse);

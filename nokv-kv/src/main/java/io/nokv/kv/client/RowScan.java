@@ -1,56 +1,36 @@
 package io.nokv.kv.client;
 
-import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.KeyValues;
 import io.nokv.base.codec.Slice;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.mvcc.VersionScan;
-import io.nokv.kv.store.KvStore.ScanAnswer;
+import io.nokv.kv.store.KvStore;
 import io.nokv.raft.region.KeyRange;
 
-/** Rows of a range over as many regions as it spans; regions are opened as the scan comes to them. Not thread-safe. */
+/** Rows of a range of one {@link KvStore}. Not thread-safe. */
 public final class RowScan implements RowReader.Rows {
-    private final SnapshotReader reader;
+    private final KvStore store;
+    private final KeyRange range;
     private final boolean reverse;
-
-    /** What lies beyond the open region; null when nothing does. */
-    private KeyRange rest;
+    private final Timestamp at;
+    /** Null at the end. */
     private VersionScan open;
 
-    RowScan(SnapshotReader reader, KeyRange wanted, boolean reverse) {
-        this.reader = reader;
+    RowScan(KvStore store, KeyRange range, boolean reverse, Timestamp at) {
+        this.store = store;
+        this.range = range;
         this.reverse = reverse;
-        this.rest = wanted.isEmpty() ? null : wanted;
-        // The first region is opened at once, so that the scan shows its range as of now.
-        openNext();
-    }
-
-    private boolean openNext() {
-        if (rest == null) {
-            return false;
-        }
-        ScanAnswer.Opened opened = reader.openScan(rest, reverse);
-        open = opened.scan();
-        KeyRange done = opened.range();
-        KeyRange beyond = reverse
-                ? new KeyRange(rest.from(), done.from())
-                : done.to() == null ? null : new KeyRange(done.to(), rest.to());
-        rest = beyond == null || beyond.isEmpty() ? null : beyond;
-        return true;
+        this.at = at;
+        this.open = range.isEmpty() ? null : store.scan(range, reverse, at);
     }
 
     @Override
     public boolean next() {
-        while (open != null) {
-            if (open.next()) {
-                return true;
-            }
-            open.close();
-            open = null;
-            openNext();
+        if (open != null && !open.next()) {
+            close();
         }
-        return false;
+        return open != null;
     }
 
     @Override
@@ -63,18 +43,17 @@ public final class RowScan implements RowReader.Rows {
         try {
             return open.value();
         } catch (NokvException missing) {
-            reader.requireReadable();
+            store.requireReadable(at, range);
             throw missing;
         }
     }
 
     @Override
     public boolean skipTo(byte[] key) {
-        boolean isHere = !reverse && (rest == null || Bytes.ORDER.compare(key, rest.from()) < 0);
-        if (isHere) {
+        if (!reverse) {
             open.skipTo(key);
         }
-        return isHere;
+        return !reverse;
     }
 
     @Override
@@ -92,7 +71,7 @@ public final class RowScan implements RowReader.Rows {
         try {
             open.lendValue(into);
         } catch (NokvException missing) {
-            reader.requireReadable();
+            store.requireReadable(at, range);
             throw missing;
         }
     }
@@ -104,7 +83,6 @@ public final class RowScan implements RowReader.Rows {
 
     @Override
     public void close() {
-        rest = null;
         if (open != null) {
             open.close();
             open = null;

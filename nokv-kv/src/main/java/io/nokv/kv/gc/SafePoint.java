@@ -43,6 +43,11 @@ public final class SafePoint {
         this.pending = stored.least();
     }
 
+    /** One that follows a safe point which is stored elsewhere. */
+    public static SafePoint inMemory(Scheduler scheduler) {
+        return new SafePoint(SafePoints.NONE, _ -> {}, scheduler);
+    }
+
     /** The one that {@code engine} keeps in family LOCAL. */
     public static SafePoint of(Engine engine, Scheduler scheduler) {
         byte[] key = FenceKey.SAFE_POINT.key();

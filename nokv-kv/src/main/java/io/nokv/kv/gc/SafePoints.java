@@ -87,6 +87,13 @@ public record SafePoints(Timestamp least, List<OfRange> later) {
         }
     }
 
+    /** Whether the history of a user key at {@code version} is whole. */
+    public boolean has(Timestamp version, byte[] key) {
+        return version.isAfter(least) && later.stream()
+                .noneMatch(
+                        one -> !version.isAfter(one.version) && one.range.contains(VersionedKey.escapedBeginning(key)));
+    }
+
     /** The same for each of {@code keys}. */
     public void check(Timestamp version, List<byte[]> keys) {
         require(version, least);

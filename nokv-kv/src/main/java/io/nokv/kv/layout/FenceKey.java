@@ -11,9 +11,11 @@ public enum FenceKey {
     TIMESTAMPS_AHEAD("timestamps-ahead"),
     /** Versions below may be gone. */
     SAFE_POINT("safe-point"),
+    /** In the root: the safe point of the cluster. Missing in clusters of release 0.2.0. */
+    CLUSTER_SAFE_POINT("cluster-safe-point"),
     /** Changes that were committed at or below may be gone from the change log. */
     CHANGES("changes"),
-    /** The newest version of a transaction over several regions whose part record was deleted here; missing: none. */
+    /** Of release 0.2.0: the newest version of a transaction over several regions whose part record was deleted here; missing: none. */
     FORGOTTEN_PARTS("forgotten-parts"),
     /** The key at which a region ended when it was led last; missing: the end of the keys. */
     REGION_END("region-end");

@@ -7,10 +7,13 @@ import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.lsm.Range;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
- * What a store has of a {@link SharedTxn}, in family DEFAULT beside the {@link ChangeKey}s, from the batch that writes its rows until no store
+ * Written only by release 0.2.0. What a store has of a {@link SharedTxn}, in family DEFAULT beside the {@link ChangeKey}s, from the batch that writes its rows until no store
  * can ask for it any more. As long as it is there and not known to be committed, nobody sees those rows.
  *
  * <pre>
@@ -32,6 +35,14 @@ public record PartRecord(SharedTxn txn, boolean committed, List<byte[]> keys) {
 
     public byte[] key() {
         return new ByteWriter(18).u16(PREFIX).u64(txn.commitTs().value()).u64(txn.number()).finish();
+    }
+
+    /** Returns one of {@code parts}, those of all stores, for each transaction that is committed. */
+    public static List<PartRecord> committed(List<PartRecord> parts) {
+        Map<SharedTxn, List<PartRecord>> byTxn = parts.stream()
+                .collect(Collectors.groupingBy(PartRecord::txn, LinkedHashMap::new, Collectors.toList()));
+        return byTxn.values().stream().filter(there -> there.size() == there.getFirst().txn.stores().size()
+                || there.stream().anyMatch(PartRecord::committed)).map(List::getFirst).toList();
     }
 
     public PartRecord asCommitted() {

@@ -5,6 +5,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.lsm.Range;
+import io.nokv.raft.region.KeyRange;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -203,6 +204,11 @@ public final class VersionedKey {
             out[length++] = b;
         }
         return Arrays.copyOf(out, length);
+    }
+
+    /** The user keys of a region with {@code range}, whose boundaries are {@linkplain #escapedBeginning escaped beginnings}. */
+    public static KeyRange userRange(KeyRange range) {
+        return new KeyRange(beginningOf(range.from()), range.to() == null ? null : beginningOf(range.to()));
     }
 
     /** All versions of {@code userKey}, newest first. */

@@ -3,15 +3,10 @@ package io.nokv.kv.leader;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
-import io.nokv.control.time.Horizon;
-import io.nokv.kv.KvOptions;
-import io.nokv.kv.LocalKv;
-import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.replica.MergedRegions;
 import io.nokv.kv.replica.RegionLayout;
 import io.nokv.kv.replica.ReplicatedEngine;
-import io.nokv.kv.shared.Stores;
 import io.nokv.lsm.Engine;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
@@ -24,11 +19,10 @@ import io.nokv.raft.store.TopologyOutcome;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
- * Opens the transactional store, and what works on it, while this node leads the region that holds it, and closes both when
+ * Opens a {@link LedRegion}, and what works on it, while this node leads the region, and closes both when
  * it does so no more. One flow does that; the region's loop only tells it. Thread-safe.
  */
 public final class Leadership implements ApplyObserver, AutoCloseable {
@@ -36,18 +30,14 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
     private static final long RETRY_NANOS = 50_000_000L;
     /** Nobody is told that a change may or may not have happened when the next leader says so soon. */
     private static final long SETTLE_NANOS = 300_000_000L;
-    /** A region is cut or merged when it has no part of a transaction over several regions. */
-    private static final long DRAIN_NANOS = 10_000_000_000L;
-    private static final TopologyOutcome NOT_DRAINED = new TopologyOutcome.Rejected(
-            "transactions over several regions are not over yet");
 
     /** What the leader does and nobody else. */
     public interface Duty {
         /**
-         * Begins it; may wait. What it returns is closed when the leadership ends, before {@code kv}. When it throws, it is asked again
-         * with another store, as long as this node leads.
+         * Begins it; may wait. What it returns is closed when the leadership ends, before {@code region}. When it throws, it is asked again
+         * with another region, as long as this node leads.
          */
-        AutoCloseable begin(LocalKv kv);
+        AutoCloseable begin(LedRegion region);
     }
 
     private record Term(RegionDescriptor region, long term) {
@@ -61,14 +51,11 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
     /** A split or a merge, which the working flow carries out. */
     private record RangeChange(long regionId, Function<Holding, TopologyOutcome> work, Promise<TopologyOutcome> over) {}
 
-    private record Holding(Term term, ReplicatedEngine writes, LocalKv kv, AutoCloseable duty) {}
+    private record Holding(Term term, ReplicatedEngine writes, LedRegion region, AutoCloseable duty) {}
 
+    private final RegionContext node;
     private final Engine engine;
-    private final VersionFilter filter;
-    private final KvOptions options;
     private final Ports ports;
-    private final Horizon horizon;
-    private final Stores others;
     private final Duty duty;
 
     /** Guards the fields below; nobody waits in it. */
@@ -80,27 +67,16 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
     private boolean working;
     private boolean closed;
 
-    /** What this node leads, also while it finds out what became of transactions over several regions. */
-    private volatile LocalKv open;
+    private volatile LedRegion open;
 
     /** Of the working flow alone, as what was told last of why it cannot begin. */
     private Holding holding;
     private String told = "";
 
-    /**
-     * @param engine of the store of regions, which has the options of {@link LocalKv#optionsOf}
-     * @param filter the one in those options
-     * @param horizon of the node
-     * @param others the regions that transactions may have parts in, this one among them; they ask {@link #open} of its leader
-     */
-    public Leadership(Engine engine, VersionFilter filter, KvOptions options, Ports ports, Horizon horizon,
-            Stores others, Duty duty) {
-        this.engine = engine;
-        this.filter = filter;
-        this.options = options;
-        this.ports = ports;
-        this.horizon = horizon;
-        this.others = others;
+    Leadership(RegionContext node, Duty duty) {
+        this.node = node;
+        this.engine = node.engine();
+        this.ports = node.ports();
         this.duty = duty;
     }
 
@@ -152,11 +128,10 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
      * region of their own, and so on. Nobody writes meanwhile: what works here ends, and begins again as with another leader. Waits.
      *
      * @param userPrefixes ascending
-     * @param concerns whether the annotation of a commit belongs into the change log of a region with that range
      */
-    public TopologyOutcome cut(long regionId, List<byte[]> userPrefixes, BiPredicate<KeyRange, byte[]> concerns) {
+    public TopologyOutcome cut(long regionId, List<byte[]> userPrefixes) {
         List<byte[]> boundaries = userPrefixes.stream().map(VersionedKey::escapedBeginning).toList();
-        return request(regionId, led -> cut(led, boundaries, concerns));
+        return request(regionId, led -> cut(led, boundaries));
     }
 
     /** Gives the rows of the region to {@code targetId}, the region before it. Both begin again as one, as with another leader. Waits. */
@@ -256,14 +231,9 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         return new TopologyOutcome.Refused(new RegionRefusal.NotLeader(regionId, 0));
     }
 
-    /** Ends the work of the leader, unless parts of transactions over several regions stay for too long. */
-    private boolean stop(Holding led) {
-        if (!led.kv.shared().drain(DRAIN_NANOS, () -> isWanted(led.term))) {
-            return false;
-        }
+    private void stop(Holding led) {
         end(led, true);
         holding = null;
-        return true;
     }
 
     /** The region with its present members; null when another node may have led it since {@code term}. */
@@ -284,9 +254,7 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
             return new TopologyOutcome.Refused(
                     new RegionRefusal.Overloaded(targetId, "the region before it has just changed"));
         }
-        if (!stop(led)) {
-            return NOT_DRAINED;
-        }
+        stop(led);
         RegionDescriptor region = stillLed(led.term);
         if (region == null) {
             return notLeader(led.term.region.id());
@@ -302,17 +270,12 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         return outcome.await();
     }
 
-    private TopologyOutcome cut(Holding led, List<byte[]> boundaries, BiPredicate<KeyRange, byte[]> concerns) {
+    private TopologyOutcome cut(Holding led, List<byte[]> boundaries) {
         KeyRange range = led.term.region.range();
         if (!boundaries.stream().allMatch(key -> range.contains(key) && !Arrays.equals(key, range.from()))) {
             return new TopologyOutcome.Refused(new RegionRefusal.EpochMismatch(List.of(led.term.region)));
         }
-        RegionSplit split = new RegionSplit(range, boundaries, concerns);
-        split.prepare(led.writes, led.kv, () -> isWanted(led.term));
-        if (!stop(led)) {
-            takeChanges(led);
-            return NOT_DRAINED;
-        }
+        stop(led);
         RegionDescriptor region;
         ReplicatedEngine writes = ReplicatedEngine.begin(engine, store, led.term.region, ports.scheduler(),
                 ports.entropy().nextLong(), () -> {});
@@ -321,7 +284,7 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
             if (region == null) {
                 return notLeader(led.term.region.id());
             }
-            split.finish(writes);
+            RegionSplit.prepare(writes, boundaries);
         } finally {
             writes.close();
         }
@@ -334,16 +297,15 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
     }
 
     private boolean begin(Term term) {
-        LocalKv kv = null;
+        LedRegion led = null;
         try {
             ReplicatedEngine leading = ReplicatedEngine.begin(engine, store, term.region, ports.scheduler(),
                     ports.entropy().nextLong(), this::onLost);
             MergedRegions.of(engine, leading.layout).takeFences(leading);
-            kv = LocalKv.lead(leading, filter, options, ports, new LeaderLease(store, term.region.header(), term.term),
-                    horizon, others);
-            open = kv;
-            kv.shared().recover(() -> isWanted(term));
-            holding = new Holding(term, leading, kv, duty.begin(kv));
+            led = new LedRegion(node, term.region, term.term, leading,
+                    new LeaderLease(store, term.region.header(), term.term));
+            open = led;
+            holding = new Holding(term, leading, led, duty.begin(led));
             told = "";
             return true;
         } catch (RuntimeException e) {
@@ -354,8 +316,8 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
                         String.valueOf(term.region.id()), term.term, told);
             }
             open = null;
-            if (kv != null) {
-                kv.close();
+            if (led != null) {
+                led.close();
             }
             return false;
         }
@@ -382,13 +344,15 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         }
     }
 
-    /** The store while this node leads it, for {@link io.nokv.kv.shared.SharedCommits#status}; else null. */
-    public LocalKv open() {
+    /** The region while this node leads it; else null. */
+    public LedRegion open() {
         return open;
     }
 
     /** @param orderly the region is still led from here, so that the work may come to its end */
     private void end(Holding holding, boolean orderly) {
+        holding.region.retire();
+        open = null;
         if (!orderly) {
             holding.writes.close(SETTLE_NANOS);
         }
@@ -398,9 +362,8 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
             LOG.log(System.Logger.Level.WARNING, "ending the work of a leader failed", e);
         }
         // What still waits for a write must not wait for a majority that may never come.
-        holding.writes.close();
-        open = null;
-        holding.kv.close();
+        holding.writes.close(orderly ? SETTLE_NANOS : 0);
+        holding.region.close();
     }
 
     private boolean isClosing() {

@@ -1,13 +1,5 @@
 package io.nokv.kv.leader;
 
-import io.nokv.base.port.Ports;
-import io.nokv.control.time.Horizon;
-import io.nokv.kv.KvOptions;
-import io.nokv.kv.LocalKv;
-import io.nokv.kv.gc.VersionFilter;
-import io.nokv.kv.shared.Stores;
-import io.nokv.lsm.Engine;
-import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionRefusal;
 import io.nokv.raft.store.ApplyObserver;
@@ -15,36 +7,19 @@ import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.TopologyOutcome;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiPredicate;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /** A {@link Leadership} for each region of this node, whoever leads it at the moment. Thread-safe. */
 public final class Leaderships implements ApplyObserver, AutoCloseable {
-    /** What the leader of a region does and nobody else; see {@link Leadership.Duty}. */
-    public interface Duty {
-        AutoCloseable begin(long regionId, LocalKv kv);
-    }
-
-    private final Engine engine;
-    private final VersionFilter filter;
-    private final KvOptions options;
-    private final Ports ports;
-    private final Horizon horizon;
-    private final Stores others;
-    private final Duty duty;
-    private final Map<Long, Leadership> regions = new ConcurrentHashMap<>();
+    private final RegionContext node;
+    private final Leadership.Duty duty;
+    private final Map<Long, Leadership> regions = new ConcurrentSkipListMap<>();
     private volatile RaftStore store;
     private volatile boolean closed;
 
-    /** Parameters as those of {@link Leadership#Leadership}. */
-    public Leaderships(Engine engine, VersionFilter filter, KvOptions options, Ports ports, Horizon horizon,
-            Stores others, Duty duty) {
-        this.engine = engine;
-        this.filter = filter;
-        this.options = options;
-        this.ports = ports;
-        this.horizon = horizon;
-        this.others = others;
+    public Leaderships(RegionContext node, Leadership.Duty duty) {
+        this.node = node;
         this.duty = duty;
     }
 
@@ -54,22 +29,16 @@ public final class Leaderships implements ApplyObserver, AutoCloseable {
         regions.values().forEach(region -> region.start(opened));
     }
 
-    private Leadership of(long regionId) {
-        return regions.computeIfAbsent(regionId, id -> {
-            Leadership leadership = new Leadership(engine, filter, options, ports, horizon, others,
-                    kv -> duty.begin(id, kv));
-            RaftStore opened = store;
-            if (opened != null) {
-                leadership.start(opened);
-            }
-            return leadership;
-        });
-    }
-
     @Override
     public void leads(RegionDescriptor region, long term, boolean now) {
-        if (!closed) {
-            of(region.id()).leads(region, term, now);
+        if (closed) {
+            return;
+        }
+        Leadership leadership = regions.computeIfAbsent(region.id(), _ -> new Leadership(node, duty));
+        leadership.leads(region, term, now);
+        RaftStore opened = store;
+        if (opened != null) {
+            leadership.start(opened);
         }
     }
 
@@ -81,18 +50,31 @@ public final class Leaderships implements ApplyObserver, AutoCloseable {
         }
     }
 
-    /** As {@link Leadership#open}, of a region. */
-    public LocalKv open(long regionId) {
+    @Override
+    public void gone(RegionDescriptor region) {
+        Leadership known = regions.get(region.id());
+        if (known != null) {
+            known.leads(region, 0, false);
+        }
+    }
+
+    /** Returns a region while this node leads it, else null. */
+    public LedRegion open(long regionId) {
         Leadership known = regions.get(regionId);
         return known == null ? null : known.open();
     }
 
+    /** Returns all regions that this node leads, by id. */
+    public List<LedRegion> open() {
+        return regions.values().stream().map(Leadership::open).filter(Objects::nonNull).toList();
+    }
+
     /** As {@link Leadership#cut}, of a region that this node leads. */
-    public TopologyOutcome cut(long regionId, List<byte[]> userPrefixes, BiPredicate<KeyRange, byte[]> concerns) {
+    public TopologyOutcome cut(long regionId, List<byte[]> userPrefixes) {
         Leadership known = regions.get(regionId);
         return known == null
                 ? new TopologyOutcome.Refused(new RegionRefusal.NotLeader(regionId, 0))
-                : known.cut(regionId, userPrefixes, concerns);
+                : known.cut(regionId, userPrefixes);
     }
 
     /** As {@link Leadership#merge}, of a region that this node leads. */

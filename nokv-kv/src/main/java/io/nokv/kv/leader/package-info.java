@@ -1,2 +1,2 @@
-/** The leader of a region, which opens the transactional store on its replica. Start at {@code Leadership}. */
+/** What a node does for a region while it leads it: {@link io.nokv.kv.leader.Leadership} opens and closes a {@link io.nokv.kv.leader.LedRegion}. */
 package io.nokv.kv.leader;

@@ -4,8 +4,8 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Scheduler;
-import io.nokv.kv.LocalKv;
 import io.nokv.kv.members.Member.State;
+import io.nokv.kv.replica.ReplicatedEngine;
 import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
@@ -58,13 +58,14 @@ public final class MemberKeeper implements AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param kv of this leadership
+     * @param root of this leadership
      * @param periodNanos how often the members are compared with the rows; stores say that they live as often, about
      * @param patienceNanos a member that is silent for so long loses its place to another one; 0: it keeps it
      */
-    public MemberKeeper(LocalKv kv, RaftStore store, long regionId, Ports ports, long periodNanos, long patienceNanos) {
-        this.rows = kv.written();
-        this.applied = kv.engine();
+    public MemberKeeper(ReplicatedEngine root, RaftStore store, long regionId, Ports ports, long periodNanos,
+            long patienceNanos) {
+        this.rows = root;
+        this.applied = root.engine;
         this.store = store;
         this.regionId = regionId;
         this.scheduler = ports.scheduler();

@@ -10,7 +10,7 @@ import io.nokv.lsm.Family;
  * The keys of a range that have a version above one timestamp, up to another, in their order. Tables in which everything is older are not
  * read, so this costs what was written since, and what has come to lie beside it. Not thread-safe.
  */
-public final class ChangedKeys implements AutoCloseable {
+public final class ChangedKeys implements KeyCursor {
     /** Steps over unwanted versions before seeking past them. */
     private static final int STEPS_BEFORE_SEEK = 4;
 
@@ -29,6 +29,7 @@ public final class ChangedKeys implements AutoCloseable {
     }
 
     /** The next key, which may be deleted; the array belongs to the caller. Null at the end. */
+    @Override
     public byte[] next() {
         if (begun) {
             skipRest();

@@ -5,7 +5,6 @@ import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
-import io.nokv.raft.log.ApplyObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +21,7 @@ import java.util.function.Consumer;
  * before a write to one of its keys becomes visible. A scan learns from a cursor that does not show what is written meanwhile, so it is told
  * of that by a {@link Lesson}, and leaves it out. Bounds and keys are escaped as in {@link VersionedKey#prefix}. Thread-safe.
  */
-public final class DeadRows implements ApplyObserver {
+public final class DeadRows implements WriteObserver {
     private static final int MOST_RUNS = 1024;
     /** Keys written last, for scans that have not begun a lesson yet. */
     private static final int RECENT_KEYS = 1 << 12;
@@ -190,7 +189,7 @@ public final class DeadRows implements ApplyObserver {
 
     /** Nobody passes over what is written, from before it can be seen. */
     @Override
-    public void applying(long regionId, long index, WriteBatch writes) {
+    public void applying(WriteBatch writes) {
         guard.lock();
         try {
             underWay.add(writes);
@@ -214,7 +213,7 @@ public final class DeadRows implements ApplyObserver {
 
     /** Scans whose cursors were opened before this do not see it. */
     @Override
-    public void applied(long regionId, long index, WriteBatch writes) {
+    public void applied(WriteBatch writes) {
         Deleted many;
         guard.lock();
         try {
@@ -253,7 +252,7 @@ public final class DeadRows implements ApplyObserver {
     }
 
     @Override
-    public void refused(long regionId, long index, WriteBatch writes) {
+    public void refused(WriteBatch writes) {
         guard.lock();
         try {
             underWay.remove(writes);

@@ -6,7 +6,6 @@ import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
-import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EntryReader;
 import io.nokv.lsm.Family;
@@ -43,19 +42,15 @@ public final class VersionReader {
 
     /** What the transaction that started at {@code startTs} left on the key: commit, evidence or rollback; or null. */
     public WriteRecord ofTransaction(byte[] userKey, Timestamp startTs) {
-        try (Cursor cursor = engine.cursor(Family.WRITE, VersionedKey.versionsOf(userKey), null)) {
-            for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
-                long commitTs = VersionedKey.timestampValue(cursor.key());
-                if (commitTs < startTs.value()) {
-                    return null;
-                }
-                WriteRecord record = WriteRecord.decode(commitTs, cursor.value());
-                if (record.startTs().equals(startTs)) {
-                    return record;
-                }
+        Timestamp below = Timestamp.MAX;
+        while (!below.isBefore(startTs)) {
+            WriteRecord record = engine.first(Family.WRITE, VersionedKey.at(userKey, below), null, RECORD);
+            if (record == null || record.startTs().equals(startTs)) {
+                return record;
             }
-            return null;
+            below = record.commitTs().previous();
         }
+        return null;
     }
 
     /** The value of a PUT or ADD; CORRUPTION when it is missing. */

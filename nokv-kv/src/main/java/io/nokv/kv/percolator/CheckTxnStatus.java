@@ -1,20 +1,15 @@
 package io.nokv.kv.percolator;
 
 import io.nokv.control.time.Timestamp;
-import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
-import java.util.Arrays;
 
-/** Finds out, at its primary key, what became of a transaction; ends it when its time is over. */
+/** Finds out, at its primary key, what became of a transaction. One that its home does not run is barred from committing. */
 public final class CheckTxnStatus {
-    /**
-     * @param callerTs a reader's timestamp that a commit must stay above, or {@link Timestamp#ZERO} to push nothing
-     * @param rollbackIfMissing a transaction that left no trace here is rolled back for good instead of reported
-     */
-    public record Request(byte[] primary, Timestamp startTs, Timestamp callerTs, boolean rollbackIfMissing) {}
+    /** @param running whether the home's leader works on the transaction */
+    public record Request(byte[] primary, Timestamp startTs, boolean running) {}
 
     /** How it ended. */
     public sealed interface Outcome {
@@ -23,52 +18,26 @@ public final class CheckTxnStatus {
         /** It can never commit. */
         record RolledBack() implements Outcome {}
 
-        /** Under way; it will not commit below {@code minCommitTs}. */
-        record Alive(long ttlMillis, Timestamp minCommitTs) implements Outcome {}
+        /** It is undecided, and has no commit timestamp yet. */
+        record Running() implements Outcome {}
 
-        /** No trace yet; its primary may still be prewritten. */
-        record Missing() implements Outcome {}
-
-        /** The transaction's lock here names another primary: the caller was misled. */
-        record NotPrimary(byte[] primary) implements Outcome {}
+        /** It started below the safe point, so its record may be gone. It can never commit, and no lock of a commit is left. */
+        record Forgotten() implements Outcome {}
     }
 
     private CheckTxnStatus() {}
 
     public static Evaluation<Outcome> evaluate(Request request, KeyState state) {
-        byte[] key = request.primary;
-        LockRecord lock = state.lock(key);
-        if (lock != null && lock.startTs().equals(request.startTs)) {
-            return ofLocked(request, key, lock, state);
-        }
-        WriteRecord left = state.ofTransaction(key, request.startTs);
+        WriteRecord left = state.ofTransaction(request.primary, request.startTs);
         if (left != null) {
             return Evaluation.nothing(left.kind() == WriteRecord.Kind.ROLLBACK
                     ? new Outcome.RolledBack()
                     : new Outcome.Committed(left.commitTs()));
         }
-        if (!request.rollbackIfMissing) {
-            return Evaluation.nothing(new Outcome.Missing());
+        if (request.running) {
+            return Evaluation.nothing(new Outcome.Running());
         }
-        WriteBatch batch = new WriteBatch().put(Family.WRITE, VersionedKey.at(key, request.startTs),
-                WriteRecord.rollback(request.startTs).encode());
-        return new Evaluation<>(batch, new Outcome.RolledBack());
-    }
-
-    private static Evaluation<Outcome> ofLocked(Request request, byte[] key, LockRecord lock, KeyState state) {
-        if (!Arrays.equals(lock.primary(), key)) {
-            return Evaluation.nothing(new Outcome.NotPrimary(lock.primary()));
-        }
-        if (lock.isExpiredAt(state.nowMillis())) {
-            WriteBatch batch = new WriteBatch();
-            Rollback.apply(key, lock, request.startTs, batch);
-            return new Evaluation<>(batch, new Outcome.RolledBack());
-        }
-        if (request.callerTs.isBefore(lock.minCommitTs())) {
-            return Evaluation.nothing(new Outcome.Alive(lock.ttlMillis(), lock.minCommitTs()));
-        }
-        LockRecord pushed = lock.withMinCommitTs(request.callerTs.next());
-        return new Evaluation<>(new WriteBatch().put(Family.LOCK, key, pushed.encode()),
-                new Outcome.Alive(pushed.ttlMillis(), pushed.minCommitTs()));
+        return new Evaluation<>(new WriteBatch().put(Family.WRITE, VersionedKey.at(request.primary, request.startTs),
+                WriteRecord.rollback(request.startTs).encode()), new Outcome.RolledBack());
     }
 }

@@ -1,11 +1,20 @@
 package io.nokv.kv.percolator;
 
 import io.nokv.base.codec.CounterRecord;
+import java.util.ArrayList;
 import java.util.List;
 
 /** What a transaction wants done to one key. Arrays must not change after they were handed in. */
 public sealed interface Mutation {
     byte[] key();
+
+    static List<byte[]> keysOf(List<Mutation> mutations) {
+        List<byte[]> keys = new ArrayList<>(mutations.size());
+        for (Mutation mutation : mutations) {
+            keys.add(mutation.key());
+        }
+        return keys;
+    }
 
     /** Whether a commit leaves a new version of the key. */
     default boolean writes() {

@@ -1,22 +1,23 @@
 package io.nokv.kv.percolator;
 
-import io.nokv.base.codec.Bytes;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.lsm.WriteBatch;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Commits a transaction whose keys all lie in one region, in one step and without locks. */
+/** Commits the keys of a transaction that lie in one region, in one step and without locks. */
 public final class OnePhaseCommit {
     /**
      * @param startTs names the transaction; unique
      * @param readTs what the transaction saw; at or below {@code startTs}
      * @param mutations at most one for each key
-     * @param repeated this may have been asked before, with the answer lost: look for what the first time left
+     * @param primary in a cluster, the key that keeps the transaction's record; else null
      */
-    public record Request(Timestamp startTs, Timestamp readTs, List<Mutation> mutations, boolean repeated) {}
+    public record Request(Timestamp startTs, Timestamp readTs, List<Mutation> mutations, byte @Nullable [] primary) {}
 
     /** How it ended. */
     public sealed interface Outcome {
@@ -44,6 +45,9 @@ public final class OnePhaseCommit {
         /** It was committed before, at {@code commitTs}. */
         record Committed(Timestamp commitTs) implements Outcome {}
 
+        /** A rollback record bars it. */
+        record RolledBack() implements Outcome {}
+
         /** Another transaction holds {@code key}. */
         record Locked(byte[] key, LockRecord lock) implements Outcome {}
 
@@ -53,21 +57,16 @@ public final class OnePhaseCommit {
     private OnePhaseCommit() {}
 
     public static Outcome evaluate(Request request, KeyState state) {
-        if (request.repeated) {
-            for (Mutation mutation : request.mutations) {
-                WriteRecord left = state.ofTransaction(mutation.key(), request.startTs);
-                if (left != null && left.kind() != WriteRecord.Kind.ROLLBACK) {
-                    return new Outcome.Committed(left.commitTs());
-                }
-            }
+        WriteRecord left = request.primary == null ? null : state.ofTransaction(request.primary, request.startTs);
+        if (left != null) {
+            return left.kind() == WriteRecord.Kind.ROLLBACK
+                    ? new Outcome.RolledBack()
+                    : new Outcome.Committed(left.commitTs());
         }
         List<PendingWrite> writes = new ArrayList<>(request.mutations.size());
         for (Mutation mutation : request.mutations) {
             LockRecord lock = state.lock(mutation.key());
             if (lock != null) {
-                if (lock.startTs().equals(request.startTs)) {
-                    throw Verdict.malformed(Bytes.show(mutation.key()) + " was prewritten by the same transaction");
-                }
                 return new Outcome.Locked(mutation.key(), lock);
             }
             switch (Verdict.of(mutation, request.readTs, state)) {
@@ -75,7 +74,7 @@ public final class OnePhaseCommit {
                     return new Outcome.Refused(why);
                 }
                 case Verdict.Fine(PendingWrite write) -> {
-                    if (mutation.writes()) {
+                    if (mutation.writes() || Arrays.equals(mutation.key(), request.primary)) {
                         writes.add(write);
                     }
                 }

@@ -43,10 +43,10 @@ record PendingWrite(byte[] key, WriteRecord.Kind kind, byte[] value, long ttlMil
     }
 
     /** Adds the prewritten form to {@code batch}. */
-    void lock(byte[] primary, Timestamp startTs, long lockTtlMillis, Timestamp minCommitTs, WriteBatch batch) {
-        LockRecord lock = new LockRecord(kind, primary, startTs, lockTtlMillis, minCommitTs, ttlMillis,
-                expiresAtMillis, baseTs, isLong(), isLong() ? null : value);
-        batch.put(Family.LOCK, key, lock.encode());
+    void lock(byte[] primary, Timestamp startTs, Timestamp age, WriteBatch batch) {
+        LockRecord lock = new LockRecord(kind, primary, startTs, age, ttlMillis, expiresAtMillis, baseTs, isLong(),
+                isLong() ? null : value);
+        batch.put(Family.LOCK, VersionedKey.prefix(key), lock.encode());
         putLongValue(startTs, batch);
     }
 

@@ -2,13 +2,16 @@ package io.nokv.kv.percolator;
 
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.LockRecord;
+import io.nokv.kv.layout.VersionedKey;
+import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Ends locks of a transaction whose fate is known from its primary key. Locks of others are left alone. */
 public final class ResolveLock {
     /** @param commitTs the commit of the transaction, or null when it was rolled back */
-    public record Request(List<byte[]> keys, Timestamp startTs, Timestamp commitTs) {}
+    public record Request(List<byte[]> keys, Timestamp startTs, @Nullable Timestamp commitTs) {}
 
     private ResolveLock() {}
 
@@ -18,16 +21,21 @@ public final class ResolveLock {
         int ended = 0;
         for (byte[] key : request.keys) {
             LockRecord lock = state.lock(key);
-            if (lock == null || !lock.startTs().equals(request.startTs)) {
-                continue;
+            if (lock != null && lock.startTs().equals(request.startTs)) {
+                end(key, lock, request.commitTs, batch);
+                ended++;
             }
-            if (request.commitTs == null) {
-                Rollback.apply(key, lock, request.startTs, batch);
-            } else {
-                Commit.apply(key, lock, request.commitTs, batch);
-            }
-            ended++;
         }
         return new Evaluation<>(batch, ended);
+    }
+
+    /** Adds to {@code batch} what replaces {@code lock} by its write, or takes it back if {@code commitTs} is null. */
+    public static void end(byte[] key, LockRecord lock, @Nullable Timestamp commitTs, WriteBatch batch) {
+        if (commitTs != null && lock.changesRow()) {
+            batch.put(Family.WRITE, VersionedKey.at(key, commitTs), lock.committedAt(commitTs).encode());
+        } else if (lock.isLong()) {
+            batch.delete(Family.DEFAULT, VersionedKey.at(key, lock.startTs()));
+        }
+        batch.delete(Family.LOCK, VersionedKey.prefix(key));
     }
 }

@@ -1,8 +1,6 @@
 package io.nokv.kv.percolator;
 
 import io.nokv.base.codec.CounterRecord;
-import io.nokv.base.error.FailureCode;
-import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.WriteRecord;
 
@@ -69,10 +67,5 @@ sealed interface Verdict {
 
     private static Verdict conflict(byte[] key, WriteRecord newest) {
         return new Refused(new MutationRefusal.Conflict(key, newest.commitTs()));
-    }
-
-    /** Thrown for a request that contradicts itself. */
-    static NokvException malformed(String what) {
-        return new NokvException(FailureCode.INVALID_ARGUMENT, what);
     }
 }

@@ -1,15 +1,13 @@
 /**
- * The transaction protocol, one file per primitive. Each is a pure function from a request and the latest state of its
- * keys ({@link io.nokv.kv.percolator.KeyState}) to an {@link io.nokv.kv.percolator.Evaluation}: what to write and how it
- * ended. Somebody else holds the keys still, appends the writes and waits for the disk.
+ * The transaction protocol, one file per primitive. Each is a pure function from a request and the latest state of its keys
+ * ({@link io.nokv.kv.percolator.KeyState}) to what to write and how it ended. The caller holds the keys still, appends the writes and waits for the
+ * disk.
  *
- * <p>After Percolator (Peng and Dabek, OSDI 2010) with the refinements of TiKV: short values in the lock and write
- * records, one-phase commit when all keys lie in one region, lock lifetimes instead of a lock service, and a minimum
- * commit timestamp that readers push instead of waiting.
+ * <p>After Percolator (Peng and Dabek, OSDI 2010), with short values in the lock and write records as in TiKV. The keys of the home region are not
+ * locked: {@link io.nokv.kv.percolator.Prewrite} locks those of other regions, then {@link io.nokv.kv.percolator.OnePhaseCommit} writes the home's
+ * keys and thereby decides.
  *
- * <p>Rules that every primitive keeps: a request is judged as a whole before anything is written; asking again gives
- * the same answer; the state of the primary key decides; a rollback leaves evidence so that a late prewrite is refused;
- * evidence is never a version. Start at {@link io.nokv.kv.percolator.Mutation},
- * {@link io.nokv.kv.percolator.OnePhaseCommit} and {@link io.nokv.kv.percolator.Prewrite}.
+ * <p>A request is judged as a whole before anything is written. Only the primary key's record decides. A rollback record bars a later commit. Such
+ * evidence is never a version of the row.
  */
 package io.nokv.kv.percolator;

@@ -201,7 +201,7 @@ final class GroupCommit {
 
     private Judged judge(Request request, NewestRows newest, CommitBatch batch) {
         OnePhaseCommit.Outcome outcome = OnePhaseCommit.evaluate(
-                new OnePhaseCommit.Request(request.readTs, request.readTs, request.mutations, false), newest);
+                new OnePhaseCommit.Request(request.readTs, request.readTs, request.mutations, null), newest);
         return switch (outcome) {
             case OnePhaseCommit.Outcome.Refused(var why) -> new Judged(request, new CommitAnswer.Refused(why), null);
             case OnePhaseCommit.Outcome.Ready ready when ready.isEmpty() -> {
@@ -220,7 +220,7 @@ final class GroupCommit {
                 batch.add(slot.commitTs(), ready.rows(slot.commitTs()), request.annotation, newest);
                 yield new Judged(request, new CommitAnswer.Committed(slot.commitTs()), slot);
             }
-            case OnePhaseCommit.Outcome.Committed _,OnePhaseCommit.Outcome.Locked _ ->
+            case OnePhaseCommit.Outcome.Committed _,OnePhaseCommit.Outcome.Locked _,OnePhaseCommit.Outcome.RolledBack _ ->
                 throw new IllegalStateException("there are no locks, and nothing is asked twice");
         };
     }

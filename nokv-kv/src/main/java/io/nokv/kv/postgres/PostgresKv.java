@@ -15,15 +15,11 @@ import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.Lifetimes;
 import io.nokv.kv.gc.SafePoint;
-import io.nokv.kv.mvcc.ChangedKeys;
-import io.nokv.kv.percolator.Mutation;
-import io.nokv.kv.shared.Ballot;
-import io.nokv.kv.store.Annotation;
+import io.nokv.kv.mvcc.KeyCursor;
 import io.nokv.kv.store.CommitListener;
 import io.nokv.kv.store.CommitSequencer;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
-import io.nokv.raft.region.KeyRange;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -216,11 +212,6 @@ public final class PostgresKv implements TransactionalStore {
     }
 
     @Override
-    public CommitAnswer commitPart(Timestamp readTs, List<Mutation> mutations, Annotation annotation, Ballot ballot) {
-        throw new UnsupportedOperationException("there are no other stores");
-    }
-
-    @Override
     public SafePoint.Hold hold(Timestamp version, String holder) {
         requireOpen();
         return safePoint.hold(version, holder);
@@ -251,13 +242,8 @@ public final class PostgresKv implements TransactionalStore {
 
     /** There is no index by version, which every change would pay for. */
     @Override
-    public ChangedKeys changedKeys(byte[] from, byte[] to, Timestamp after, Timestamp last) {
+    public KeyCursor changedKeys(byte[] from, byte[] to, Timestamp after, Timestamp last) {
         return null;
-    }
-
-    @Override
-    public KeyRange range() {
-        return KeyRange.ALL;
     }
 
     /** Moves the safe point as far as retention and holds allow, and deletes what lies below. Happens by itself from time to time. */

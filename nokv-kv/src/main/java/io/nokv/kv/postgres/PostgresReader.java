@@ -6,7 +6,7 @@ import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.Lifetimes;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.layout.WriteRecord;
-import io.nokv.kv.store.KvStore.ReadAnswer;
+import io.nokv.kv.store.StoredRow;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ final class PostgresReader implements RowReader {
             + " WHERE p.replaced > ?";
 
     /** @param value null when it is not there at the reader's version */
-    record Found(byte[] key, ReadAnswer.Row value) {}
+    record Found(byte[] key, StoredRow value) {}
 
     private record Row(byte[] key, WriteRecord record) {}
 
@@ -48,13 +48,13 @@ final class PostgresReader implements RowReader {
     }
 
     @Override
-    public ReadAnswer.Row get(byte[] key) {
+    public StoredRow get(byte[] key) {
         return multiGet(List.of(key)).getFirst();
     }
 
     @Override
-    public List<ReadAnswer.Row> multiGet(List<byte[]> sortedKeys) {
-        ReadAnswer.Row[] answers = new ReadAnswer.Row[sortedKeys.size()];
+    public List<StoredRow> multiGet(List<byte[]> sortedKeys) {
+        StoredRow[] answers = new StoredRow[sortedKeys.size()];
         List<byte[]> unknown = new ArrayList<>();
         List<Integer> places = new ArrayList<>();
         for (int i = 0; i < answers.length; i++) {
@@ -67,7 +67,7 @@ final class PostgresReader implements RowReader {
             }
         }
         if (!unknown.isEmpty()) {
-            Map<byte[], ReadAnswer.Row> found = read(unknown);
+            Map<byte[], StoredRow> found = read(unknown);
             for (int i = 0; i < places.size(); i++) {
                 answers[places.get(i)] = found.get(unknown.get(i));
             }
@@ -76,15 +76,15 @@ final class PostgresReader implements RowReader {
     }
 
     /** Callers may change what they are given. */
-    private static ReadAnswer.Row own(ReadAnswer.Row row) {
-        return row == null ? null : new ReadAnswer.Row(row.value().clone(), row.commitTs());
+    private static StoredRow own(StoredRow row) {
+        return row == null ? null : new StoredRow(row.value().clone(), row.commitTs());
     }
 
     /** Those that are there. */
-    private Map<byte[], ReadAnswer.Row> read(List<byte[]> keys) {
+    private Map<byte[], StoredRow> read(List<byte[]> keys) {
         long[] moments = keys.stream().mapToLong(known::moment).toArray();
         Map<byte[], WriteRecord> newest = new TreeMap<>(Bytes.ORDER);
-        Map<byte[], ReadAnswer.Row> visible = new TreeMap<>(Bytes.ORDER);
+        Map<byte[], StoredRow> visible = new TreeMap<>(Bytes.ORDER);
         List<Row> rows = new ArrayList<>();
         for (byte[][] chunk : Query.chunks(keys)) {
             rows.addAll(lease.query(new Query(ROWS + "key = ANY (?)", (Object) chunk), PostgresReader::row));
@@ -134,9 +134,9 @@ final class PostgresReader implements RowReader {
     }
 
     /** Null when it is deleted or has expired. */
-    private ReadAnswer.Row visible(WriteRecord record) {
+    private StoredRow visible(WriteRecord record) {
         return record.value() == null || record.expiresAtMillis() != 0 && !lifetimes.isPresent(record, at.millis())
                 ? null
-                : new ReadAnswer.Row(record.value(), record.commitTs());
+                : new StoredRow(record.value(), record.commitTs());
     }
 }

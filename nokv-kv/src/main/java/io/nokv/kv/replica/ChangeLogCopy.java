@@ -10,37 +10,30 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
 import java.util.Arrays;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 
 /** Copies changes from the log of one region to that of another, both within the range of one leader. A repeated copy adds nothing. */
-public final class ChangeLogCopy {
+final class ChangeLogCopy {
     /** Of one write: commits of clients wait behind it. */
     private static final int BATCH_BYTES = 128 << 10;
-    public static final Timestamp LAST = Timestamp.MAX.previous();
-
     private ChangeLogCopy() {}
 
     /**
-     * Copies what was committed above {@code after}, up to {@code last}. Waits; OVERLOADED when the leadership ends.
+     * Copies the whole log. Waits; OVERLOADED when the leadership ends.
      *
-     * @param wanted chooses by the annotation
      * @param goesOn asked between two writes
      */
-    public static void copy(ReplicatedEngine writes, RegionLayout from, RegionLayout to, Timestamp after,
-            Timestamp last,
-            Predicate<byte[]> wanted, BooleanSupplier goesOn) {
+    static void copy(ReplicatedEngine writes, RegionLayout from, RegionLayout to, BooleanSupplier goesOn) {
         Engine stored = writes.engine;
         WriteBatch batch = new WriteBatch();
-        try (Cursor changes = from.cursor(stored, Family.DEFAULT, ChangeKey.range(after, last), null)) {
+        try (Cursor changes = from.cursor(stored, Family.DEFAULT,
+                ChangeKey.range(Timestamp.ZERO, Timestamp.MAX.previous()), null)) {
             for (changes.seekToFirst(); changes.isValid(); changes.next()) {
                 Timestamp commitTs = ChangeKey.commitTsOf(changes.key());
                 byte[] annotation = changes.value();
                 // A region that gets its rows back still has the changes from before the split.
-                if (wanted.test(annotation)
-                        && !Arrays.equals(annotation,
-                                stored.get(Family.DEFAULT, to.keyOf(Family.DEFAULT, ChangeKey.of(commitTs)), null))) {
+                if (!Arrays.equals(annotation,
+                        stored.get(Family.DEFAULT, to.keyOf(Family.DEFAULT, ChangeKey.of(commitTs)), null))) {
                     batch.put(Family.DEFAULT, to.keyOf(Family.DEFAULT, ChangeKey.ofCopy(commitTs, annotation)),
                             annotation);
                 }
@@ -55,15 +48,6 @@ public final class ChangeLogCopy {
         }
         if (!batch.isEmpty()) {
             writes.write(batch, Durability.FSYNC);
-        }
-    }
-
-    /** Hands over key and value of each opening that the log of {@code region} has. */
-    public static void openings(Engine stored, RegionLayout region, BiConsumer<byte[], byte[]> consumer) {
-        try (Cursor openings = region.cursor(stored, Family.DEFAULT, ChangeKey.openings(Timestamp.ZERO, LAST), null)) {
-            for (openings.seekToFirst(); openings.isValid(); openings.next()) {
-                consumer.accept(openings.key(), openings.value());
-            }
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.nokv.kv.replica;
 
-import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.FenceKey;
 import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
@@ -43,15 +42,6 @@ public record MergedRegions(RegionLayout target, List<RegionLayout> sources, byt
         return all;
     }
 
-    /** No version above was given by a source whose fences are not taken over yet. */
-    Timestamp lastVersion(Engine stored) {
-        Timestamp last = Timestamp.ZERO;
-        for (RegionLayout source : sources) {
-            last = Timestamp.max(last, source.version(stored, FenceKey.TIMESTAMPS));
-        }
-        return last;
-    }
-
     /** Before the store opens. Waits. */
     public void takeFences(ReplicatedEngine writes) {
         Engine stored = writes.engine;
@@ -62,12 +52,6 @@ public record MergedRegions(RegionLayout target, List<RegionLayout> sources, byt
                 continue;
             }
             theirs.forEach((fence, _) -> source.setFence(batch, fence, null));
-            // The source may have given cursors while the target had no leader.
-            ChangeLogCopy.openings(stored, target, (key, value) -> {
-                if (!Arrays.equals(value, stored.get(Family.DEFAULT, source.keyOf(Family.DEFAULT, key), null))) {
-                    batch.delete(Family.DEFAULT, key);
-                }
-            });
         }
         if (!batch.isEmpty()) {
             fences(stored).forEach((fence, value) -> target.setFence(batch, fence, value));
@@ -82,7 +66,7 @@ public record MergedRegions(RegionLayout target, List<RegionLayout> sources, byt
         }
         WriteBatch batch = new WriteBatch();
         for (RegionLayout source : sources) {
-            ChangeLogCopy.copy(writes, source, target, Timestamp.ZERO, ChangeLogCopy.LAST, _ -> true, goesOn);
+            ChangeLogCopy.copy(writes, source, target, goesOn);
             batch.deleteRange(Family.DEFAULT, source.own().from(), source.own().to());
         }
         target.setFence(batch, FenceKey.REGION_END, target.range().to());

@@ -12,12 +12,17 @@ public record RegionFences(Timestamp timestamps, long aheadMillis, SafePoints sa
         Timestamp forgottenParts) {
     public static RegionFences of(Engine stored, RegionLayout region) {
         long ahead = region.version(stored, FenceKey.TIMESTAMPS_AHEAD).value();
-        SafePoints safePoints = SafePoints.decode(region.fence(stored, FenceKey.SAFE_POINT));
+        SafePoints safePoints = safePoints(stored, region);
         Timestamp changes = region.version(stored, FenceKey.CHANGES);
         Timestamp forgottenParts = region.version(stored, FenceKey.FORGOTTEN_PARTS);
         // Last: all are deleted together, and this one tells whether the others count.
         return new RegionFences(region.version(stored, FenceKey.TIMESTAMPS), ahead, safePoints, changes,
                 forgottenParts);
+    }
+
+    /** The safe points that a replica of {@code region} has applied. */
+    public static SafePoints safePoints(Engine stored, RegionLayout region) {
+        return SafePoints.decode(region.fence(stored, FenceKey.SAFE_POINT));
     }
 
     /** Whether the region has none: it has not begun, or another one has taken them over. */

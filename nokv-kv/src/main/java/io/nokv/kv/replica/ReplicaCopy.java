@@ -4,10 +4,13 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.control.root.RootReader;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.FenceKey;
+import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.PartRecord;
 import io.nokv.kv.layout.SharedTxn;
+import io.nokv.kv.layout.VersionedKey;
+import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.mvcc.VersionReader;
-import io.nokv.kv.store.SharedParts;
+import io.nokv.kv.percolator.ResolveLock;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
@@ -23,11 +26,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Where a store that works alone has what a replica has, and the way from one to the other. */
 public final class ReplicaCopy {
-    /** Applied indexes, fences and regions: what keys of rows of a store begin with. */
+    /** What keys of rows of a store begin with: its fences, and the applied index and region of release 0.2.0. */
     private static final byte[] OF_THE_STORE = {'a', 'f', 'r'};
 
     private ReplicaCopy() {}
@@ -98,6 +103,7 @@ public final class ReplicaCopy {
         if (!isCut) {
             undoIncomplete(copy, batch);
         }
+        resolveLocks(copy, batch);
         try (Cursor records = copy.cursor(Family.DEFAULT, PartRecord.all(), null)) {
             for (records.seekToFirst(); records.isValid(); records.next()) {
                 batch.delete(Family.DEFAULT, records.key());
@@ -140,12 +146,24 @@ public final class ReplicaCopy {
 
     /** Undoes the transactions that lack a part. Records are deleted after some seconds, so this misses those of a region that lags for longer. */
     private static void undoIncomplete(Engine copy, WriteBatch batch) {
-        parts(copy).forEach((txn, there) -> {
-            boolean isWhole = there.size() == txn.stores().size() || there.stream().anyMatch(PartRecord::committed);
-            if (!isWhole) {
-                there.forEach(part -> SharedParts.undo(part, new VersionReader(copy), batch));
+        List<PartRecord> all = parts(copy).values().stream().flatMap(List::stream).toList();
+        Set<SharedTxn> whole = PartRecord.committed(all).stream().map(PartRecord::txn).collect(Collectors.toSet());
+        all.stream().filter(part -> !whole.contains(part.txn()))
+                .forEach(part -> OldParts.undo(part, new VersionReader(copy), batch));
+    }
+
+    /** Ends every lock as its primary key in {@code copy} says. */
+    private static void resolveLocks(Engine copy, WriteBatch batch) {
+        VersionReader versions = new VersionReader(copy);
+        try (Cursor locks = copy.cursor(Family.LOCK, Range.ALL, null)) {
+            for (locks.seekToFirst(); locks.isValid(); locks.next()) {
+                LockRecord lock = LockRecord.decode(locks.value());
+                WriteRecord primary = versions.ofTransaction(lock.primary(), lock.startTs());
+                ResolveLock.end(VersionedKey.beginningOf(locks.key()), lock,
+                        primary == null || primary.kind() == WriteRecord.Kind.ROLLBACK ? null : primary.commitTs(),
+                        batch);
             }
-        });
+        }
     }
 
     /**
@@ -154,6 +172,7 @@ public final class ReplicaCopy {
     private static void join(List<RegionDescriptor> regions, Engine copy, TreeMap<byte[], byte[]> rows,
             WriteBatch batch) {
         rows.remove(FenceKey.REGION_END.key());
+        rows.remove(FenceKey.CLUSTER_SAFE_POINT.key());
         List<RegionLayout> further = new ArrayList<>();
         for (RegionDescriptor region : regions) {
             RegionLayout layout = new RegionLayout(region.range());

@@ -2,9 +2,11 @@ package io.nokv.kv.replica;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.codec.Bytes;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.gc.SafePoints;
 import io.nokv.kv.layout.ChangeKey;
+import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.lsm.Cursor;
@@ -13,8 +15,10 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
 import io.nokv.lsm.WriteBatch;
+import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.RaftStore;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -58,7 +62,7 @@ public final class ReplicaCut {
         List<RegionDescriptor> regions = RaftStore.regionsIn(copy);
         return regions.isEmpty()
                 ? !ReplicaCopy.clusterId(copy).isEmpty()
-                : ClusterClock.coverAll(regions.stream().map(RegionDescriptor::range).toList());
+                : coverAll(regions.stream().map(RegionDescriptor::range).toList());
     }
 
     /**
@@ -81,13 +85,17 @@ public final class ReplicaCut {
     }
 
     /**
-     * Returns the highest version up to which no transaction in {@code copy} lacks a part. It is at least {@link #oneVersion}, and keeps later commits
-     * that the node has.
+     * Returns the highest version up to which no transaction in {@code copy} lacks a part. It is at least {@link #oneVersion}. The part records of
+     * release 0.2.0 can show that later commits are whole, too.
      *
      * @return {@link Timestamp#MAX} if nothing needs to be dropped; null if no such version is known
      */
     public static @Nullable Timestamp wholeTransactions(Engine copy) {
         Timestamp complete = oneVersion(copy);
+        if (RegionLayout.FIRST.fence(copy, FenceKey.CLUSTER_SAFE_POINT) != null) {
+            // Above the complete version, a region may lack the prewrite or the decision of a commit that another one has.
+            return complete;
+        }
         if (complete == null || fences(copy).stream().anyMatch(region -> region.forgottenParts().isAfter(complete))) {
             // A transaction above the complete version may lack a part and have left no record.
             return complete;
@@ -96,6 +104,20 @@ public final class ReplicaCut {
                 .filter(txn -> txn.getKey().commitTs().isAfter(complete)
                         && txn.getValue().size() < txn.getKey().stores().size())
                 .map(txn -> txn.getKey().commitTs().previous()).reduce(Timestamp.MAX, Timestamp::min);
+    }
+
+    private static boolean coverAll(List<KeyRange> ranges) {
+        byte[] covered = Bytes.EMPTY;
+        for (KeyRange range : ranges.stream().sorted(Comparator.comparing(KeyRange::from, Bytes.ORDER)).toList()) {
+            if (Bytes.ORDER.compare(range.from(), covered) > 0) {
+                return false;
+            }
+            if (range.to() == null) {
+                return true;
+            }
+            covered = Bytes.ORDER.compare(range.to(), covered) > 0 ? range.to() : covered;
+        }
+        return false;
     }
 
     private static List<RegionFences> fences(Engine copy) {
@@ -121,11 +143,11 @@ public final class ReplicaCut {
                     continue;
                 }
                 WriteRecord row = WriteRecord.decode(commitTs, rows.value());
-                if (!row.isVersion()) {
+                if (row.kind() == WriteRecord.Kind.ROLLBACK) {
                     continue;
                 }
                 if (commitTs <= version.value()) {
-                    newest = commitTs;
+                    newest = row.isVersion() ? commitTs : newest;
                     continue;
                 }
                 if (row.isLong()) {

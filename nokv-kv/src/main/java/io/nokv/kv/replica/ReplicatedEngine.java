@@ -5,6 +5,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.kv.layout.VersionedKey;
+import io.nokv.kv.mvcc.WriteObserver;
 import io.nokv.kv.store.NeverWritten;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Durability;
@@ -15,7 +16,6 @@ import io.nokv.lsm.Range;
 import io.nokv.lsm.Snapshot;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.WriteTicket;
-import io.nokv.raft.log.ApplyObserver;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionHeader;
@@ -47,7 +47,7 @@ public final class ReplicatedEngine extends RegionEngine {
     private final Runnable onLost;
     private final PendingWrites pending = new PendingWrites();
     private final Promise<Void> changeLog;
-    private volatile ApplyObserver observer;
+    private volatile WriteObserver observer;
 
     /** Guards the fields below, and the order of proposals; nobody waits in it. */
     private final ReentrantLock guard = new ReentrantLock();
@@ -124,7 +124,7 @@ public final class ReplicatedEngine extends RegionEngine {
     }
 
     /** {@code observer} hears of every write when it is submitted, and when the engine below shows it. To be called before the first write. */
-    public void observe(ApplyObserver by) {
+    public void observe(WriteObserver by) {
         observer = by;
     }
 
@@ -148,7 +148,7 @@ public final class ReplicatedEngine extends RegionEngine {
             byte[] command = WriteCommand.batch(token, number, batch, layout);
             mine = new InFlight(number, batch, command.length, scheduler.promise());
             if (observer != null) {
-                observer.applying(region.regionId(), number, batch);
+                observer.applying(batch);
             }
             pending.add(batch.ops(), number);
             inFlight.add(mine);
@@ -199,7 +199,7 @@ public final class ReplicatedEngine extends RegionEngine {
                 inFlightBytes -= batch.bytes;
                 pending.applied(batch.batch.ops(), batch.number);
                 if (observer != null) {
-                    observer.applied(region.regionId(), batch.number, batch.batch);
+                    observer.applied(batch.batch);
                 }
                 over.add(batch);
             }

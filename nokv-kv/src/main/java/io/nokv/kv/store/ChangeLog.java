@@ -13,7 +13,6 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
 import io.nokv.lsm.WriteBatch;
-import java.util.function.Supplier;
 
 /**
  * The annotations of past commits, in the order of their timestamps. Each is written in the batch of its commit, so there is
@@ -29,17 +28,20 @@ public final class ChangeLog {
     /** Whatever was committed at or below may be gone. Durable before anything is deleted. */
     private volatile Timestamp forgotten;
 
-    /**
-     * A log that has never been written begins at {@code now}. Waits.
-     *
-     * @param durable shows what was written to {@code written} once that is durable
-     * @param before no timestamp above was given to anybody before this opening
-     * @param now the first one that can be given since
-     */
-    public ChangeLog(Engine written, Engine durable, Timestamp before, Timestamp now) {
+    /** @param durable shows what was written to {@code written} once that is durable */
+    public ChangeLog(Engine written, Engine durable) {
         this.written = written;
         this.durable = durable;
         this.forgotten = new Timestamp(new EngineFence(written, FenceKey.CHANGES).load());
+    }
+
+    /**
+     * Notes that timestamps are handed out again. A log that has never been written begins at {@code now}. Waits.
+     *
+     * @param before no timestamp above was given to anybody before this opening
+     * @param now the first one that can be given since
+     */
+    public void open(Timestamp before, Timestamp now) {
         if (forgotten.equals(Timestamp.ZERO)) {
             if (!written.isEndedByFullDevice()) {
                 written.write(forget(now), Durability.FSYNC);
@@ -66,7 +68,7 @@ public final class ChangeLog {
     }
 
     /** Adds the change to the batch that commits it. */
-    static WriteBatch note(WriteBatch batch, Timestamp commitTs, Annotation annotation) {
+    public static WriteBatch note(WriteBatch batch, Timestamp commitTs, Annotation annotation) {
         return annotation == null ? batch : batch.put(Family.DEFAULT, ChangeKey.of(commitTs), annotation.bytes());
     }
 
@@ -75,19 +77,10 @@ public final class ChangeLog {
      * VERSION_TOO_OLD when some of that may be gone.
      */
     public Changes read(Timestamp after, Timestamp last) {
-        return read(durable, () -> forgotten, after, last);
-    }
-
-    /**
-     * The same of a store that others write.
-     *
-     * @param forgotten whatever was committed at or below may be gone by now
-     */
-    public static Changes read(Engine store, Supplier<Timestamp> forgotten, Timestamp after, Timestamp last) {
-        requireOwn(store, after, last);
-        Changes changes = new Changes(store.cursor(Family.DEFAULT, ChangeKey.range(after, last), null));
+        requireOwn(durable, after, last);
+        Changes changes = new Changes(durable.cursor(Family.DEFAULT, ChangeKey.range(after, last), null));
         // Afterwards: what is deleted from now on stays in sight of the cursor.
-        Timestamp first = forgotten.get();
+        Timestamp first = forgotten;
         if (after.isBefore(first)) {
             changes.close();
             throw new NokvException(FailureCode.VERSION_TOO_OLD,

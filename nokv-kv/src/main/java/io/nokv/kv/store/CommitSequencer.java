@@ -7,21 +7,20 @@ import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampOracle;
-import io.nokv.raft.log.AppendOutcome;
-import io.nokv.raft.region.RegionRefusal;
+import io.nokv.lsm.WriteTicket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Gives commits their timestamps and knows up to which version everything is durable.
  *
- * <p>A commit of one region gets timestamp and place in the log in one step, so log order is timestamp order. Who comes
- * while another flow is in that step queues, and that flow takes the queue along. A commit over several regions reserves
+ * <p>A commit gets timestamp and place in the log in one step, so log order is timestamp order. Who comes
+ * while another flow is in that step queues, and that flow takes the queue along. A store that writes elsewhere reserves
  * a timestamp first and says later how it ended.
  *
  * <p>Commits under way stand in a queue by timestamp. One leaves it when it and all before it are durable or given up.
@@ -47,21 +46,10 @@ public final class CommitSequencer {
     /** The failure after which nothing more becomes durable, or null. */
     private RuntimeException lost;
 
-    /** @param at null: whatever timestamp comes next */
-    private record Placement(Timestamp at, Annotation annotation, Function<Timestamp, AppendOutcome> append,
-            Promise<Placed> promise) {}
+    private record Placement(Annotation annotation, Function<Timestamp, WriteTicket> append,
+            Promise<CommitSlot> promise) {}
 
-    /** How a placement ended: a slot, or why the region refused. */
-    public sealed interface Placed {
-        record InLog(CommitSlot slot) implements Placed {}
-
-        record Refused(RegionRefusal why) implements Placed {}
-
-        /** The timestamp that was asked for lies in the past; nothing was written. */
-        record TooEarly(Timestamp present) implements Placed {}
-    }
-
-    /** @param durableSequence every region ticket up to this sequence is durable */
+    /** @param durableSequence every ticket up to this sequence is durable */
     public CommitSequencer(TimestampOracle oracle, Scheduler scheduler, LongSupplier durableSequence) {
         this.oracle = oracle;
         this.scheduler = scheduler;
@@ -85,21 +73,10 @@ public final class CommitSequencer {
      * and means that nothing was written. Follow up with {@link #acknowledge}.
      *
      * @param annotation for the listeners, or null
+     * @return null if {@code append} returned null, because it wrote nothing
      */
-    public Placed place(Annotation annotation, Function<Timestamp, AppendOutcome> append) {
-        return place(new Placement(null, annotation, append, scheduler.promise()));
-    }
-
-    /**
-     * As {@link #place}, with a timestamp that other stores take, too. Follow up with {@link #awaitDurable}, then {@link #settle} or
-     * {@link #abandon}: until then no read version reaches it. May wait before it begins.
-     */
-    public Placed placeAt(Timestamp commitTs, Annotation annotation, Function<Timestamp, AppendOutcome> append) {
-        oracle.awaitReach(commitTs);
-        return place(new Placement(commitTs, annotation, append, scheduler.promise()));
-    }
-
-    private Placed place(Placement mine) {
+    public CommitSlot place(Annotation annotation, Function<Timestamp, WriteTicket> append) {
+        Placement mine = new Placement(annotation, append, scheduler.promise());
         boolean first;
         guard.lock();
         try {
@@ -153,28 +130,20 @@ public final class CommitSequencer {
     private void placeOne(Placement placement) {
         CommitSlot slot = null;
         try {
-            slot = placement.at == null
-                    ? reserve(placement.annotation)
-                    : reserveAt(placement.at, placement.annotation);
-            if (slot == null) {
-                placement.promise.complete(new Placed.TooEarly(oracle.current()));
+            slot = reserve(placement.annotation);
+            WriteTicket ticket = placement.append.apply(slot.commitTs);
+            if (ticket == null) {
+                abandon(slot);
+                placement.promise.complete(null);
                 return;
             }
-            switch (placement.append.apply(slot.commitTs)) {
-                case AppendOutcome.Appended(var ticket) -> {
-                    guard.lock();
-                    try {
-                        slot.ticket = ticket;
-                    } finally {
-                        guard.unlock();
-                    }
-                    placement.promise.complete(new Placed.InLog(slot));
-                }
-                case AppendOutcome.Refused(var why) -> {
-                    abandon(slot);
-                    placement.promise.complete(new Placed.Refused(why));
-                }
+            guard.lock();
+            try {
+                slot.ticket = ticket;
+            } finally {
+                guard.unlock();
             }
+            placement.promise.complete(slot);
         } catch (RuntimeException | Error e) {
             if (slot != null) {
                 abandon(slot);
@@ -202,23 +171,6 @@ public final class CommitSequencer {
                 guard.unlock();
             }
             oracle.awaitWindow(places);
-        }
-    }
-
-    /** Null when it lies in the past. */
-    private CommitSlot reserveAt(Timestamp commitTs, Annotation annotation) {
-        guard.lock();
-        try {
-            Timestamp before = oracle.tryTake(commitTs, CommitSlot.placesOf(annotation));
-            if (before == null) {
-                return null;
-            }
-            // Read versions stay where they are: other stores follow them, and are to take the timestamp, too.
-            CommitSlot slot = new CommitSlot(commitTs, annotation, before, true);
-            add(slot);
-            return slot;
-        } finally {
-            guard.unlock();
         }
     }
 
@@ -261,7 +213,7 @@ public final class CommitSequencer {
     /**
      * Waits until a placed commit is durable and read versions include it.
      *
-     * @throws NokvException UNKNOWN_OUTCOME when the log failed, {@link NeverWritten} when that leaves nothing in doubt
+     * @throws NokvException UNKNOWN_OUTCOME when the log failed
      */
     public void acknowledge(CommitSlot slot) {
         awaitDurable(slot);
@@ -270,12 +222,9 @@ public final class CommitSequencer {
     }
 
     /** Waits until a placed commit is durable; fails as {@link #acknowledge}. */
-    public void awaitDurable(CommitSlot slot) {
+    private void awaitDurable(CommitSlot slot) {
         try {
             slot.ticket.awaitDurable();
-        } catch (NeverWritten e) {
-            lose(slot, e);
-            throw e;
         } catch (RuntimeException e) {
             throw lose(slot, e);
         }
@@ -406,7 +355,7 @@ public final class CommitSequencer {
         while (!underWay.isEmpty()) {
             CommitSlot head = underWay.peek();
             if (!head.settled) {
-                if (head.ticket == null || head.isShared) {
+                if (head.ticket == null) {
                     break;
                 }
                 if (durable < 0) {

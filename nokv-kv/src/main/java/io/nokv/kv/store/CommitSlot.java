@@ -2,7 +2,7 @@ package io.nokv.kv.store;
 
 import io.nokv.base.port.Promise;
 import io.nokv.control.time.Timestamp;
-import io.nokv.raft.log.RegionTicket;
+import io.nokv.lsm.WriteTicket;
 
 /** A commit under way, in the order of timestamps. All but the timestamp is guarded by the sequencer's lock. */
 public final class CommitSlot {
@@ -10,13 +10,10 @@ public final class CommitSlot {
     final Annotation annotation;
 
     /** Where it lies in the log; null until it has a place. */
-    RegionTicket ticket;
+    WriteTicket ticket;
 
     /** The newest timestamp below those that this commit takes. */
     final Timestamp before;
-
-    /** Whether it is decided elsewhere if this commit is one: that it is durable does not settle it. */
-    final boolean isShared;
 
     /** Whether nothing more is known to be needed: durable by its owner's word, or given up. */
     boolean settled;
@@ -29,19 +26,14 @@ public final class CommitSlot {
     Promise<Void> reachedPromise;
 
     CommitSlot(Timestamp commitTs, Annotation annotation) {
-        this(commitTs, annotation, new Timestamp(commitTs.value() - placesOf(annotation)), false);
-    }
-
-    CommitSlot(Timestamp commitTs, Annotation annotation, Timestamp before, boolean isShared) {
         this.commitTs = commitTs;
         this.annotation = annotation;
-        this.before = before;
-        this.isShared = isShared;
+        this.before = new Timestamp(commitTs.value() - placesOf(annotation));
     }
 
     /** Whether it is certain that this one, and what it writes, stands where it is in the order of commits. */
     boolean isPlaced() {
-        return settled || ticket != null && !isShared;
+        return settled || ticket != null;
     }
 
     static int placesOf(Annotation annotation) {

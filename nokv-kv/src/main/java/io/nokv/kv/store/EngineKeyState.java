@@ -1,29 +1,27 @@
 package io.nokv.kv.store;
 
 import io.nokv.control.time.Timestamp;
-import io.nokv.kv.gc.Lifetimes;
 import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.mvcc.VersionReader;
 import io.nokv.kv.percolator.KeyState;
+import java.util.function.Function;
 
 /** The latest state of the keys of one request. Make it when the latches are held: they keep those keys from changing. */
 final class EngineKeyState implements KeyState {
-    private final LockIndex locks;
+    private final Function<byte[], LockRecord> locks;
     private final VersionReader versions;
     private final long nowMillis;
-    private final Lifetimes lifetimes;
 
-    EngineKeyState(VersionReader versions, LockIndex locks, long nowMillis, Lifetimes lifetimes) {
+    EngineKeyState(VersionReader versions, Function<byte[], LockRecord> locks, long nowMillis) {
         this.locks = locks;
         this.versions = versions;
         this.nowMillis = nowMillis;
-        this.lifetimes = lifetimes;
     }
 
     @Override
     public LockRecord lock(byte[] key) {
-        return locks.get(key);
+        return locks.apply(key);
     }
 
     @Override
@@ -44,10 +42,5 @@ final class EngineKeyState implements KeyState {
     @Override
     public long nowMillis() {
         return nowMillis;
-    }
-
-    @Override
-    public boolean isPresent(WriteRecord record) {
-        return lifetimes.isPresent(record, nowMillis);
     }
 }

@@ -13,4 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param mutations at least one, and at most one for each key
  * @param annotation for the change log
  */
-public record WriteSet(Timestamp readTs, List<Mutation> mutations, @Nullable Annotation annotation, Topics topics) {}
+public record WriteSet(Timestamp readTs, List<Mutation> mutations, @Nullable Annotation annotation, Topics topics) {
+    public List<byte[]> keys() {
+        return Mutation.keysOf(mutations);
+    }
+}

@@ -60,32 +60,23 @@ class RecordTest {
     @Test
     void lockRecordsComeBackAsTheyWere() {
         for (byte[] value : new byte[][]{null, {}, {4, 5}}) {
-            LockRecord lock = new LockRecord(Kind.PUT, new byte[]{1}, START, 3_000, COMMIT, 60, 61, new Timestamp(62),
+            LockRecord lock = new LockRecord(Kind.PUT, new byte[]{1}, START, COMMIT, 60, 61, new Timestamp(62),
                     false, value);
             LockRecord back = LockRecord.decode(lock.encode());
             assertArrayEquals(lock.primary(), back.primary());
             assertArrayEquals(lock.value(), back.value());
             assertArrayEquals(lock.encode(), back.encode());
-            assertEquals(COMMIT, back.minCommitTs());
+            assertEquals(COMMIT, back.age());
         }
-        LockRecord isLong = new LockRecord(Kind.PUT, new byte[]{1}, START, 3_000, COMMIT, 0, 0, Timestamp.ZERO, true,
+        LockRecord isLong = new LockRecord(Kind.PUT, new byte[]{1}, START, COMMIT, 0, 0, Timestamp.ZERO, true,
                 null);
         assertTrue(LockRecord.decode(isLong.encode()).isLong());
         assertNull(LockRecord.decode(isLong.encode()).value());
     }
 
     @Test
-    void locksExpireByPhysicalTime() {
-        LockRecord lock = new LockRecord(Kind.PUT, new byte[]{1}, START, 3_000, COMMIT, 0, 0, Timestamp.ZERO, false,
-                null);
-        assertFalse(lock.isExpiredAt(START.millis() + 2_999));
-        assertTrue(lock.isExpiredAt(START.millis() + 3_000));
-        assertFalse(lock.withTtlMillis(9_000).isExpiredAt(START.millis() + 3_000));
-    }
-
-    @Test
     void damageIsNamedAndNeverReadAsData() {
-        byte[] lock = new LockRecord(Kind.PUT, new byte[]{1}, START, 3_000, COMMIT, 0, 0, Timestamp.ZERO, false,
+        byte[] lock = new LockRecord(Kind.PUT, new byte[]{1}, START, COMMIT, 0, 0, Timestamp.ZERO, false,
                 new byte[]{1, 2}).encode();
         for (int length = 0; length < lock.length; length++) {
             byte[] cut = Arrays.copyOf(lock, length);

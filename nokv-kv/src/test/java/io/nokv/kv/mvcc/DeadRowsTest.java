@@ -59,7 +59,7 @@ class DeadRowsTest {
         assertNull(dead.around(stored("a", 5), 10));
         assertNull(dead.around(stored("y", 5), 10));
         assertArrayEquals(prefix("y"), dead.around(stored("c", 5), 10).to());
-        dead.applying(1, 1, write("m"));
+        dead.applying(write("m"));
         assertNull(dead.around(stored("m", 5), 10));
         assertArrayEquals(prefix("m"), dead.around(stored("c", 5), 10).to());
         assertArrayEquals(prefix("y"), dead.around(stored("mm", 5), 10).to());
@@ -74,15 +74,15 @@ class DeadRowsTest {
         WriteBatch since = write("f");
         WriteBatch during = write("i");
         WriteBatch underWay = write("l");
-        dead.applying(1, 1, before);
-        dead.applied(1, 1, before);
+        dead.applying(before);
+        dead.applied(before);
         long position = dead.position();
-        dead.applying(1, 2, since);
-        dead.applied(1, 2, since);
+        dead.applying(since);
+        dead.applied(since);
         DeadRows.Lesson lesson = dead.begin(position);
-        dead.applying(1, 3, during);
-        dead.applied(1, 3, during);
-        dead.applying(1, 4, underWay);
+        dead.applying(during);
+        dead.applied(during);
+        dead.applying(underWay);
         dead.learned(lesson, new DeadRows.Run(prefix("a"), prefix("z"), 10, 100));
         assertNotNull(dead.around(stored("c", 5), 10));
         for (String written : List.of("f", "i", "l")) {
@@ -97,8 +97,8 @@ class DeadRowsTest {
         long position = dead.position();
         for (int i = 0; i < 5_000; i++) {
             WriteBatch batch = write("k" + i);
-            dead.applying(1, i, batch);
-            dead.applied(1, i, batch);
+            dead.applying(batch);
+            dead.applied(batch);
         }
         assertNull(dead.begin(position));
         assertNotNull(dead.begin(dead.position()));
@@ -110,9 +110,6 @@ class DeadRowsTest {
         Random random = new Random(seed);
         World world = new World(seed, KvOptions.defaults().withDeadRunRows(1 + random.nextInt(6)),
                 EngineOptions.defaults(), null);
-        if (random.nextBoolean()) {
-            world.kv.split(World.key("k50"), 2);
-        }
         TreeMap<String, String> now = new TreeMap<>();
         List<Timestamp> versions = new ArrayList<>();
         List<TreeMap<String, String>> states = new ArrayList<>();

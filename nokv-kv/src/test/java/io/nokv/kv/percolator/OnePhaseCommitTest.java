@@ -5,11 +5,9 @@ import static io.nokv.kv.percolator.Table.key;
 import static io.nokv.kv.percolator.Table.ts;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.CounterRecord;
-import io.nokv.base.error.NokvException;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.lsm.Family;
 import java.util.List;
@@ -102,11 +100,5 @@ class OnePhaseCommitTest {
         assertInstanceOf(MutationRefusal.Missing.class, refusal(add("n", 1, 100), 30));
         commit(new Mutation.Insert(key("n"), Table.counter(7), 0), 30, 40);
         assertEquals(7, slot("n"));
-    }
-
-    @Test
-    void mixingItWithAPrewriteIsAnError() {
-        table.prewritePut("a", "1", "a", 10);
-        assertThrows(NokvException.class, () -> table.onePhase(new Mutation.Put(key("a"), key("1"), 0), 10, false));
     }
 }

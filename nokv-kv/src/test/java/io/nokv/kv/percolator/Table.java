@@ -75,29 +75,18 @@ final class Table implements KeyState {
 
     Prewrite.Outcome prewrite(Mutation mutation, String primary, long startTs) {
         return run(Prewrite.evaluate(
-                new Prewrite.Request(key(primary), ts(startTs), ts(startTs), 100, List.of(mutation)), this));
+                new Prewrite.Request(key(primary), ts(startTs), ts(startTs), ts(startTs), List.of(mutation)), this));
     }
 
     Prewrite.Outcome prewritePut(String key, String value, String primary, long startTs) {
         return prewrite(new Mutation.Put(key(key), key(value), 0), primary, startTs);
     }
 
-    Commit.Outcome commit(String key, long startTs, long commitTs) {
-        return run(Commit.evaluate(new Commit.Request(List.of(key(key)), ts(startTs), ts(commitTs)), this));
-    }
-
-    Rollback.Outcome rollback(String key, long startTs) {
-        return run(Rollback.evaluate(new Rollback.Request(List.of(key(key)), ts(startTs)), this));
-    }
-
-    CheckTxnStatus.Outcome status(String primary, long startTs, long callerTs, boolean rollbackIfMissing) {
-        return run(CheckTxnStatus.evaluate(
-                new CheckTxnStatus.Request(key(primary), ts(startTs), ts(callerTs), rollbackIfMissing), this));
-    }
-
-    OnePhaseCommit.Outcome onePhase(Mutation mutation, long startTs, boolean repeated) {
+    OnePhaseCommit.Outcome onePhase(Mutation mutation, long startTs, boolean isPrimary) {
         return OnePhaseCommit.evaluate(
-                new OnePhaseCommit.Request(ts(startTs), ts(startTs), List.of(mutation), repeated), this);
+                new OnePhaseCommit.Request(ts(startTs), ts(startTs), List.of(mutation),
+                        isPrimary ? mutation.key() : null),
+                this);
     }
 
     void mustPut(String key, String value, long startTs, long commitTs) {
@@ -131,12 +120,8 @@ final class Table implements KeyState {
 
     @Override
     public LockRecord lock(byte[] key) {
-        byte[] stored = families.get(Family.LOCK).get(key);
+        byte[] stored = families.get(Family.LOCK).get(VersionedKey.prefix(key));
         return stored == null ? null : LockRecord.decode(stored);
-    }
-
-    LockRecord lock(String key) {
-        return lock(key(key));
     }
 
     @Override

@@ -6,7 +6,7 @@
  * <p>This package is the public API. The subpackages implement it, each using only those before it: {@code state}, {@code replica},
  * {@code apply}, then {@code install} and {@code topology}, and {@code host}.
  *
- * <p>In family LOCAL, beside the keys of {@link io.nokv.raft.log}:
+ * <p>In family LOCAL:
  *
  * <pre>
  * 'R' u64:regionId   u8:format(1) u8:isFrozen bytes:descriptor membership

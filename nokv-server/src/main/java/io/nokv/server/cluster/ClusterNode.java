@@ -1,7 +1,6 @@
 package io.nokv.server.cluster;
 
 import io.grpc.InsecureChannelCredentials;
-import io.grpc.ServerInterceptors;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
@@ -9,12 +8,18 @@ import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.control.rpc.Patience;
+import io.nokv.control.rpc.Rpc;
+import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.fsmeta.grpc.PassedCalls;
-import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.kv.LocalKv;
+import io.nokv.kv.cluster.KvNode;
 import io.nokv.kv.gc.VersionFilter;
+import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.members.MemberKeeper;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.kv.replica.WriteApplier;
@@ -37,7 +42,6 @@ import io.nokv.raft.store.RaftStoreOptions;
 import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.transport.GrpcNetOptions;
 import io.nokv.raft.transport.StoreCredentials;
-import io.nokv.server.access.FirstUser;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
@@ -77,8 +81,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * One of the machines that hold a database together. It answers clients whoever leads: reads from its own rows, and with changes it asks the node
- * that leads. Thread-safe.
+ * One of the machines that hold a database together. It answers clients for all regions, whoever leads them. Thread-safe.
  */
 public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     private static final System.Logger LOG = System.getLogger(ClusterNode.class.getName());
@@ -87,9 +90,6 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     private static final Duration DRAIN = Duration.ofSeconds(1);
     private static final long MEMBERS_NANOS = 200_000_000L;
     private static final int TIMESTAMP_WINDOW_MILLIS = 500;
-
-    /** What one leadership opened. */
-    private record Serving(Database database, MemberKeeper members) {}
 
     private final Closer opened = new Closer();
     private final Nodes nodes;
@@ -108,7 +108,11 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     private ClusterService service;
     private RootEventsService rootEvents;
     private PassedCalls passedCalls;
-    private PassedSqlService passedSql;
+    private GrpcNodeCalls calls;
+    private Rpc rpc;
+    private KvNode kv;
+    private NodeNamespace namespace;
+    private Topology topology;
     private NodeRegions regions;
     private NodeHealth health;
     private volatile ClientServers clients;
@@ -117,7 +121,10 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     private volatile Membership membership;
     private volatile RaftStore store;
     private volatile RegionKeeper regionKeeper;
-    private volatile Serving serving;
+    /** Null unless this node leads the root. */
+    private volatile MemberKeeper serving;
+    /** Calls of this node wait for no leader any more. */
+    private volatile boolean isStopping;
     private volatile boolean closing;
     private volatile boolean removed;
     private ClusterNode(Path directory, NokvConfig config, Clock clock) {
@@ -186,20 +193,26 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
         service = new ClusterService(this, nodes, scheduler);
         rootEvents = new RootEventsService(this, engine, ports);
-        regions = new NodeRegions(engine, filter,
+        calls = new GrpcNodeCalls(
+                id -> membership.addressOf(id) instanceof String address ? nodes.channel(address) : null, scheduler);
+        rpc = new Rpc(calls, scheduler);
+        kv = new KvNode(engine, filter,
                 DatabaseOptions.of(config).transactions().withTimestampWindowMillis(TIMESTAMP_WINDOW_MILLIS),
-                DatabaseOptions.of(config).namespace(), ports, membership::addressOf, nodes, this::serve,
-                new ClusterTopology(service, rootEvents, () -> regions, membership::addresses, nodes));
+                ports, ports.clock(), rpc, new KvHost());
+        namespace = new NodeNamespace(kv, config, membership, nodes, ports);
+        regions = new NodeRegions(kv, namespace, membership::addressOf);
+        topology = new ClusterTopology(service, rootEvents, () -> regions, membership::addresses, nodes);
         health = new NodeHealth(membership, regions, scheduler);
         opened.register(health);
         nodes.belongTo(membership::clusterId, health::isIsolated);
-        WholeDatabase whole = new WholeDatabase(regions, nodes, engine, ports);
+        WholeDatabase whole = new WholeDatabase(namespace.forClients(), regions, topology, engine, ports);
+        opened.register(whole);
+        opened.register(namespace);
         AccessControl access = new AccessControl(whole.namespace(), !Exposure.needsUsers(config));
-
-        passedCalls = PassedCalls.of(LedNamespace.of(regions, access), GrpcServerOptions.defaults().toBuilder()
-                .maxRequestBytes(GrpcServerOptions.MOST_REQUEST_BYTES).build());
+        passedCalls = PassedCalls.of(ForwardedCalls.served(namespace.executor(), access),
+                GrpcServerOptions.defaults().toBuilder()
+                        .maxRequestBytes(GrpcServerOptions.MOST_REQUEST_BYTES).build());
         opened.register(passedCalls);
-        passedSql = new PassedSqlService(() -> whole.sqlHere(access), scheduler, regions.horizon());
         listenForNodes();
         clients = ClientServers.start(whole, config, tls, this::reasonNotReady);
         if (clients.areListening()) {
@@ -243,9 +256,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         raft.listen(membership.id(), GrpcNetOptions.of("nokv").withAddress(own.getHostString(), own.getPort()),
                 tls == null ? StoreCredentials.none() : tls.nodes(), membership,
                 nodes.guard(RaftAdminService.of(() -> store), service.bindService(), rootEvents.bindService(),
-                        ServerInterceptors.intercept(passedCalls.service(), new HeardVersions(nodes.horizon())),
-                        passedSql.bindService(), new LeaderRowsService(regions::ledStore, scheduler).bindService(),
-                        new PassedTxnService(regions, scheduler).bindService()));
+                        passedCalls.service(), calls.service(rpc::handle)));
         opened.register(raft.net());
     }
 
@@ -284,7 +295,12 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         regions.start(opening);
         health.joined(opening, new PeerMonitor(membership, nodes, opening, raft.net(), ports));
         opened.register(this::handOver);
-        opened.register(regions);
+        opened.register(kv);
+        opened.register(namespace);
+        opened.register(() -> isStopping = true);
+        ReplicaSync sync = ReplicaSync.start(regions, opening, engine, nodes, ports);
+        opened.register(sync);
+        namespace.start(Database.copiesOfNode(engine, ports, sync::catchUp), regions::isCutOffFromRoot);
         regionKeeper = RegionKeeper.start(regions, opening, engine, ports,
                 id -> canLead(nodes.ask(membership.addressOf(id))), new RangeChanges(this, nodes, scheduler));
         opened.register(regionKeeper);
@@ -292,7 +308,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         opened.register(LeaderWatch.start(membership.id(),
                 () -> LeaderWatch.leaderOf(opening, opening.status(NodeRegions.FIRST)), scheduler));
         if (clients.areListening()) {
-            replica = ReplicaServer.start(regions, engine, directory.toString(), ports, config, tls, health);
+            replica = ReplicaServer.start(regions, engine, topology, ports, config, tls, health);
             opened.register(replica);
         }
     }
@@ -358,8 +374,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
     /** Waits until this node, the only one, leads. TIMEOUT when that takes long. */
     void awaitLeadership() {
-        Patience patience = new Patience(ports, nodes);
-        while (serving == null) {
+        Patience patience = Patience.ofClient(ports, () -> false);
+        while (serving == null || namespace.executor().ifOpen() == null) {
             if (patience.isOver()) {
                 throw new NokvException(FailureCode.TIMEOUT, "this node does not lead yet");
             }
@@ -379,8 +395,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
     @Override
     public MemberKeeper keeper() {
-        Serving now = serving;
-        return now == null ? null : now.members;
+        return serving;
     }
 
     @Override
@@ -483,7 +498,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
         @Override
         public List<Topology.Region> regions() {
-            return regions.topology().regions();
+            return topology.regions();
         }
 
         @Override
@@ -494,12 +509,11 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
     private List<StatsGroup> statsGroups() {
         List<StatsGroup> groups = new ArrayList<>();
-        Serving now = serving;
-        if (now == null) {
-            groups.add(Database.storeGroup(engine));
-        } else {
-            groups.addAll(now.database.statsGroups());
+        groups.add(Database.storeGroup(engine));
+        if (namespace.executor().ifOpen() instanceof NamespaceExecutor executor) {
+            groups.addAll(Database.statsGroups(executor));
         }
+        groups.add(new StatsGroup("nokv_kv", kv::stats));
         groups.addAll(clients.statsGroups());
         RaftStore regions = store;
         if (regions != null) {
@@ -518,42 +532,52 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
-    /** What the leader does. */
-    private AutoCloseable serve(LocalKv kv) {
-        MemberKeeper keeper = new MemberKeeper(kv, store, NodeRegions.FIRST, ports, MEMBERS_NANOS,
-                config.cluster().replaceAfterMillis() * 1_000_000L);
-        keeper.begin(() -> membership.clusterId().isEmpty()
-                ? HexFormat.of().toHexDigits(ports.entropy().nextLong())
-                : membership.clusterId(), membership::founders);
-        membership.look();
-        Database database = Database.over(new KvTxnRunner(kv, regions.region(NodeRegions.FIRST).rows()),
-                directory.toString(), ports, DatabaseOptions.of(config), regions.whole(kv));
-        try {
-            FirstUser.make(database.part().users(), config.adminPasswordFile());
-            if (Exposure.needsUsers(config) && database.part().users().isEmpty()) {
-                LOG.log(System.Logger.Level.WARNING,
-                        "there is no user, and others than this machine can connect: nobody may do"
-                                + " anything until \"adminPasswordFile\" in nokv.json names a password for the first one");
-            }
-        } catch (RuntimeException | Error e) {
-            keeper.close();
-            regions.region(NodeRegions.FIRST).lead(null);
-            database.close();
-            throw e;
+    /** What the store of this node needs from the server. */
+    private final class KvHost implements KvNode.Host {
+        @Override
+        public long id() {
+            return membership.id();
         }
-        RootRecorder recorder = new RootRecorder(kv, store, regions, ports);
-        keeper.afterWrite(recorder::recordMembers);
-        serving = new Serving(database, keeper);
-        recorder.start();
-        LOG.log(System.Logger.Level.INFO, "node {0} leads", membership.id());
-        return () -> {
-            Serving last = serving;
-            serving = null;
-            recorder.close();
-            last.members.close();
-            regions.region(NodeRegions.FIRST).lead(null);
-            last.database.close();
-        };
+
+        @Override
+        public Collection<Long> members() {
+            return membership.addresses().keySet();
+        }
+
+        @Override
+        public boolean isIsolated() {
+            return nodes.isIsolated() || isStopping;
+        }
+
+        @Override
+        public Timestamp oldestSnapshot() {
+            try {
+                return new Timestamp(namespace.executor().get().oldestSnapshot());
+            } catch (NamespaceException e) {
+                throw new NokvException(FailureCode.OVERLOADED, "the snapshots cannot be read: " + e.getMessage(), e);
+            }
+        }
+
+        @Override
+        public AutoCloseable leadRoot(LedRegion root) {
+            MemberKeeper keeper = new MemberKeeper(root.engine(), store, NodeRegions.FIRST, ports, MEMBERS_NANOS,
+                    config.cluster().replaceAfterMillis() * 1_000_000L);
+            keeper.begin(() -> membership.clusterId().isEmpty()
+                    ? HexFormat.of().toHexDigits(ports.entropy().nextLong())
+                    : membership.clusterId(), membership::founders);
+            membership.look();
+            RootRecorder recorder = new RootRecorder(root.engine(), store, regions, ports);
+            keeper.afterWrite(recorder::recordMembers);
+            serving = keeper;
+            recorder.start();
+            scheduler.execute("first-user", () -> namespace.ensureUser(() -> !root.isClosed()));
+            LOG.log(System.Logger.Level.INFO, "node {0} leads", membership.id());
+            return () -> {
+                serving = null;
+                recorder.close();
+                keeper.close();
+            };
+        }
     }
 
     /** "host:port" for JDBC clients; empty in a dedicated store, as the next two. */
@@ -588,7 +612,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         Node.Builder node = Node.newBuilder().setHostsRegions(true).setKnowsIndexes(true).setChecksRights(true)
                 .setMergesRegions(true)
                 .setMergesWithLearners(true).setDiskFreeBytes(disk.getUsableSpace())
-                .setDiskSizeBytes(disk.getTotalSpace()).setId(membership.id()).setServes(serving != null && !closing)
+                .setDiskSizeBytes(disk.getTotalSpace()).setId(membership.id())
+                .setServes(serving != null && !closing && namespace.executor().ifOpen() != null)
                 .setClusterId(membership.clusterId()).setDirectoryId(membership.identity().directory())
                 .setJdbcAddress(jdbcAddress()).setGrpcAddress(grpcAddress()).setPostgresAddress(postgresAddress())
                 .setHttpAddress(http == null ? "" : httpAddress())

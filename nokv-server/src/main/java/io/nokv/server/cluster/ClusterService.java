@@ -6,20 +6,15 @@ import io.grpc.stub.StreamObserver;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.time.Timestamp;
-import io.nokv.kv.LocalKv;
-import io.nokv.kv.layout.PartRecord;
+import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.members.Member;
 import io.nokv.kv.members.MemberAnswer;
 import io.nokv.kv.members.MemberKeeper;
-import io.nokv.kv.replica.ReplicaKv;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeBlockingStub;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeImplBase;
 import io.nokv.proto.cluster.v1.DrainMemberRequest;
 import io.nokv.proto.cluster.v1.DrainMemberResponse;
 import io.nokv.proto.cluster.v1.GetNodeRequest;
-import io.nokv.proto.cluster.v1.GetPositionRequest;
-import io.nokv.proto.cluster.v1.GetVersionsRequest;
-import io.nokv.proto.cluster.v1.GetVersionsResponse;
 import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.JoinResponse;
 import io.nokv.proto.cluster.v1.ListLocksRequest;
@@ -35,7 +30,6 @@ import io.nokv.proto.cluster.v1.LookAtUsersResponse;
 import io.nokv.proto.cluster.v1.MergeRegionRequest;
 import io.nokv.proto.cluster.v1.MergeRegionResponse;
 import io.nokv.proto.cluster.v1.Node;
-import io.nokv.proto.cluster.v1.Position;
 import io.nokv.proto.cluster.v1.RemoveMemberRequest;
 import io.nokv.proto.cluster.v1.RemoveMemberResponse;
 import io.nokv.proto.cluster.v1.SetSchedulingRequest;
@@ -44,8 +38,8 @@ import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.proto.cluster.v1.SplitMountResponse;
 import io.nokv.proto.cluster.v1.TransferLeaderRequest;
 import io.nokv.proto.cluster.v1.TransferLeaderResponse;
-import io.nokv.raft.region.RegionDescriptor;
-import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -117,33 +111,9 @@ final class ClusterService extends ClusterNodeImplBase {
     }
 
     @Override
-    public void getPosition(GetPositionRequest request, StreamObserver<Position> out) {
-        answer(out, () -> {
-            NodeRegions regions = host.regions();
-            ReplicaKv.Position position = regions == null
-                    ? null
-                    : regions.position(Math.max(NodeRegions.FIRST, request.getRegionId()), request.getAppliedIndex(),
-                            new Timestamp(request.getHorizon()), new Timestamp(request.getWanted()));
-            if (position == null) {
-                throw Status.UNAVAILABLE.withDescription("this node does not lead").asRuntimeException();
-            }
-            return Position.newBuilder().setVersion(position.version().value()).setAppliedIndex(position.index())
-                    .build();
-        });
-    }
-
-    @Override
-    public void getVersions(GetVersionsRequest request, StreamObserver<GetVersionsResponse> out) {
-        answer(out, () -> {
-            NodeRegions regions = host.regions();
-            return regions == null ? GetVersionsResponse.getDefaultInstance() : ClockPeers.answer(regions, request);
-        });
-    }
-
-    @Override
     public void lookAtUsers(LookAtUsersRequest request, StreamObserver<LookAtUsersResponse> out) {
         answer(out, () -> {
-            host.regions().lookAtUsers();
+            host.regions().namespace().lookAtUsers();
             return LookAtUsersResponse.getDefaultInstance();
         });
     }
@@ -160,14 +130,12 @@ final class ClusterService extends ClusterNodeImplBase {
     public void listLocks(ListLocksRequest request, StreamObserver<ListLocksResponse> out) {
         answer(out, () -> {
             ListLocksResponse.Builder all = ListLocksResponse.newBuilder();
-            for (RegionDescriptor region : host.regions().all()) {
-                // Also while a new leader finds out what became of the parts, which is when they last.
-                LocalKv kv = host.regions().leaderships().open(region.id());
-                for (PartRecord part : kv == null ? List.<PartRecord>of() : kv.shared().undecided()) {
-                    all.addLocksBuilder().setRegionId(region.id()).setTransaction(part.txn().number())
-                            .setVersion(part.txn().commitTs().value()).setRegions(part.txn().stores().size())
-                            .setRows(part.keys().size());
-                }
+            for (LedRegion region : host.regions().leaderships().open()) {
+                Map<Timestamp, Integer> rows = new TreeMap<>();
+                region.locks().within(region.keys()).values()
+                        .forEach(lock -> rows.merge(lock.startTs(), 1, Integer::sum));
+                rows.forEach((startTs, count) -> all.addLocksBuilder().setRegionId(region.region().id())
+                        .setTransaction(startTs.value()).setVersion(startTs.value()).setRegions(2).setRows(count));
             }
             return all.build();
         });

@@ -1,5 +1,6 @@
 package io.nokv.server.cluster;
 
+import io.nokv.base.error.NodeIsolated;
 import io.nokv.base.port.Scheduler;
 import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * cut off from the cluster for longer than an election takes; requests then fail at once, so that clients move to another node. Thread-safe.
  */
 final class NodeHealth implements AutoCloseable {
-    static final String ISOLATED = "this node cannot reach the leader or a majority of its cluster";
+    static final String ISOLATED = NodeIsolated.MESSAGE;
 
     private static final System.Logger LOG = System.getLogger(NodeHealth.class.getName());
     private static final long CHECK_NANOS = 100_000_000L;
@@ -91,6 +92,9 @@ final class NodeHealth implements AutoCloseable {
         Joined now = joined;
         if (now == null || !isServed(now, NodeRegions.FIRST)) {
             return "no node leads";
+        }
+        if (regions.namespace().executor().ifOpen() == null) {
+            return "the namespace is not open yet";
         }
         List<RegionDescriptor> all = regions.all();
         for (RegionDescriptor region : all) {

@@ -1,19 +1,12 @@
 package io.nokv.server.cluster;
 
-import io.grpc.CallOptions;
-import io.grpc.Channel;
 import io.grpc.ChannelCredentials;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ClientInterceptors;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import io.nokv.control.time.Horizon;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
@@ -37,7 +30,6 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,13 +48,10 @@ public final class Nodes implements AutoCloseable {
     /** What a node takes from another one: whoever passes something on has looked at the limits for clients. */
     private static final int MAX_MESSAGE_BYTES = GrpcServerOptions.MOST_REQUEST_BYTES;
     private static final Duration CALL = Duration.ofSeconds(30);
-    private static final Duration LOST_WATCH = Duration.ofSeconds(1);
 
     private final ChannelCredentials credentials;
-    private final Horizon horizon = new Horizon();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<String, NamespaceClient> namespaces = new ConcurrentHashMap<>();
-    private final Map<String, NamespaceClient> watches = new ConcurrentHashMap<>();
 
     private volatile Supplier<String> clusterId = () -> "";
     private volatile BooleanSupplier isolated = () -> false;
@@ -98,10 +87,12 @@ public final class Nodes implements AutoCloseable {
         disconnectNamespace(address);
     }
 
-    /** The same for forwarded namespace calls and watches only. */
+    /** The same for forwarded namespace calls only. */
     void disconnectNamespace(String address) {
-        Stream.of(namespaces.remove(address), watches.remove(address)).filter(Objects::nonNull)
-                .forEach(client -> Thread.ofVirtual().name("nokv-disconnect").start(client::close));
+        NamespaceClient client = namespaces.remove(address);
+        if (client != null) {
+            Thread.ofVirtual().name("nokv-disconnect").start(client::close);
+        }
     }
 
     /** As a node of {@code config} would ask, which knows nodes at {@code hosts}. */
@@ -148,28 +139,11 @@ public final class Nodes implements AutoCloseable {
         return namespaces.computeIfAbsent(address, _ -> client(address, CALL));
     }
 
-    /** The same, to be watched: a watch that has lost its leader ends soon, and goes on at the next one. */
-    Namespace watches(String address) {
-        return watches.computeIfAbsent(address, _ -> client(address, LOST_WATCH));
-    }
-
     private NamespaceClient client(String address, Duration deadline) {
         InetSocketAddress to = ClusterSection.parse("address", address);
-        HeardVersions versions = new HeardVersions(horizon);
         return NamespaceClient.connect(NamespaceClientOptions.of(to.getHostString(), to.getPort())
                 .withCredentials(credentials).withMaxAttempts(1).withDeadline(deadline)
-                .withMaxRequestBytes(MAX_MESSAGE_BYTES), new ClientInterceptor() {
-                    @Override
-                    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options,
-                            Channel next) {
-                        return ClientInterceptors.intercept(next, header, versions).newCall(method, options);
-                    }
-                });
-    }
-
-    /** The newest version that this node has heard of. It goes with what is passed on, and comes with the answers. */
-    Horizon horizon() {
-        return horizon;
+                .withMaxRequestBytes(MAX_MESSAGE_BYTES), header);
     }
 
     /** What the node at {@code address} says of itself; null when it does not answer in time. */
@@ -231,7 +205,6 @@ public final class Nodes implements AutoCloseable {
     @Override
     public void close() {
         namespaces.values().forEach(NamespaceClient::close);
-        watches.values().forEach(NamespaceClient::close);
         channels.values().forEach(ManagedChannel::shutdownNow);
     }
 }

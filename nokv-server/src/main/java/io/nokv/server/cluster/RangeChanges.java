@@ -53,17 +53,17 @@ final class RangeChanges {
             List<byte[]> cuts = MountRegions.cuts(region.range(), number);
             if (!cuts.isEmpty()) {
                 requireNewNodes();
-                require(regions.leaderships().cut(region.id(), cuts, MountRegions::concerns),
+                require(regions.leaderships().cut(region.id(), cuts),
                         "the region of mount " + mount, "cut");
             }
-            return regions.regionOf(mount);
+            return regions.regionOf(mount, number).id();
         });
     }
 
     /** Merges a region into the one before it, and returns the id of that. */
     long merge(long id, boolean isPassedOn) {
         return patiently(isPassedOn, regions -> {
-            NodeRegion successor = regions.successor(id);
+            RegionDescriptor successor = regions.successor(id);
             if (successor != null) {
                 return successor.id();
             }

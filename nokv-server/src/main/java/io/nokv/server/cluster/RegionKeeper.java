@@ -3,7 +3,7 @@ package io.nokv.server.cluster;
 import io.grpc.StatusRuntimeException;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
-import io.nokv.kv.LocalKv;
+import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.members.Member;
 import io.nokv.kv.members.MemberList;
 import io.nokv.kv.members.Scheduling;
@@ -152,7 +152,7 @@ final class RegionKeeper implements AutoCloseable {
     }
 
     private Map<String, Long> load(long region, Scheduling scheduling) {
-        LocalKv kv = scheduling.splitAbove() == 0 ? null : regions.ledStore(region);
+        LedRegion kv = scheduling.splitAbove() == 0 ? null : regions.ledStore(region);
         if (kv != null) {
             try {
                 RegionLoad load = loads.computeIfAbsent(region, _ -> new RegionLoad());

@@ -2,8 +2,8 @@ package io.nokv.server.cluster;
 
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.watch.FeedEvents;
-import io.nokv.kv.LocalKv;
-import io.nokv.kv.store.ChangeLog;
+import io.nokv.kv.leader.LedRegion;
+import io.nokv.kv.store.CommittedChanges;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -19,15 +19,15 @@ final class RegionLoad {
     private Timestamp sampled;
 
     /** Looks at the first commits since the last sample. */
-    void sample(LocalKv kv) {
+    void sample(LedRegion kv) {
         Timestamp from = sampled;
-        sampled = kv.readVersion();
-        if (from == null) {
+        sampled = kv.position().resolved();
+        if (from == null || !sampled.isAfter(from)) {
             return;
         }
         Map<String, Long> commits = new TreeMap<>();
         Timestamp to = sampled;
-        try (ChangeLog.Changes changes = kv.changes(from, to)) {
+        try (CommittedChanges changes = kv.changes(from, to)) {
             for (int count = 1; changes.next(); count++) {
                 String mount = FeedEvents.firstMount(changes.annotation());
                 if (mount != null) {

@@ -1,19 +1,14 @@
 package io.nokv.server.cluster;
 
-import io.nokv.base.error.FailureCode;
-import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
-import io.nokv.base.vfs.Vfs;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.console.ConsoleClients;
-import io.nokv.server.database.Database;
 import io.nokv.server.standalone.ClientServers;
 import io.nokv.server.tls.ServerTls;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.api.Topology;
 import java.time.Duration;
 
 /**
@@ -26,25 +21,23 @@ final class ReplicaServer implements AutoCloseable {
 
     private final NodeRegions regions;
     private final Engine engine;
-    private final String shown;
+    private final Topology topology;
     private final Ports ports;
-    private final Vfs files;
     private final NokvConfig config;
     private final ServerTls tls;
     private final NodeHealth health;
-    private Database database;
+    private WholeDatabase database;
     private ClientServers clients;
     private boolean closed;
 
     /** @param tls null for plain text */
-    private ReplicaServer(NodeRegions regions, Engine engine, String shown, Ports ports, NokvConfig config,
+    private ReplicaServer(NodeRegions regions, Engine engine, Topology topology, Ports ports, NokvConfig config,
             ServerTls tls, NodeHealth health) {
         this.regions = regions;
         this.engine = engine;
-        this.shown = shown;
+        this.topology = topology;
         // What sessions leave on the disk is for those that may write.
         this.ports = new Ports(ports.clock(), ports.entropy(), ports.scheduler(), new MemVfs());
-        this.files = ports.vfs();
         this.config = config.withPorts(null, config.jdbc().replicaPort(), config.grpc().replicaPort(), null)
                 .withPostgresPort(config.postgres().replicaPort());
         this.tls = tls;
@@ -52,9 +45,9 @@ final class ReplicaServer implements AutoCloseable {
     }
 
     /** Returns at once. */
-    static ReplicaServer start(NodeRegions regions, Engine engine, String shown, Ports ports, NokvConfig config,
+    static ReplicaServer start(NodeRegions regions, Engine engine, Topology topology, Ports ports, NokvConfig config,
             ServerTls tls, NodeHealth health) {
-        ReplicaServer server = new ReplicaServer(regions, engine, shown, ports, config, tls, health);
+        ReplicaServer server = new ReplicaServer(regions, engine, topology, ports, config, tls, health);
         ports.scheduler().execute("replica-server", server::openAtLast);
         return server;
     }
@@ -67,7 +60,7 @@ final class ReplicaServer implements AutoCloseable {
                 return;
             } catch (RuntimeException e) {
                 // Nobody may lead for a while, which others say; a port that is taken is for people to free.
-                if (!isOverloaded(e) && !isClosed() && !told.equals(e.toString())) {
+                if (!NodeExecutor.isRetryable(e) && !isClosed() && !told.equals(e.toString())) {
                     told = e.toString();
                     LOG.log(System.Logger.Level.WARNING, "cannot serve reads of this replica yet: {0}", told);
                 }
@@ -76,15 +69,8 @@ final class ReplicaServer implements AutoCloseable {
         }
     }
 
-    private static boolean isOverloaded(RuntimeException e) {
-        return e instanceof NokvException below && below.code() == FailureCode.OVERLOADED
-                || e instanceof NamespaceException above && above.reason() == Reason.OVERLOADED;
-    }
-
     private void open() {
-        NodeRegion first = regions.region(NodeRegions.FIRST);
-        Database opened = Database.replica(first.replica(), first.reads(), regions.wholeOfReplicas(), engine, shown,
-                ports, files);
+        WholeDatabase opened = new WholeDatabase(regions.namespace().forReaders(), regions, topology, engine, ports);
         try {
             warmUp(opened);
             keep(opened, health.guard(ClientServers.start(opened, config, tls, health::reasonNotReady)));
@@ -95,7 +81,7 @@ final class ReplicaServer implements AutoCloseable {
     }
 
     /** Loads what planning needs, also for the day when this node leads and its clients wait. */
-    private static void warmUp(Database opened) {
+    private static void warmUp(WholeDatabase opened) {
         try {
             opened.sql().warmUp();
         } catch (SqlFailure e) {
@@ -104,7 +90,7 @@ final class ReplicaServer implements AutoCloseable {
         }
     }
 
-    private synchronized void keep(Database opened, ClientServers listening) {
+    private synchronized void keep(WholeDatabase opened, ClientServers listening) {
         database = opened;
         clients = listening;
         if (closed) {

@@ -1,16 +1,12 @@
 package io.nokv.server.cluster;
 
-import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.replica.ReplicaCut;
 import io.nokv.lsm.Engine;
-import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,20 +21,18 @@ final class ReplicaSync implements AutoCloseable {
     private final RaftStore store;
     private final Engine engine;
     private final Nodes nodes;
-    private final Ports ports;
     /** Set while holding the monitor, which also guards the stored version. */
     private volatile boolean closed;
 
-    private ReplicaSync(NodeRegions regions, RaftStore store, Engine engine, Nodes nodes, Ports ports) {
+    private ReplicaSync(NodeRegions regions, RaftStore store, Engine engine, Nodes nodes) {
         this.regions = regions;
         this.store = store;
         this.engine = engine;
         this.nodes = nodes;
-        this.ports = ports;
     }
 
     static ReplicaSync start(NodeRegions regions, RaftStore store, Engine engine, Nodes nodes, Ports ports) {
-        ReplicaSync sync = new ReplicaSync(regions, store, engine, nodes, ports);
+        ReplicaSync sync = new ReplicaSync(regions, store, engine, nodes);
         ports.scheduler().execute("replica-sync", () -> {
             while (!sync.closed) {
                 sync.tryAdvance(2 * PERIOD_NANOS);
@@ -49,12 +43,12 @@ final class ReplicaSync implements AutoCloseable {
     }
 
     /**
-     * Waits until all replicas of this node have everything that was acknowledged before the call.
+     * Waits until all replicas of this node have everything that was acknowledged before the call, and returns a version up to which they have.
      *
      * @throws NokvException OVERLOADED if a replica stays behind or a region has no leader
      */
-    void catchUp() {
-        advance(BACKUP_NANOS);
+    long catchUp() {
+        return advance(BACKUP_NANOS).value();
     }
 
     private void tryAdvance(long timeoutNanos) {
@@ -75,42 +69,10 @@ final class ReplicaSync implements AutoCloseable {
         }
     }
 
-    private void advance(long timeoutNanos) {
-        Patience.until(ports.clock().monotonicNanos() + timeoutNanos, ports.clock(), () -> {
-            Timestamp version = regions.clock().sync(Patience.leftNanos());
-            Patience patience = new Patience(ports, nodes);
-            while (!awaitComplete(version)) {
-                if (closed || patience.isOver()) {
-                    throw new NokvException(FailureCode.OVERLOADED, "the replicas of this node are behind version "
-                            + version.value() + "; try again, or use another node");
-                }
-                patience.pause();
-            }
-            save(version);
-            return version;
-        });
-    }
-
-    /** Returns false if a replica is behind, or a split or merge has changed the regions meanwhile. */
-    private boolean awaitComplete(Timestamp version) {
-        List<RegionDescriptor> before = replicas();
-        regions.look();
-        try {
-            return RegionMap.isWhole(before) && before.stream().allMatch(region -> regions.region(region.id()).rows()
-                    .awaitComplete(version, Patience.leftNanos())) && before.equals(replicas());
-        } catch (NokvException e) {
-            if (e.code() != FailureCode.OVERLOADED) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
-    private List<RegionDescriptor> replicas() {
-        return store.regions().stream().map(RegionStatus::region).filter(Objects::nonNull)
-                .sorted(Comparator.comparing((RegionDescriptor region) -> region.range().from(),
-                        Arrays::compareUnsigned))
-                .toList();
+    private Timestamp advance(long timeoutNanos) {
+        Timestamp version = regions.kv().store().catchUp(timeoutNanos);
+        save(version);
+        return version;
     }
 
     private synchronized void save(@Nullable Timestamp version) {

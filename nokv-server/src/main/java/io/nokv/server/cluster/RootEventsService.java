@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.control.root.RootEvent;
@@ -11,7 +12,6 @@ import io.nokv.control.root.RootReader;
 import io.nokv.control.root.RootSubscription;
 import io.nokv.kv.members.MemberList;
 import io.nokv.kv.replica.ReplicaCopy;
-import io.nokv.kv.replica.ReplicaKv;
 import io.nokv.lsm.Engine;
 import io.nokv.proto.cluster.v1.Freshness;
 import io.nokv.proto.cluster.v1.RootAction;
@@ -58,10 +58,8 @@ final class RootEventsService extends RootEventsImplBase {
     /** Whether this replica now has every event that was recorded before the call. */
     private boolean catchUp() {
         try {
-            return Patience.until(ports.clock().monotonicNanos() + LEADER_NANOS, ports.clock(), () -> {
-                ReplicaKv rows = host.regions().region(NodeRegions.FIRST).rows();
-                return rows.has(rows.readVersion());
-            });
+            host.regions().kv().store().catchUp(Bytes.EMPTY, LEADER_NANOS);
+            return true;
         } catch (NokvException e) {
             // No node leads.
             return false;

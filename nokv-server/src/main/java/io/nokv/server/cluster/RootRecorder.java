@@ -5,15 +5,15 @@ import io.nokv.base.port.Ports;
 import io.nokv.control.root.Fact;
 import io.nokv.control.root.Fact.Kind;
 import io.nokv.control.root.RootLog;
-import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.runtime.ClusterTxnRunner;
 import io.nokv.fsmeta.runtime.MountFacts;
 import io.nokv.fsmeta.runtime.MountRegions;
 import io.nokv.fsmeta.txn.View;
-import io.nokv.kv.LocalKv;
 import io.nokv.kv.members.Member;
 import io.nokv.kv.members.MemberList;
 import io.nokv.kv.members.Scheduling;
+import io.nokv.kv.replica.ReplicatedEngine;
 import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.RaftStore;
@@ -41,7 +41,7 @@ final class RootRecorder implements AutoCloseable {
     private static final int TIME_SHARE = 50;
     private static final long LONGEST_PAUSE_NANOS = 10_000_000_000L;
 
-    private final LocalKv kv;
+    private final ReplicatedEngine kv;
     private final RaftStore store;
     private final NodeRegions regions;
     private final Ports ports;
@@ -50,17 +50,15 @@ final class RootRecorder implements AutoCloseable {
     /** The sum of the applied indexes when the log last had all that is here. Of the thread for mounts alone, as the next three. */
     private long observedIndexes = -1;
     private long readNanos;
-    private List<Fact> recordedMounts;
-    private List<RegionDescriptor> recordedRegions;
     private volatile boolean closed;
 
     /** @param kv of this leadership of the first region */
-    RootRecorder(LocalKv kv, RaftStore store, NodeRegions regions, Ports ports) {
+    RootRecorder(ReplicatedEngine kv, RaftStore store, NodeRegions regions, Ports ports) {
         this.kv = kv;
         this.store = store;
         this.regions = regions;
         this.ports = ports;
-        this.log = new RootLog(kv.written(), RootLog.RETAINED_EVENTS);
+        this.log = new RootLog(kv, RootLog.RETAINED_EVENTS);
     }
 
     void start() {
@@ -98,11 +96,11 @@ final class RootRecorder implements AutoCloseable {
     synchronized void recordMembers() {
         attempt(() -> {
             List<Fact> facts = new ArrayList<>();
-            for (Member member : MemberList.read(kv.engine()).present()) {
+            for (Member member : MemberList.read(kv.engine).present()) {
                 facts.add(Fact.of(Kind.NODE, member.id(), 0).with("address", member.address())
                         .with("state", member.state()).with("note", member.note()));
             }
-            Scheduling scheduling = Scheduling.read(kv.engine());
+            Scheduling scheduling = Scheduling.read(kv.engine);
             facts.add(Fact.of(Kind.SCHEDULING, "cluster", 0).with("paused", scheduling.paused())
                     .with("split_above", scheduling.splitAbove())
                     .with("cancelled", String.join(",", scheduling.cancelled())));
@@ -112,7 +110,7 @@ final class RootRecorder implements AutoCloseable {
 
     private synchronized void recordLiveness() {
         List<Fact> facts = new ArrayList<>();
-        for (Member member : MemberList.read(kv.engine()).present()) {
+        for (Member member : MemberList.read(kv.engine).present()) {
             long silent = member.id() == store.storeId() ? 0 : store.silentNanos(member.id());
             // A node that this one has not heard since its own start stays as it was recorded.
             if (silent < 0 ? log.get(Kind.OUTAGE, Long.toString(member.id())) != null : silent >= OUTAGE_NANOS) {
@@ -141,36 +139,14 @@ final class RootRecorder implements AutoCloseable {
             return;
         }
         long begun = ports.clock().monotonicNanos();
-        View local = MountFacts.peek(regions.region(NodeRegions.FIRST).rows());
-        List<Fact> hint = MountFacts.of(List.of(local), MountFacts.mounts(local));
-        readNanos = ports.clock().monotonicNanos() - begun;
         List<RegionDescriptor> all = descriptors();
-        if (hint.equals(recordedMounts) && all.equals(recordedRegions)) {
-            observedIndexes = indexes;
-        } else if (RegionMap.isWhole(all)) {
-            recordRegionsAndMounts(all);
-        }
-    }
-
-    private void recordRegionsAndMounts(List<RegionDescriptor> all) {
-        List<View> views = new ArrayList<>();
-        for (RegionDescriptor descriptor : all) {
-            NodeRegion region = regions.region(descriptor.id());
-            Timestamp present = region.rows().readVersion();
-            if (!region.rows().has(present)) {
-                // An earlier leader may have recorded more than this replica has.
-                return;
-            }
-            views.add(region.replica().viewAt(present.value()));
-        }
-        if (all.equals(descriptors())) {
-            SortedMap<String, Long> mounts = MountFacts.mounts(views.getFirst());
-            List<Fact> facts = MountFacts.of(views, mounts);
-            recordedMounts = null;
-            record(MountFacts.KINDS, facts);
+        View view = new ClusterTxnRunner(regions.kv().store(), true).latest();
+        SortedMap<String, Long> mounts = MountFacts.mounts(view);
+        record(MountFacts.KINDS, MountFacts.of(List.of(view), mounts));
+        readNanos = ports.clock().monotonicNanos() - begun;
+        if (RegionMap.isWhole(all)) {
             recordRegions(all, mounts);
-            recordedMounts = facts;
-            recordedRegions = all;
+            observedIndexes = indexes;
         }
     }
 

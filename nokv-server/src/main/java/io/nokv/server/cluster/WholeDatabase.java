@@ -10,28 +10,24 @@ import io.nokv.server.database.HotDirectory;
 import io.nokv.server.database.HotPlaces;
 import io.nokv.server.database.ServedDatabase;
 import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.Topology;
 import io.nokv.sql.engine.NokvSqlEngine;
 import java.util.List;
 
-/**
- * The database for clients of one node, whoever leads it: reads are answered here, and changes by the node that leads. It can be had before there is
- * a leader; calls wait for one then. Thread-safe.
- */
-final class WholeDatabase implements ServedDatabase {
+/** The database for clients of one node. It can be had before there is a leader; calls wait for one then. Thread-safe. */
+final class WholeDatabase implements ServedDatabase, AutoCloseable {
+    private final LocalNamespace namespace;
     private final NodeRegions regions;
-    private final Nodes nodes;
     private final Engine engine;
     private final Ports ports;
-    private final LocalNamespace namespace;
-    /** Opened by the first who needs it. */
-    private NokvSqlEngine sql;
+    private final NokvSqlEngine sql;
 
-    WholeDatabase(NodeRegions regions, Nodes nodes, Engine engine, Ports ports) {
+    WholeDatabase(LocalNamespace namespace, NodeRegions regions, Topology topology, Engine engine, Ports ports) {
+        this.namespace = namespace;
         this.regions = regions;
-        this.nodes = nodes;
         this.engine = engine;
         this.ports = ports;
-        this.namespace = regions.clients();
+        this.sql = Database.openSql(namespace, ports, topology);
     }
 
     @Override
@@ -41,13 +37,14 @@ final class WholeDatabase implements ServedDatabase {
 
     @Override
     public List<HotDirectory> hotDirectories() {
-        return HotPlaces.directories(engine.stats().hot(), regions.mountNames());
+        return HotPlaces.directories(engine.stats().hot(), regions.namespace().executor().get().mountNames());
     }
 
-    /** Of the regions that this node leads. */
+    /** Those of this node. */
     @Override
     public List<TxnRunner.Hold> holds() {
-        return regions.holds();
+        return regions.kv().store().holds().stream()
+                .map(hold -> new TxnRunner.Hold(hold.version().value(), hold.holder())).toList();
     }
 
     @Override
@@ -55,20 +52,17 @@ final class WholeDatabase implements ServedDatabase {
         return ports;
     }
 
-    private synchronized NokvSqlEngine sql() {
-        if (sql == null) {
-            sql = Database.openSql(namespace, ports, regions.topology());
-        }
+    SqlEngine sql() {
         return sql;
-    }
-
-    /** What this node runs itself, also for clients of others. */
-    SqlEngine sqlHere(AccessControl access) {
-        return sql().forClients(access::as, access::isAdministrator);
     }
 
     @Override
     public SqlEngine sqlForClients(AccessControl access) {
-        return new RoutedSqlEngine(() -> sqlHere(access), regions, nodes, ports);
+        return sql.forClients(access::as, access::isAdministrator);
+    }
+
+    @Override
+    public void close() {
+        sql.close();
     }
 }

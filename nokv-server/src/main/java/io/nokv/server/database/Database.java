@@ -9,16 +9,15 @@ import io.nokv.base.system.ThreadScheduler;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.access.AccessControl;
+import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
-import io.nokv.fsmeta.exec.mount.MountNames;
 import io.nokv.fsmeta.fsck.Finding;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.fsck.FsckReport;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
-import io.nokv.fsmeta.runtime.ReplicaTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.lsm.Engine;
@@ -36,25 +35,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Store, transactions, namespace and SQL of one database, open. Thread-safe. */
 public final class Database implements ServedDatabase, AutoCloseable {
     /** A quarter of the heap for what statements sort, group and join. */
     private static final int STATEMENTS_SHARE = 4;
-
-    /**
-     * What a database is a part of, when its mounts are in several regions.
-     *
-     * @param names of the mounts; null when they are in this part
-     * @param all the whole namespace, given the part that is here
-     * @param catchUp returns when the store has everything that was acknowledged in the other regions before
-     * @param topology null when this process has the database alone
-     */
-    public record Whole(MountNames names, Function<NamespaceExecutor, LocalNamespace> all, Runnable catchUp,
-            Topology topology) {
-        static final Whole ITSELF = new Whole(null, part -> part, () -> {}, null);
-    }
 
     private final String shown;
     private final Closer opened = new Closer();
@@ -65,11 +52,8 @@ public final class Database implements ServedDatabase, AutoCloseable {
     /** Null unless the rows are in a PostgreSQL database. */
     private PostgresKv postgres;
     private NamespaceExecutor namespace;
-    private LocalNamespace whole;
     private NokvSqlEngine sql;
-    private Whole of = Whole.ITSELF;
 
-    /** Over a store that others opened. */
     private Database(String shown, Ports ports) {
         this.shown = shown;
         this.ports = ports;
@@ -173,50 +157,6 @@ public final class Database implements ServedDatabase, AutoCloseable {
     }
 
     /**
-     * The database that {@code store} holds. Closing it closes {@code store}.
-     *
-     * @param shown where it is, for people
-     */
-    public static Database over(KvTxnRunner store, String shown, Ports ports, DatabaseOptions options, Whole of) {
-        Database database = new Database(shown, ports);
-        try {
-            database.transactions = store;
-            database.engine = store.kv().engine();
-            database.opened.register(database.transactions);
-            database.serve(options, false, of);
-            database.copyFrom(ports.vfs(), DataDirectory.ENGINE, true);
-            return database;
-        } catch (RuntimeException | Error e) {
-            database.close();
-            throw e;
-        }
-    }
-
-    /**
-     * The same as a replica has it: for reads only. Closing it leaves what it is given open.
-     *
-     * @param rows of the first region
-     * @param part what is in that
-     * @param files where the node has its data directory
-     */
-    public static Database replica(ReplicaTxnRunner rows, NamespaceExecutor part, Whole of, Engine engine, String shown,
-            Ports ports, Vfs files) {
-        Database database = new Database(shown, ports);
-        try {
-            database.transactions = rows;
-            database.engine = engine;
-            database.namespace = part;
-            database.of = of;
-            database.openSql(of.all.apply(part));
-            database.copyFrom(files, DataDirectory.ENGINE, true);
-            return database;
-        } catch (RuntimeException | Error e) {
-            database.close();
-            throw e;
-        }
-    }
-
-    /**
      * The database whose rows are in one of PostgreSQL, made there when it does not exist. LOCKED while another process serves it.
      *
      * @param directory for what sessions leave on the disk
@@ -245,7 +185,15 @@ public final class Database implements ServedDatabase, AutoCloseable {
 
     /** @param shown the root of {@code vfs} for people */
     static Database open(String shown, Vfs vfs, DatabaseOptions options) {
-        Database database = new Database(shown, vfs);
+        return open(new Database(shown, vfs), options);
+    }
+
+    /** The database at the root of the file system of {@code ports}, which stay the caller's. */
+    public static Database open(String shown, Ports ports, DatabaseOptions options) {
+        return open(new Database(shown, ports), options);
+    }
+
+    private static Database open(Database database, DatabaseOptions options) {
         try {
             database.open(options);
             return database;
@@ -263,7 +211,8 @@ public final class Database implements ServedDatabase, AutoCloseable {
         }
         serve(options, fresh);
         if (!(ports.vfs() instanceof MemVfs)) {
-            copyFrom(ports.vfs(), DataDirectory.ENGINE, false);
+            namespace.copyWith(new StoreCopy.Source(engine, ports, ports.vfs(), DataDirectory.ENGINE,
+                    DataDirectory.layout(false), transactions::readVersion)::copy);
         }
     }
 
@@ -284,24 +233,14 @@ public final class Database implements ServedDatabase, AutoCloseable {
         opened.register(transactions);
     }
 
-    private void serve(DatabaseOptions options, boolean fresh) {
-        serve(options, fresh, Whole.ITSELF);
-    }
-
     /** Opens what works on {@link #transactions}. */
-    private void serve(DatabaseOptions options, boolean fresh, Whole of) {
-        namespace = NamespaceExecutor.start(transactions, ports, options.namespace(), of.names);
+    private void serve(DatabaseOptions options, boolean fresh) {
+        namespace = NamespaceExecutor.start(transactions, ports, options.namespace());
         opened.register(namespace);
-        if (fresh || namespace.names().all().isEmpty()) {
+        if (fresh || namespace.mountNames().isEmpty()) {
             namespace.registerMount(options.mount());
         }
-        this.of = of;
-        openSql(of.all.apply(namespace));
-    }
-
-    private void openSql(LocalNamespace all) {
-        whole = all;
-        sql = openSql(all, ports, of.topology);
+        sql = openSql(namespace, ports, null);
         opened.register(sql);
     }
 
@@ -310,14 +249,14 @@ public final class Database implements ServedDatabase, AutoCloseable {
         return NokvSqlEngine.open(namespace, ports, Runtime.getRuntime().maxMemory() / STATEMENTS_SHARE, topology);
     }
 
-    /** @param directory of the store in {@code files} */
-    private void copyFrom(Vfs files, String directory, boolean ofNode) {
-        namespace.copyWith(new StoreCopy.Source(engine, ports, files, directory, DataDirectory.layout(ofNode),
-                () -> {
-                    long present = transactions.readVersion();
-                    of.catchUp.run();
-                    return present;
-                })::copy);
+    /**
+     * Returns what copies the files of a running node.
+     *
+     * @param catchUp waits until the node has everything that was acknowledged, and returns a version up to which it has
+     */
+    public static Supplier<DatabaseCopy> copiesOfNode(Engine engine, Ports ports, LongSupplier catchUp) {
+        return new StoreCopy.Source(engine, ports, ports.vfs(), DataDirectory.ENGINE, DataDirectory.layout(true),
+                catchUp)::copy;
     }
 
     private void copyFrom(Vfs files, StoppedNode node) {
@@ -334,11 +273,6 @@ public final class Database implements ServedDatabase, AutoCloseable {
 
     @Override
     public LocalNamespace namespace() {
-        return whole;
-    }
-
-    /** What of it is in this store. */
-    public NamespaceExecutor part() {
         return namespace;
     }
 
@@ -438,11 +372,16 @@ public final class Database implements ServedDatabase, AutoCloseable {
         if (hasFiles()) {
             groups.add(storeGroup(engine));
         }
-        groups.addAll(List.of(new StatsGroup("nokv_fsmeta_executor", () -> namespace.stats().executor()),
+        groups.addAll(statsGroups(namespace));
+        return groups;
+    }
+
+    /** What a namespace counts. */
+    public static List<StatsGroup> statsGroups(NamespaceExecutor namespace) {
+        return List.of(new StatsGroup("nokv_fsmeta_executor", () -> namespace.stats().executor()),
                 new StatsGroup("nokv_fsmeta_watch", () -> namespace.stats().watch()),
                 new StatsGroup("nokv_fsmeta_quota", () -> namespace.stats().quota()),
-                new StatsGroup("nokv_fsmeta_mount", () -> namespace.stats().mount())));
-        return groups;
+                new StatsGroup("nokv_fsmeta_mount", () -> namespace.stats().mount()));
     }
 
     /** Closes the layers from the top down. Idempotent. */

@@ -1,5 +1,7 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.port.Clock;
+import io.nokv.base.port.TimeLimit;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A session. In a transaction, reads before the first change go to a view of their own at the transaction's version, so
@@ -130,9 +133,27 @@ final class Session implements SqlSession {
                 bound = Arrays.copyOf(bound, bound.length + plan.change().table().keyColumns());
             }
             Run run = new Run(plan, bound, statementId, maxRows, timeoutMillis, once);
-            return plan.change() == null ? query(run) : change(run);
+            return inTime(timeoutMillis, () -> plan.change() == null ? query(run) : change(run));
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             throw SqlErrors.of(e);
+        }
+    }
+
+    /** Makes waits for other nodes end at the statement's time limit. The statement checks the time of its own work itself. */
+    private SqlResult inTime(long timeoutMillis, Supplier<SqlResult> work) {
+        if (timeoutMillis <= 0) {
+            return work.get();
+        }
+        Clock clock = engine.ports().clock();
+        long end = clock.monotonicNanos() + timeoutMillis * 1_000_000L;
+        try {
+            return TimeLimit.within(() -> end - clock.monotonicNanos(), work);
+        } catch (RuntimeException e) {
+            SqlFailure failure = SqlErrors.of(e);
+            throw failure.reason().equals(SqlState.OVERLOADED.name()) && clock.monotonicNanos() - end >= 0
+                    ? SqlState.CANCELLED.failure("the statement took longer than its limit of " + timeoutMillis
+                            + " ms: " + failure.getMessage())
+                    : failure;
         }
     }
 

@@ -1,5 +1,6 @@
 package io.nokv.sql.error;
 
+import io.nokv.base.error.NodeIsolated;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -73,6 +74,10 @@ public final class SqlErrors {
             switch (t) {
                 case SqlFailure known -> {
                     return known;
+                }
+                case RuntimeException e when e instanceof NodeIsolated || e.getCause() instanceof NodeIsolated -> {
+                    // Drivers respond to this state by trying their next host.
+                    return SqlState.CANNOT_CONNECT_NOW.failure(NodeIsolated.MESSAGE + "; connect to another node", t);
                 }
                 case NamespaceException refusal -> {
                     return refusal(refusal.reason(), refusal);

@@ -16,7 +16,6 @@ import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.lsm.EngineStats;
 import io.nokv.lsm.vfs.MemVfs;
@@ -70,10 +69,9 @@ final class TwinServer implements AutoCloseable, ConsoleHost {
     TwinServer() throws IOException {
         Ports ports = new Ports(clock, entropy::nextLong, new TrackingScheduler(), new MemVfs());
         DatabaseOptions options = DatabaseOptions.of(config);
-        database = Database.over(
-                KvTxnRunner.open("engine", options.engine(),
-                        options.transactions().withSafePointIntervalMillis(Duration.ofDays(1).toMillis()), ports),
-                "twin", ports, options, new Database.Whole(null, part -> part, () -> {}, null));
+        database = Database.open("twin", ports, new DatabaseOptions(options.engine(),
+                options.transactions().withSafePointIntervalMillis(Duration.ofDays(1).toMillis()),
+                options.trashMillis(), options.mount()));
         database.namespace().users().create("root", null, true);
         clients = ClientServers.start(database, config, null);
         access = clients.console().access();

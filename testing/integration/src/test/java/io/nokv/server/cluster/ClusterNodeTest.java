@@ -149,12 +149,11 @@ class ClusterNodeTest {
             String insert = "INSERT INTO entries (parent, name, type) VALUES (INODE_OF('/'), '%s', 'FILE')";
             assertEquals(1, s.executeUpdate(insert.formatted("a")));
             c.setAutoCommit(false);
-            assertEquals(1, s.executeUpdate(insert.formatted("lost")));
+            assertEquals(1, s.executeUpdate(insert.formatted("open")));
             cluster.stop(cluster.leader());
             client.apply(new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of("b"), NewInode.file(0644)),
                     null);
-            assertEquals("40001", assertThrows(SQLException.class, c::commit).getSQLState());
-            c.rollback();
+            c.commit();
             try (PreparedStatement batch = c.prepareStatement(insert.replace("'%s'", "?"))) {
                 for (String name : List.of("c", "d", "e")) {
                     batch.setString(1, name);
@@ -163,7 +162,7 @@ class ClusterNodeTest {
                 assertArrayEquals(new int[]{1, 1, 1}, batch.executeBatch());
             }
             c.commit();
-            assertEquals("a b c d e", names(node.jdbcAddress()));
+            assertEquals("a b c d e open", names(node.jdbcAddress()));
             c.setAutoCommit(true);
             cluster.stop(IntStream.rangeClosed(1, 3).filter(id -> cluster.node(id) != null && id != node.id())
                     .findFirst().orElseThrow());

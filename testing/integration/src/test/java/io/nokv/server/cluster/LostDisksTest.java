@@ -27,7 +27,7 @@ import io.nokv.base.vfs.Vfs;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.lsm.vfs.RealVfs;
-import io.nokv.proto.cluster.v1.GetVersionsRequest;
+import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
@@ -143,7 +143,7 @@ class LostDisksTest {
             try (Nodes calls = new Nodes(InsecureChannelCredentials.create())) {
                 calls.belongTo(() -> own, () -> false);
                 assertTrue(assertThrows(StatusRuntimeException.class, () -> calls.at(cluster.address(2), 60_000)
-                        .getVersions(GetVersionsRequest.getDefaultInstance())).getMessage().contains("not to " + own));
+                        .listRegions(ListRegionsRequest.getDefaultInstance())).getMessage().contains("not to " + own));
             }
         }
         assertEquals(own, NodeIdentity.read(new RealVfs(old.resolve("n1"))).cluster());

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
@@ -23,11 +22,6 @@ import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.kv.gc.SafePoints;
-import io.nokv.kv.layout.FenceKey;
-import io.nokv.lsm.Durability;
-import io.nokv.lsm.Family;
-import io.nokv.lsm.WriteBatch;
 import io.nokv.proto.cluster.v1.ListOperatorsRequest;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.MemberRole;
@@ -146,7 +140,7 @@ class RegionsTest {
 
     @Test
     void mountsAreUsedAsBefore() throws Exception {
-        try (NamespaceView before = cluster.follower().regions().clients().view(0)) {
+        try (NamespaceView before = cluster.follower().regions().namespace().forClients().view(0)) {
             whileItChanges("b", () -> {
                 // Whoever asks while a cut is under way hears of the same region.
                 CompletableFuture<Void> again = CompletableFuture.runAsync(() -> split("b"),
@@ -365,11 +359,7 @@ class RegionsTest {
             whileItChanges("b", () -> split("b"));
             snapshot = client.snapshotSubtree("b", Namespace.ROOT_INODE, "").readVersion();
             create("b", "two");
-            // As if the first region had collected past the snapshot, which does not hold it back.
-            cluster.node(cluster.leader()).regions().ledStore(NodeRegions.FIRST).written()
-                    .write(new WriteBatch().put(Family.LOCAL, FenceKey.SAFE_POINT.key(),
-                            SafePoints.NONE.advancedTo(new Timestamp(snapshot + 1)).encode()), Durability.FSYNC);
-            try (NamespaceView before = cluster.follower().regions().clients().view(0)) {
+            try (NamespaceView before = cluster.follower().regions().namespace().forClients().view(0)) {
                 assertNotNull(before.lookup("b", Namespace.ROOT_INODE, FileName.of("one")));
                 for (String mount : List.of("c", "b")) {
                     whileItChanges("b",

@@ -1,20 +1,17 @@
 package io.nokv.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.InsecureChannelCredentials;
-import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.Mutation;
+import io.nokv.base.codec.Bytes;
+import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NewInode;
-import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
-import io.nokv.fsmeta.exec.OpenPart;
-import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.kv.leader.LedRegion;
+import io.nokv.kv.percolator.Prewrite;
 import io.nokv.proto.cluster.v1.Freshness;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.RootEvent;
@@ -138,7 +135,7 @@ class RootEventsTest {
             await("SNAPSHOT CREATED a:16777216@" + snapshot.readVersion() + " \\{label=first}");
             client.retireSnapshot("a", Namespace.ROOT_INODE, snapshot.readVersion());
             await("SNAPSHOT REMOVED a:.*");
-            aPartThatWaitsIsALock(region);
+            aPrewriteIsALock(region);
 
             // The gateway does not vote.
             for (RegionDescriptor further : cluster.node(gateway).regions().all().reversed().subList(0, 2)) {
@@ -152,44 +149,24 @@ class RootEventsTest {
         }
     }
 
-    private void aPartThatWaitsIsALock(String region) throws SQLException {
-        ClusterNode leader = cluster.running().stream().filter(node -> node.regions().isLed("a")).findFirst()
-                .orElseThrow();
-        List<String> locks = new ArrayList<>();
+    private void aPrewriteIsALock(String id) throws SQLException {
+        ClusterNode leader = cluster.running().stream()
+                .filter(node -> node.regions().ledStore(Long.parseLong(id)) != null)
+                .findFirst().orElseThrow();
+        LedRegion region = leader.regions().ledStore(Long.parseLong(id));
+        Timestamp start = leader.regions().kv().store().readVersion();
+        LedRegion root = cluster.node(cluster.leader()).regions().ledStore(NodeRegions.FIRST);
         try (Connection connection = connect("")) {
-            String query = "SELECT region || ' ' || node || ' ' || transaction_id || ' ' || regions"
-                    + " FROM transaction_locks WHERE written_rows > 0";
-            assertEquals(List.of(), column(connection, query));
-            while (locks.isEmpty()) {
-                long version = leader.regions().region(Long.parseLong(region)).replica().readVersion();
-                try (OpenPart part = leader.regions().beginPart("a", version)) {
-                    part.apply(new Mutation.Create("a", Namespace.ROOT_INODE, FileName.of("f"), NewInode.file(0644)));
-                    assertFalse(part.commit(new Aborted(System.currentTimeMillis() + 50 << TxnRunner.LOGICAL_BITS,
-                            List.of(leader.regions().number("default"), leader.regions().number("a")),
-                            () -> locks.addAll(column(connection, query)))));
-                }
-            }
-            assertEquals(List.of(region + " " + leader.id() + " 77 2"), locks);
-            assertEquals(List.of(), column(connection, query));
-        }
-    }
-
-    /** A transaction whose coordinator does something before it gives up. */
-    private record Aborted(long version, List<Long> mounts, Runnable meanwhile) implements SharedCommit {
-        @Override
-        public long number() {
-            return 77;
-        }
-
-        @Override
-        public Decision await() {
-            meanwhile.run();
-            return Decision.ABORT;
-        }
-
-        @Override
-        public void notBefore(long present) {
-            // The test tries again with a later version.
+            String query = "SELECT region || ' ' || node || ' ' || written_rows FROM transaction_locks WHERE transaction_id = "
+                    + start.value();
+            List<String> locks = root.writes().whileRunning(start, () -> {
+                region.writes().prewrite(new Prewrite.Request(new byte[]{1}, start, start, start,
+                        List.of(new io.nokv.kv.percolator.Mutation.Delete(
+                                Bytes.concat(region.keys().from(), new byte[]{-1})))));
+                return column(connection, query);
+            });
+            assertEquals(List.of(id + " " + leader.id() + " 1"), locks);
+            Await.until("the lock to be rolled back", () -> column(connection, query).isEmpty());
         }
     }
 

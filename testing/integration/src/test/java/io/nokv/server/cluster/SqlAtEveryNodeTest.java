@@ -1,21 +1,12 @@
 package io.nokv.server.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.ManagedChannel;
-import io.grpc.InsecureChannelCredentials;
-import io.nokv.control.time.Horizon;
-import io.nokv.fsmeta.api.RequestId;
+import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.proto.cluster.v1.DrainMemberRequest;
-import io.nokv.sql.api.Column;
-import io.nokv.sql.api.PreparedSql;
-import io.nokv.sql.api.SqlEngine.SessionOptions;
-import io.nokv.sql.api.SqlResult;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
@@ -284,57 +275,17 @@ class SqlAtEveryNodeTest {
         assertEquals(count, new HashSet<>(texts).size());
     }
 
-    /** Else the leader keeps old versions for it for ever. */
+    /** Else the cluster keeps old versions for it for ever. */
     @Test
-    void aSessionThatEndsLeavesNothingAtTheLeader() throws Exception {
-        ClusterNode leader = cluster.node(cluster.leader());
-        int before = leader.regions().holds().size();
-        try (Connection c = atFollower(); Statement s = c.createStatement()) {
+    void aSessionThatEndsReleasesItsHold() throws Exception {
+        ClusterNode node = cluster.follower();
+        ClusterKv store = node.regions().kv().store();
+        try (Connection c = connect(node); Statement s = c.createStatement()) {
             c.setAutoCommit(false);
             s.executeUpdate(String.format(INSERT, "left"));
-            assertEquals(before + 1, leader.regions().holds().size());
+            assertFalse(store.holds().isEmpty());
         }
-        Await.until("the transaction to be released", () -> leader.regions().holds().size() <= before);
-    }
-
-    private record Change(String sql) implements PreparedSql {
-        @Override
-        public Kind kind() {
-            return Kind.CHANGE;
-        }
-
-        @Override
-        public List<Column> columns() {
-            return List.of();
-        }
-
-        @Override
-        public List<Column.Type> parameters() {
-            return List.of();
-        }
-    }
-
-    /** A node that hears no answer asks the next leader, which has what the one before has committed. */
-    @Test
-    void aChangeThatIsAskedForAgainHappensOnce() {
-        Change change = new Change(String.format(INSERT, "once") + " RETURNING name, mode");
-        PassedChange id = new PassedChange(new RequestId(1, 2), "default");
-        try (Nodes nodes = new Nodes(InsecureChannelCredentials.create())) {
-            for (int i = 0; i < 2; i++) {
-                try (PassedSqlSession session = PassedSqlSession.open(
-                        nodes.channel(cluster.address(cluster.leader())), new SessionOptions("default", ""),
-                        new Horizon(), () -> true)) {
-                    SqlResult result = session.execute(change.sql(), change, List.of(), 1, 0, 0, true, id);
-                    assertArrayEquals(new Object[]{"once", 0644}, result.next());
-                    assertNull(result.next());
-                    if (i == 1) {
-                        Change delete = new Change("DELETE FROM entries");
-                        assertEquals(1,
-                                session.execute(delete.sql(), delete, List.of(), 2, 0, 0, true, null).updateCount());
-                    }
-                }
-            }
-        }
+        Await.until("the transaction to be released", () -> store.holds().isEmpty());
     }
 
     /** Nobody hears of the node that was lost, or that a file is there already. */
@@ -385,51 +336,23 @@ class SqlAtEveryNodeTest {
     }
 
     @Test
-    void aSavepointCannotReviveAPostgresTransactionThatWasLostWithItsLeader() throws Exception {
-        int leader = cluster.leader();
-        try (Connection there = postgres(cluster.node(leader).postgresAddress());
-                Connection here = postgres(cluster.follower().postgresAddress())) {
-            for (Connection c : List.of(there, here)) {
-                try (Statement s = c.createStatement()) {
-                    s.execute("BEGIN; " + String.format(INSERT, "before") + "; SAVEPOINT a");
-                }
-            }
-            drain(leader, true);
-            Await.until("another leader", () -> cluster.leader() != leader);
-            for (Connection c : List.of(there, here)) {
-                try (Statement s = c.createStatement()) {
-                    String answers = answer(s, String.format(INSERT, "after")) + answer(s, "ROLLBACK TO a")
-                            + answer(s, String.format(INSERT, "after")) + answer(s, "COMMIT");
-                    assertTrue(answers.contains(": 40001"), answers);
-                    assertEquals(0, s.executeUpdate("DELETE FROM entries WHERE name IN ('before', 'after')"));
-                }
-            }
-        } finally {
-            drain(leader, false);
-        }
-    }
-
-    /** What comes next waits for the next leader. */
-    @Test
-    void aTransactionEndsWithItsLeader() throws Exception {
+    void aTransactionOutlivesTheLeader() throws Exception {
         int leader = cluster.leader();
         try (Connection there = connect(cluster.node(leader)); Connection here = atFollower()) {
-            for (Connection c : List.of(there, here)) {
+            List<Connection> both = List.of(there, here);
+            for (Connection c : both) {
                 c.setAutoCommit(false);
                 try (Statement s = c.createStatement()) {
-                    s.executeUpdate(String.format(INSERT, "lost"));
+                    s.executeUpdate(String.format(INSERT, "kept" + both.indexOf(c)));
                 }
             }
             drain(leader, true);
             Await.until("another leader", () -> cluster.leader() != leader);
-            for (Connection c : List.of(there, here)) {
-                assertEquals("40001", assertThrows(SQLException.class, c::commit).getSQLState());
-                c.rollback();
-                c.setAutoCommit(true);
-                try (Statement s = c.createStatement()) {
-                    s.executeUpdate(String.format(INSERT, "kept"));
-                    assertEquals(1, s.executeUpdate("DELETE FROM entries"));
-                }
+            there.commit();
+            here.commit();
+            here.setAutoCommit(true);
+            try (Statement s = here.createStatement()) {
+                assertEquals(2, s.executeUpdate("DELETE FROM entries"));
             }
         } finally {
             drain(leader, false);
@@ -453,23 +376,5 @@ class SqlAtEveryNodeTest {
             }
         }
         assertEquals(said.get(0), said.get(1));
-    }
-
-    /** Each has a call of its own between the two nodes, and reads go on beside them. */
-    @Test
-    void manySessionsChangeThroughOneNode() throws Exception {
-        List<PassedSqlSession> sessions = new ArrayList<>();
-        try (Nodes nodes = new Nodes(InsecureChannelCredentials.create());
-                Connection c = atFollower();
-                Statement s = c.createStatement()) {
-            ManagedChannel leader = nodes.channel(cluster.address(cluster.leader()));
-            for (int i = 0; i < 300; i++) {
-                sessions.add(PassedSqlSession.open(leader,
-                        new SessionOptions("default", ""), new Horizon(), () -> true));
-            }
-            assertEquals("SELECT 1\nINTEGER Integer 1, ", answer(s, "SELECT 1"));
-        } finally {
-            sessions.forEach(PassedSqlSession::close);
-        }
     }
 }

@@ -91,7 +91,8 @@ class StaleReplicasTest {
 
             ClusterNode node = cluster.start(restored, older);
             Await.until("one region or a stopped replica",
-                    () -> (isReady(node) && node.regions().isOne()) || node.describe().getProblem().equals("STOPPED"));
+                    () -> (isReady(node) && node.regions().all().size() == 1)
+                            || node.describe().getProblem().equals("STOPPED"));
             if (node.describe().getProblem().equals("STOPPED")) {
                 assertFalse(isReady(node));
                 assertTrue(status(cluster, leader).contains("No further node may fail"));

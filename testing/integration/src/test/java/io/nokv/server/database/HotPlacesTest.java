@@ -15,7 +15,6 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.RequestId;
-import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.server.http.StatsText;
@@ -34,9 +33,7 @@ class HotPlacesTest {
         DatabaseOptions options = DatabaseOptions.defaults();
         try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
             Ports ports = new Ports(clock, new SystemEntropy(), scheduler, new MemVfs());
-            try (Database database = Database.over(
-                    KvTxnRunner.open("engine", options.engine(), options.transactions(), ports), "hot", ports, options,
-                    Database.Whole.ITSELF)) {
+            try (Database database = Database.open("hot", ports, options)) {
                 // 18 creates a second for 50 s. As in a server, each call has its own thread.
                 for (int i = 0; i < 900; i++) {
                     Mutation create = new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of("f" + i),

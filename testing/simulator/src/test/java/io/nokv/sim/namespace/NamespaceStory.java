@@ -13,13 +13,10 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.fsck.Fsck;
-import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.KvOptions;
-import io.nokv.kv.LocalKv;
 import io.nokv.lsm.EngineOptions;
-import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.sim.check.Linearizability;
 import io.nokv.sim.check.Linearizability.Verdict;
 import io.nokv.sim.check.NamespaceModel;
@@ -29,7 +26,6 @@ import io.nokv.sim.world.SimEntropy;
 import io.nokv.sim.world.SimNode;
 import io.nokv.sim.world.World;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -122,9 +118,6 @@ public final class NamespaceStory {
     /** Opens the database, checks it, lets the clients work, closes it. */
     void live(SimNode node, boolean last) {
         KvTxnRunner runner = KvTxnRunner.open("db", engineOptions, kvOptions, node.ports());
-        if (random.nextInt(8) == 0) {
-            cut(runner.kv());
-        }
         TxnRunner store = between.apply(runner, node);
         LocalNamespace namespace = NamespaceExecutor.open(store, node.ports(), executorOptions);
         namespace.registerMount(Clients.MOUNT);
@@ -149,18 +142,6 @@ public final class NamespaceStory {
         snapshotsHold(namespace);
         namespace.close();
         store.close();
-    }
-
-    /** Gives one of the first directories of the first mount, or the rows of the whole mount, a region of their own. */
-    private void cut(LocalKv kv) {
-        long group = random.nextInt(8);
-        List<RegionDescriptor> regions = kv.regions();
-        long newest = regions.stream().mapToLong(RegionDescriptor::id).max().orElseThrow();
-        for (byte[] key : List.of(Keys.groupPrefix(1, group), Keys.groupPrefix(1, group + 1))) {
-            if (regions.stream().noneMatch(region -> Arrays.equals(region.range().from(), key))) {
-                kv.split(key, ++newest);
-            }
-        }
     }
 
     /** After a death. */

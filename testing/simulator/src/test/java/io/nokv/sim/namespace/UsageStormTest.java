@@ -17,7 +17,6 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.fsck.Fsck;
-import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.KvOptions;
@@ -130,13 +129,9 @@ class UsageStormTest {
     private static void storm(long seed, String replay) {
         World world = new World(seed, replay);
         SimEntropy random = world.entropy("storm");
-        boolean regions = random.nextInt(2) == 0;
         ExecutorOptions options = ExecutorOptions.DEFAULT.withTrashMillis(random.nextInt(3) * 50);
         world.run(() -> new Lives(world, new SimDisk(world, "d")).run(3, 900, 60, (node, _) -> {
             KvTxnRunner runner = KvTxnRunner.open("db", EngineOptions.defaults(), KvOptions.defaults(), node.ports());
-            for (long group = 1; regions && group < 6 && runner.kv().regions().size() == group; group++) {
-                runner.kv().split(Keys.groupPrefix(1, group), group + 1);
-            }
             TxnRunner store = new PreemptingRunner(runner, node);
             LocalNamespace namespace = NamespaceExecutor.open(store, node.ports(), options);
             namespace.registerMount(MOUNT);

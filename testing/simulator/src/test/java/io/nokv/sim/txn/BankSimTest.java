@@ -13,7 +13,6 @@ import io.nokv.sim.disk.SimDisk;
 import io.nokv.sim.world.SimEntropy;
 import io.nokv.sim.world.World;
 import io.nokv.testing.Tier;
-import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -21,11 +20,6 @@ import org.junit.jupiter.api.Test;
 @Tag(Tier.INTEGRATION)
 class BankSimTest {
     private static World storm(long seed, String replay) {
-        return storm(seed, replay, 1);
-    }
-
-    /** With two regions most transfers need both phases of a commit, and a crash leaves locks behind. */
-    private static World storm(long seed, String replay, int regions) {
         World world = new World(seed, replay);
         world.run(() -> {
             SimEntropy random = world.entropy("options");
@@ -43,9 +37,6 @@ class BankSimTest {
                     node.clock().step(random.between(-5_000, 5_000) * 1_000_000);
                 }
                 KvTxnRunner store = KvTxnRunner.open("db", engine, kv, node.ports());
-                if (regions > 1 && store.kv().regions().size() == 1) {
-                    store.kv().split("account3".getBytes(StandardCharsets.UTF_8), 2);
-                }
                 story.live(store, node, 5, 20);
                 store.close();
             }, story::died);
@@ -57,12 +48,6 @@ class BankSimTest {
     @Test
     void theSumIsConstantThroughEveryCrash() {
         Seeds.run(BankSimTest.class, "theSumIsConstantThroughEveryCrash", Tier.size(10, 60), BankSimTest::storm);
-    }
-
-    @Test
-    void theSumIsConstantAcrossTwoRegionsToo() {
-        Seeds.run(BankSimTest.class, "theSumIsConstantAcrossTwoRegionsToo", Tier.size(6, 40),
-                (seed, replay) -> storm(seed, replay, 2));
     }
 
     /** Prints the trace of one storm; what the second virtual machine runs. */

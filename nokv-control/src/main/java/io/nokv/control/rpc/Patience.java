@@ -1,0 +1,77 @@
+package io.nokv.control.rpc;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NodeIsolated;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Backoff;
+import io.nokv.base.port.Ports;
+import io.nokv.base.port.Promise;
+import io.nokv.base.port.Scheduler;
+import io.nokv.base.port.TimeLimit;
+import io.nokv.base.system.WaitFree;
+import java.util.function.BooleanSupplier;
+
+/** How long one operation waits for leaders: until its deadline, or until its node is isolated. Not thread-safe; {@link #copy} gives one to another flow. */
+public final class Patience {
+    /** The deadline of a client's call. It covers several elections. */
+    public static final long CLIENT_NANOS = 10_000_000_000L;
+    private static final Backoff BACKOFF = new Backoff(1_000_000L, 40_000_000L, 0.5, 1);
+
+    private final Ports ports;
+    private final BooleanSupplier givenUp;
+    private final long endNanos;
+    private int pauses;
+
+    /** @param givenUp whether waiting has become pointless */
+    public Patience(Ports ports, BooleanSupplier givenUp, long nanos) {
+        this.ports = ports;
+        this.givenUp = givenUp;
+        this.endNanos = ports.clock().monotonicNanos() + nanos;
+    }
+
+    /** Returns the patience of a client's call, which also ends at the {@link TimeLimit} of the calling flow. */
+    public static Patience ofClient(Ports ports, BooleanSupplier givenUp) {
+        return new Patience(ports, givenUp, Math.min(CLIENT_NANOS, TimeLimit.leftNanos()));
+    }
+
+    public Patience copy() {
+        return new Patience(ports, givenUp, leftNanos());
+    }
+
+    public long leftNanos() {
+        return endNanos - ports.clock().monotonicNanos();
+    }
+
+    public boolean isOver() {
+        return leftNanos() <= 0 || givenUp.getAsBoolean();
+    }
+
+    /** Returns the failure of an operation whose patience is over. */
+    public NokvException failure(String reason) {
+        return givenUp.getAsBoolean() ? new NodeIsolated() : new NokvException(FailureCode.OVERLOADED, reason);
+    }
+
+    /** Pauses before the next attempt, each time for longer. */
+    public void pause() {
+        ports.scheduler().pause(BACKOFF.delayNanos(++pauses, ports.entropy()));
+    }
+
+    /** Waits until {@code promise} is settled, for at most {@code nanos} and not beyond the deadline. Returns whether it is. */
+    public boolean await(Promise<?> promise, long nanos) {
+        return await(ports.scheduler(), promise, Math.min(nanos, leftNanos()));
+    }
+
+    /** Waits until {@code promise} is settled, for at most {@code nanos}. Returns whether it is. */
+    public static boolean await(Scheduler scheduler, Promise<?> promise, long nanos) {
+        if (promise.isDone() || nanos <= 0) {
+            return promise.isDone();
+        }
+        WaitFree.refuse();
+        Promise<Boolean> woken = scheduler.promise();
+        Scheduler.Timer timer = scheduler.after(nanos, "wait-limit", () -> woken.complete(false));
+        promise.whenDone((_, _) -> woken.complete(true));
+        woken.await();
+        timer.cancel();
+        return promise.isDone();
+    }
+}

@@ -1,0 +1,126 @@
+package io.nokv.control.rpc;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.Invariant;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Promise;
+import io.nokv.base.port.Scheduler;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Typed calls of one node, in both directions. A {@link NokvException} of a handler reaches the caller with its code. Thread-safe.
+ *
+ * <pre>
+ * request = u8:call body
+ * answer  = u8:0 body | u8:1 text:code text:message
+ * </pre>
+ */
+public final class Rpc {
+    private static final System.Logger LOG = System.getLogger(Rpc.class.getName());
+
+    private final NodeCalls calls;
+    private final Scheduler scheduler;
+    private final Map<Integer, BiConsumer<ByteReader, ByteWriter>> handlers = new ConcurrentHashMap<>();
+
+    public Rpc(NodeCalls calls, Scheduler scheduler) {
+        this.calls = calls;
+        this.scheduler = scheduler;
+    }
+
+    /** Answers {@code call} with {@code handler}, which may wait. */
+    public <Q, A> void serve(Call<Q, A> call, Function<Q, A> handler) {
+        Invariant.check(handlers.putIfAbsent(call.id(),
+                (in, out) -> call.answer().write(out, handler.apply(call.request().read(in)))) == null,
+                "a call has one handler", call.name());
+    }
+
+    /** Sends a request as {@link NodeCalls#call} does. A caller that gives up fails the promise. */
+    public <Q, A> Promise<A> send(long node, Call<Q, A> call, Q request) {
+        ByteWriter out = new ByteWriter(128).u8(call.id());
+        call.request().write(out, request);
+        Promise<A> answer = scheduler.promise();
+        Promise<byte[]> sent = calls.call(node, out.finish());
+        sent.whenDone((bytes, failure) -> {
+            if (failure != null) {
+                answer.fail(failure);
+                return;
+            }
+            try {
+                answer.complete(decode(call, bytes));
+            } catch (NokvException e) {
+                answer.fail(e);
+            }
+        });
+        answer.whenDone((_, failure) -> {
+            if (failure != null) {
+                sent.fail(failure);
+            }
+        });
+        return answer;
+    }
+
+    /** As {@link #send(long, Call, Object)}; the promise fails with UNKNOWN_OUTCOME after {@code timeoutNanos}. */
+    public <Q, A> Promise<A> send(long node, Call<Q, A> call, Q request, long timeoutNanos) {
+        Promise<A> answer = send(node, call, request);
+        Scheduler.Timer timer = scheduler.after(timeoutNanos, "call-timeout", () -> answer.fail(noAnswer(node)));
+        answer.whenDone((_, _) -> timer.cancel());
+        return answer;
+    }
+
+    /** Returns the failure of a call that {@code node} may have received. */
+    public static NokvException noAnswer(long node) {
+        return new NokvException(FailureCode.UNKNOWN_OUTCOME, "node " + node + " did not answer");
+    }
+
+    private static <A> A decode(Call<?, A> call, byte[] bytes) {
+        ByteReader in = new ByteReader(bytes);
+        if (in.u8() == 0) {
+            return call.answer().read(in);
+        }
+        throw readFailure(in);
+    }
+
+    /** Answers a request of another node. Waits. */
+    public byte[] handle(byte[] request) {
+        try {
+            ByteReader in = new ByteReader(request);
+            int id = in.u8();
+            BiConsumer<ByteReader, ByteWriter> handler = handlers.get(id);
+            if (handler == null) {
+                throw new NokvException(FailureCode.OVERLOADED, "this node does not serve call " + id);
+            }
+            ByteWriter out = new ByteWriter(128).u8(0);
+            handler.accept(in, out);
+            return out.finish();
+        } catch (NokvException e) {
+            return failure(e);
+        } catch (RuntimeException | AssertionError e) {
+            LOG.log(System.Logger.Level.ERROR, "a call of another node failed", e);
+            return failure(new NokvException(FailureCode.INTERNAL, e.toString()));
+        }
+    }
+
+    private static byte[] failure(NokvException e) {
+        ByteWriter out = new ByteWriter().u8(1);
+        writeFailure(out, e);
+        return out.finish();
+    }
+
+    public static void writeFailure(ByteWriter out, NokvException failure) {
+        Codec.TEXT.write(out, failure.code().name());
+        Codec.TEXT.write(out, String.valueOf(failure.getMessage()));
+    }
+
+    public static NokvException readFailure(ByteReader in) {
+        String name = Codec.TEXT.read(in);
+        FailureCode code = Stream.of(FailureCode.values()).filter(known -> known.name().equals(name)).findFirst()
+                .orElse(FailureCode.INTERNAL);
+        return new NokvException(code, Codec.TEXT.read(in));
+    }
+}

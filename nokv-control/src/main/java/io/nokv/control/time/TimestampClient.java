@@ -1,0 +1,254 @@
+package io.nokv.control.time;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Ports;
+import io.nokv.base.port.Promise;
+import io.nokv.base.system.WaitFree;
+import io.nokv.control.route.Router;
+import io.nokv.control.rpc.Patience;
+import io.nokv.control.time.TimestampMessages.Answer;
+import io.nokv.control.time.TimestampMessages.Request;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's access to the {@link TimestampService}. One request is in flight for all who wait, and a caller joins only a request that has not been sent
+ * yet, so its timestamp is above every one that was issued before its call. Thread-safe.
+ */
+public final class TimestampClient {
+    /** Start timestamps that come with each answer, besides one for each reader. */
+    private static final int SPARE = 32;
+    private static final long ATTEMPT_NANOS = 1_000_000_000L;
+    private static final long LOOK_NANOS = 100_000_000L;
+
+    private record Result(Timestamp version, List<Stamp> stamps) {}
+
+    /** @param commits empty for a reader */
+    private record Waiter(List<Stamp.Request> commits, boolean present, Promise<Result> result) {}
+
+    private final Ports ports;
+    private final Supplier<@Nullable TimestampService> local;
+    private final Router.Endpoint<Request, Answer> root;
+    private final ChangeMarks marks = new ChangeMarks(Timestamp.ZERO);
+    private final LongAdder requests = new LongAdder();
+    /** The marks are complete up to here. */
+    private volatile Timestamp latest = Timestamp.ZERO;
+    private volatile long lifetimeMillis;
+
+    /** Guards the fields below; nobody waits in it. */
+    private final ReentrantLock guard = new ReentrantLock();
+    private List<Waiter> waiting = new ArrayList<>();
+    private boolean sending;
+    private long nextSpare = 1;
+    private long lastSpare;
+
+    /** @param local the service while this node leads the root, else null */
+    public TimestampClient(Router router, Ports ports, Supplier<@Nullable TimestampService> local) {
+        this.ports = ports;
+        this.local = local;
+        this.root = router.endpoint(TimestampMessages.CALL, (region, _, request) -> {
+            TimestampService service = local.get();
+            if (service == null) {
+                throw Router.notLeader(region);
+            }
+            return answer(service, request);
+        });
+    }
+
+    private static Answer answer(TimestampService service, Request request) {
+        try {
+            return service.answer(request);
+        } catch (NokvException e) {
+            throw e.code() == FailureCode.CLOSED
+                    ? new NokvException(FailureCode.OVERLOADED, "the root has another leader", e)
+                    : e;
+        }
+    }
+
+    public ChangeMarks marks() {
+        return marks;
+    }
+
+    /** Returns the newest timestamp that this node knows the root to have passed. */
+    public Timestamp latest() {
+        return latest;
+    }
+
+    /** Returns the time by which rows expire, as of the last answer. */
+    public long lifetimeMillis() {
+        return lifetimeMillis;
+    }
+
+    /** Returns how many requests the root has answered for this node. */
+    public long requests() {
+        return requests.sum();
+    }
+
+    /** Returns a version that has every commit that was acknowledged before this call. */
+    public Timestamp now(Patience patience) {
+        return await(List.of(), true, patience).version;
+    }
+
+    /** Learns the newest marks, without making the root write anything. */
+    public void poll(Patience patience) {
+        await(List.of(), false, patience);
+    }
+
+    /** Returns a timestamp above {@code readTs} that no other transaction of the cluster gets. */
+    public Timestamp start(Timestamp readTs, Patience patience) {
+        guard.lock();
+        try {
+            if (nextSpare <= lastSpare && nextSpare > readTs.value()) {
+                return new Timestamp(nextSpare++);
+            }
+        } finally {
+            guard.unlock();
+        }
+        return ((Stamp.Issued) stamp(List.of(new Stamp.Request(1, Topics.NONE)), patience).getFirst()).commitTs();
+    }
+
+    /** Returns the timestamps of {@code commits}, in their order. They need not ascend. */
+    public List<Stamp> stamp(List<Stamp.Request> commits, Patience patience) {
+        return await(commits, true, patience).stamps;
+    }
+
+    private Result await(List<Stamp.Request> commits, boolean present, Patience patience) {
+        Waiter mine = new Waiter(commits, present, ports.scheduler().promise());
+        if (!answerLocally(mine)) {
+            WaitFree.refuse();
+            enqueue(mine);
+            while (!patience.await(mine.result, LOOK_NANOS)) {
+                if (patience.isOver()) {
+                    mine.result.fail(patience.failure("no node of the cluster leads"));
+                }
+            }
+        }
+        return mine.result.await();
+    }
+
+    private boolean answerLocally(Waiter waiter) {
+        TimestampService service = local.get();
+        if (service == null) {
+            return false;
+        }
+        try {
+            deliver(List.of(waiter), answer(service, request(List.of(waiter))));
+        } catch (NokvException e) {
+            if (!Router.isTransient(e)) {
+                throw e;
+            }
+        }
+        return waiter.result.isDone();
+    }
+
+    private void enqueue(Waiter waiter) {
+        boolean isFirst;
+        guard.lock();
+        try {
+            waiting.add(waiter);
+            isFirst = !sending;
+            sending = true;
+        } finally {
+            guard.unlock();
+        }
+        if (isFirst) {
+            ports.scheduler().execute("timestamps", this::sendAll);
+        }
+    }
+
+    private void sendAll() {
+        for (List<Waiter> batch = take(List.of()); !batch.isEmpty(); batch = take(batch)) {
+            Patience patience = new Patience(ports, () -> false, ATTEMPT_NANOS);
+            try {
+                deliver(batch, root.call(Bytes.EMPTY, request(batch), patience));
+                if (!batch.stream().allMatch(waiter -> waiter.result.isDone())) {
+                    patience.pause();
+                }
+            } catch (RuntimeException | Error e) {
+                if (!(e instanceof NokvException failure && Router.isTransient(failure))) {
+                    batch.forEach(waiter -> waiter.result.fail(e));
+                }
+            }
+        }
+    }
+
+    /** Returns those of {@code sent} who still wait, and all who came since. */
+    private List<Waiter> take(List<Waiter> sent) {
+        guard.lock();
+        try {
+            List<Waiter> batch = waiting;
+            waiting = new ArrayList<>();
+            batch.addAll(0, sent);
+            batch.removeIf(waiter -> waiter.result.isDone());
+            sending = !batch.isEmpty();
+            return batch;
+        } finally {
+            guard.unlock();
+        }
+    }
+
+    private Request request(List<Waiter> batch) {
+        boolean present = false;
+        int plain = 0;
+        List<Stamp.Request> announcing = new ArrayList<>(0);
+        for (Waiter waiter : batch) {
+            present |= waiter.present;
+            for (Stamp.Request commit : waiter.commits) {
+                if (commit.topics().announced().isEmpty()) {
+                    plain += commit.places();
+                } else {
+                    announcing.add(commit);
+                }
+            }
+        }
+        return new Request(latest, present, present ? SPARE + batch.size() : 0, plain, announcing);
+    }
+
+    private void deliver(List<Waiter> batch, Answer answer) {
+        requests.increment();
+        marks.learn(answer.floor(), answer.marks());
+        guard.lock();
+        try {
+            latest = Timestamp.max(latest, answer.through());
+            lifetimeMillis = answer.lifetimeMillis();
+            if (answer.spare().last() > lastSpare) {
+                lastSpare = answer.spare().last();
+                nextSpare = lastSpare - answer.spare().count() + 1;
+            }
+        } finally {
+            guard.unlock();
+        }
+        long last = answer.plain().last() - answer.plain().count();
+        Iterator<Stamp> announcing = answer.announcing().iterator();
+        NokvException refusal = answer.refusal();
+        for (Waiter waiter : batch) {
+            if (refusal != null && !waiter.commits.isEmpty()) {
+                if (!Router.isTransient(refusal) && refusal.code() != FailureCode.CLOSED) {
+                    waiter.result.fail(refusal);
+                }
+                continue;
+            }
+            List<Stamp> stamps = new ArrayList<>(waiter.commits.size());
+            for (Stamp.Request commit : waiter.commits) {
+                if (commit.topics().announced().isEmpty()) {
+                    last += commit.places();
+                    OptionalLong outdated = marks.outdated(commit.topics());
+                    stamps.add(outdated.isPresent()
+                            ? new Stamp.Outdated(outdated.getAsLong())
+                            : new Stamp.Issued(new Timestamp(last)));
+                } else {
+                    stamps.add(announcing.next());
+                }
+            }
+            waiter.result.complete(new Result(answer.version(), stamps));
+        }
+    }
+}

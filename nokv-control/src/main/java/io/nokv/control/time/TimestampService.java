@@ -1,0 +1,121 @@
+package io.nokv.control.time;
+
+import io.nokv.base.error.NokvException;
+import io.nokv.control.time.TimestampMessages.Answer;
+import io.nokv.control.time.TimestampMessages.Request;
+import io.nokv.control.time.TimestampMessages.Run;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The only source of versions in a cluster, for one leadership of the root. It marks a topic in the step in which it issues the announcing commit's
+ * timestamp, so whoever gets a later timestamp also gets the mark. Thread-safe.
+ */
+public final class TimestampService {
+    private final TimestampOracle oracle;
+    private final Runnable lease;
+    private final LongSupplier lifetimeMillis;
+    private final Timestamp floor;
+
+    /** Guards the fields below and the order of timestamps; nobody waits in it. */
+    private final ReentrantLock guard = new ReentrantLock();
+    private final ChangeMarks marks;
+    private final TreeMap<Timestamp, List<Long>> announcements = new TreeMap<>();
+    private Timestamp issued;
+
+    /**
+     * @param lease throws if another node may lead the root
+     * @param lifetimeMillis the time by which rows expire
+     */
+    public TimestampService(TimestampOracle oracle, Runnable lease, LongSupplier lifetimeMillis) {
+        this.oracle = oracle;
+        this.lease = lease;
+        this.lifetimeMillis = lifetimeMillis;
+        this.floor = oracle.current();
+        this.issued = floor;
+        this.marks = new ChangeMarks(floor);
+    }
+
+    Answer answer(Request request) {
+        lease.run();
+        if (request.present()) {
+            oracle.catchUp();
+        }
+        int needed = request.plain() + request.announcing().stream().mapToInt(Stamp.Request::places).sum();
+        NokvException refusal = null;
+        while (true) {
+            Answer answer = tryAnswer(request, refusal == null ? needed : 0, refusal);
+            if (answer != null) {
+                return answer;
+            }
+            try {
+                oracle.awaitWindow(request.spare() + needed);
+            } catch (NokvException e) {
+                refusal = e;
+            }
+        }
+    }
+
+    /** Returns null if the oracle's window is too short. */
+    private @Nullable Answer tryAnswer(Request request, int needed, @Nullable NokvException refusal) {
+        long lifetime = lifetimeMillis.getAsLong();
+        guard.lock();
+        try {
+            Timestamp version = request.present() ? oracle.current() : issued;
+            int count = request.spare() + needed;
+            Timestamp last = count == 0 ? null : oracle.tryNext(count);
+            if (last == null && needed > 0) {
+                return null;
+            }
+            issued = last == null ? Timestamp.max(issued, version) : last;
+            long next = issued.value() - needed;
+            Run spare = last == null ? Run.NONE : new Run(next, request.spare());
+            Run plain = needed == 0 ? Run.NONE : new Run(next + request.plain(), request.plain());
+            List<Stamp> stamps = needed == 0 ? List.of() : announce(request.announcing(), plain.last());
+            return new Answer(version, spare, plain, stamps, refusal, issued, floor, marksAfter(request.known()),
+                    lifetime);
+        } finally {
+            guard.unlock();
+        }
+    }
+
+    private List<Stamp> announce(List<Stamp.Request> commits, long after) {
+        List<Stamp> stamps = new ArrayList<>(commits.size());
+        long last = after;
+        for (Stamp.Request commit : commits) {
+            last += commit.places();
+            Timestamp commitTs = new Timestamp(last);
+            List<Timestamp> before = commit.topics().announced().stream().map(marks::last).toList();
+            OptionalLong outdated = marks.admit(commit.topics(), commitTs);
+            if (outdated.isPresent()) {
+                stamps.add(new Stamp.Outdated(outdated.getAsLong()));
+                continue;
+            }
+            for (Timestamp old : before) {
+                announcements.computeIfPresent(old,
+                        (_, topics) -> topics.stream().anyMatch(topic -> marks.last(topic).equals(old))
+                                ? topics
+                                : null);
+            }
+            announcements.put(commitTs, commit.topics().announced());
+            stamps.add(new Stamp.Issued(commitTs));
+        }
+        return stamps;
+    }
+
+    private Map<Long, Timestamp> marksAfter(Timestamp known) {
+        if (announcements.isEmpty() || !announcements.lastKey().isAfter(known)) {
+            return Map.of();
+        }
+        Map<Long, Timestamp> changed = new TreeMap<>();
+        announcements.tailMap(known, false)
+                .forEach((version, topics) -> topics.forEach(topic -> changed.put(topic, version)));
+        return changed;
+    }
+}

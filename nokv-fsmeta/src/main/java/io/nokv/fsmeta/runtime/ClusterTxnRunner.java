@@ -1,0 +1,76 @@
+package io.nokv.fsmeta.runtime;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.control.route.Route;
+import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.View;
+import io.nokv.kv.cluster.ClusterKv;
+import io.nokv.kv.layout.VersionedKey;
+
+/** The store of a cluster, as one of its nodes uses it. Closing it leaves the node's store open. Thread-safe. */
+public final class ClusterTxnRunner extends KvTxnRunner {
+    private final ClusterKv kv;
+    private final boolean readOnly;
+
+    /** @param readOnly whether every change is READ_ONLY, as on the ports for reads */
+    public ClusterTxnRunner(ClusterKv kv, boolean readOnly) {
+        super(kv, null);
+        this.kv = kv;
+        this.readOnly = readOnly;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+        return readOnly;
+    }
+
+    @Override
+    public Txn begin() {
+        return readOnly ? new ReadOnlyTxn(super.begin()) : super.begin();
+    }
+
+    @Override
+    public Txn beginOrdered() {
+        return begin();
+    }
+
+    @Override
+    public Txn begin(long version) {
+        return readOnly ? new ReadOnlyTxn(super.begin(version)) : super.begin(version);
+    }
+
+    @Override
+    public View recent(long maxStalenessMillis) {
+        return new KvView(kv::requireOpen, kv.readerAtReadVersion(kv.recentVersion(maxStalenessMillis * 1_000_000L)));
+    }
+
+    @Override
+    public boolean isDistributed() {
+        return true;
+    }
+
+    @Override
+    public boolean leads(byte[] key) {
+        return !readOnly && kv.leads(key);
+    }
+
+    @Override
+    public byte[] regionStart(byte[] key) {
+        Route route = kv.route(key);
+        return route == null ? Bytes.EMPTY : VersionedKey.beginningOf(route.region().range().from());
+    }
+
+    @Override
+    public long claim(byte[] key, long floor, int count) {
+        return kv.claim(key, floor, count);
+    }
+
+    @Override
+    public void awaitChanges(long after, long timeoutNanos) {
+        kv.awaitChanges(new Timestamp(after), timeoutNanos);
+    }
+
+    @Override
+    public void close() {}
+}

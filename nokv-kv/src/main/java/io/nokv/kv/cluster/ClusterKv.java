@@ -1,0 +1,251 @@
+package io.nokv.kv.cluster;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.TimeLimit;
+import io.nokv.base.system.WaitFree;
+import io.nokv.control.route.Route;
+import io.nokv.control.route.Router;
+import io.nokv.control.rpc.Call;
+import io.nokv.control.rpc.Codec;
+import io.nokv.control.rpc.Patience;
+import io.nokv.control.time.ChangeMarks;
+import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.TimestampClient;
+import io.nokv.kv.TransactionalStore;
+import io.nokv.kv.client.CommitAnswer;
+import io.nokv.kv.client.RowReader;
+import io.nokv.kv.gc.SafePoint;
+import io.nokv.kv.mvcc.KeyCursor;
+import io.nokv.kv.store.CommitListener;
+import io.nokv.kv.store.CommittedChanges;
+import io.nokv.kv.store.WriteSet;
+import io.nokv.raft.region.KeyRange;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The rows of a whole cluster, for the namespace on one node. It keeps only caches. Thread-safe. */
+@SuppressWarnings("ArrayRecordComponent") // These records are never compared.
+public final class ClusterKv implements TransactionalStore {
+    /** A version that is ahead of the root by less is waited for, because a client may have made it from its own clock. */
+    private static final long SKEW_MILLIS = 250;
+    /** Readers who accept a stale version have it renewed at this age, so that their bound is left for a time without a leader. */
+    private static final long REFRESH_NANOS = 200_000_000L;
+    private static final long CATCH_UP_NANOS = 1_000_000_000L;
+
+    private record Claim(byte[] key, long floor, int count) {}
+
+    /** A version that the replicas of this node have, with everything that was acknowledged before a moment of the monotonic clock. */
+    private record Recent(Timestamp version, long asOfNanos) {}
+
+    private static final Call<Claim, Long> CLAIM = new Call<>(25, "claim numbers",
+            new Codec<>((out, claim) -> out.bytes(claim.key).u64(claim.floor).varint(claim.count),
+                    in -> new Claim(in.bytes(), in.u64(), in.varint(Integer.MAX_VALUE))),
+            Codec.LONG);
+
+    private final Regions regions;
+    private final TimestampClient timestamps;
+    private final RegionReads reads;
+    private final Replicas replicas;
+    private final CommitClient commits;
+    private final MergedChangeLog log;
+    private final SafePoint safePoint;
+    private final Router.Endpoint<Claim, Long> claim;
+    private final AtomicBoolean refreshing = new AtomicBoolean();
+    private volatile @Nullable Recent recent;
+    private volatile boolean closed;
+
+    ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, Replicas replicas, CommitClient commits,
+            MergedChangeLog log, SafePoint safePoint) {
+        this.regions = regions;
+        this.timestamps = timestamps;
+        this.reads = reads;
+        this.replicas = replicas;
+        this.commits = commits;
+        this.log = log;
+        this.safePoint = safePoint;
+        this.claim = regions.endpoint(CLAIM, (region, asked) -> region.claim(asked.key, asked.floor, asked.count));
+    }
+
+    @Override
+    public void requireOpen() {
+        if (closed) {
+            throw new NokvException(FailureCode.CLOSED, "the store is closed");
+        }
+    }
+
+    @Override
+    public Timestamp readVersion() {
+        requireOpen();
+        return timestamps.now(regions.clientPatience());
+    }
+
+    /** Returns a version with every commit that was acknowledged more than {@code maxStalenessNanos} ago, if possible without asking another node. */
+    public Timestamp recentVersion(long maxStalenessNanos) {
+        requireOpen();
+        Recent last = recent;
+        long age = last == null ? Long.MAX_VALUE : regions.ports().clock().monotonicNanos() - last.asOfNanos;
+        if (last != null && age <= maxStalenessNanos && !last.version.isBefore(safePoint.get())) {
+            if (age > Math.min(maxStalenessNanos / 2, REFRESH_NANOS) && refreshing.compareAndSet(false, true)) {
+                regions.ports().scheduler().execute("recent-version", this::refresh);
+            }
+            return last.version;
+        }
+        WaitFree.refuse();
+        Timestamp refreshed = refreshing.compareAndSet(false, true) ? refresh() : null;
+        return refreshed == null ? readVersion() : refreshed;
+    }
+
+    private @Nullable Timestamp refresh() {
+        try {
+            return catchUp(regions.patience(Math.min(CATCH_UP_NANOS, TimeLimit.leftNanos())), false);
+        } catch (NokvException _) {
+            // A reader whose bound is over goes to the leaders.
+            return null;
+        } finally {
+            refreshing.set(false);
+        }
+    }
+
+    /**
+     * Waits until this node has a replica of every region, each with everything that was acknowledged before the call. Returns a version up to which they
+     * are complete. OVERLOADED if that takes longer than {@code timeoutNanos}.
+     */
+    public Timestamp catchUp(long timeoutNanos) {
+        return catchUp(regions.patience(timeoutNanos), true);
+    }
+
+    /** Waits until this node's replica of the region of {@code key} has everything that was acknowledged before the call. OVERLOADED otherwise. */
+    public void catchUp(byte[] key, long timeoutNanos) {
+        Patience patience = regions.patience(timeoutNanos);
+        Timestamp version = timestamps.now(patience);
+        regions.router().retry(Regions.place(key), patience, route -> {
+            reads.catchUp(route, version, patience);
+            return route;
+        });
+    }
+
+    private Timestamp catchUp(Patience patience, boolean needsAll) {
+        long asOf = regions.ports().clock().monotonicNanos();
+        Timestamp version = timestamps.now(patience);
+        regions.forAll(patience, (route, own) -> {
+            if (needsAll || replicas.has(route.region())) {
+                reads.catchUp(route, version, own);
+            }
+            return route;
+        });
+        synchronized (this) {
+            Recent before = recent;
+            recent = before != null && before.version.isAfter(version) ? before : new Recent(version, asOf);
+        }
+        return version;
+    }
+
+    @Override
+    public RowReader readerAt(Timestamp version) {
+        requireIssued(version);
+        safePoint.check(version);
+        return readerAtReadVersion(version);
+    }
+
+    /** A commit could still get a timestamp below a version that the root has not passed. */
+    private void requireIssued(Timestamp version) {
+        requireOpen();
+        if (!version.isAfter(timestamps.latest())) {
+            return;
+        }
+        Patience patience = regions.clientPatience();
+        Timestamp now = timestamps.now(patience);
+        Patience skew = regions.patience(2 * SKEW_MILLIS * 1_000_000L);
+        while (version.isAfter(timestamps.latest())) {
+            if (version.millis() - now.millis() > SKEW_MILLIS || skew.isOver()) {
+                throw NokvException
+                        .invalid("version " + version.value() + " is ahead of the cluster's clock at " + now.value());
+            }
+            skew.pause();
+            now = timestamps.now(patience);
+        }
+    }
+
+    @Override
+    public RowReader readerAtReadVersion(Timestamp version) {
+        requireOpen();
+        return new ClusterReader(regions, reads, version);
+    }
+
+    /** Never tells {@code ordered}: a cluster answers only what is durable. */
+    @Override
+    public CommitAnswer commit(WriteSet writes, @Nullable Consumer<Timestamp> ordered) {
+        requireOpen();
+        return commits.commit(writes);
+    }
+
+    @Override
+    public ChangeMarks marks() {
+        return timestamps.marks();
+    }
+
+    @Override
+    public SafePoint.Hold hold(Timestamp version, String holder) {
+        requireOpen();
+        return safePoint.hold(version, holder);
+    }
+
+    @Override
+    public Timestamp safePoint() {
+        return safePoint.get();
+    }
+
+    /** Returns the holds of this node. */
+    @Override
+    public List<SafePoint.Hold> holds() {
+        return safePoint.holds();
+    }
+
+    /** A cluster pushes no commits; see {@link #awaitChanges}. */
+    @Override
+    public void listen(CommitListener listener) {}
+
+    @Override
+    public CommittedChanges changes(Timestamp after, Timestamp last) {
+        requireIssued(last);
+        return log.changes(after, last);
+    }
+
+    /** Waits until {@link #changes} may have a commit above {@code after}. It can return without one. */
+    public void awaitChanges(Timestamp after, long timeoutNanos) {
+        requireOpen();
+        log.awaitChanges(after, timeoutNanos);
+    }
+
+    @Override
+    public KeyCursor changedKeys(byte[] from, byte @Nullable [] to, Timestamp after, Timestamp last) {
+        requireIssued(last);
+        return new ClusterChangedKeys(regions, reads, new KeyRange(from, to), after, last);
+    }
+
+    /** Returns the cached route of a user key, or null. */
+    public @Nullable Route route(byte[] key) {
+        return regions.router().routes().get(Regions.place(key));
+    }
+
+    /** Whether this node leads the region of {@code key}, as far as it knows. */
+    public boolean leads(byte[] key) {
+        Route route = route(key);
+        return route != null && regions.leads(route);
+    }
+
+    /** Returns the first of {@code count} numbers, at least {@code floor}, from a counter in the memory of the leader of {@code key}. */
+    public long claim(byte[] key, long floor, int count) {
+        requireOpen();
+        return claim.call(Regions.place(key), new Claim(key, floor, count), regions.clientPatience());
+    }
+
+    /** Makes later calls CLOSED. The node's regions go on. */
+    @Override
+    public void close() {
+        closed = true;
+    }
+}

@@ -1,0 +1,110 @@
+package io.nokv.kv.cluster;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.control.rpc.Patience;
+import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.TimestampClient;
+import io.nokv.kv.client.CommitAnswer;
+import io.nokv.kv.percolator.CheckTxnStatus;
+import io.nokv.kv.percolator.Mutation;
+import io.nokv.kv.store.WriteSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Commits a write set from any node: chooses its home, and finds out what became of it when the answer is lost. Thread-safe. */
+final class CommitClient {
+    private final Regions regions;
+    private final TimestampClient timestamps;
+    private final HomeCommits homes;
+    private final LockResolver resolver;
+
+    CommitClient(Regions regions, TimestampClient timestamps, HomeCommits homes, LockResolver resolver) {
+        this.regions = regions;
+        this.timestamps = timestamps;
+        this.homes = homes;
+        this.resolver = resolver;
+    }
+
+    /** UNKNOWN_OUTCOME if the home has no leader that could tell in time. Any other failure changed nothing. */
+    CommitAnswer commit(WriteSet unsorted) {
+        WriteSet writes = new WriteSet(unsorted.readTs(),
+                unsorted.mutations().stream().sorted(Comparator.comparing(Mutation::key, Bytes.ORDER)).toList(),
+                unsorted.annotation(), unsorted.topics());
+        Patience patience = regions.clientPatience();
+        Timestamp age = null;
+        while (true) {
+            Regions.Group<Mutation> home = home(writes, patience);
+            Timestamp startTs = timestamps.start(writes.readTs(), patience);
+            age = age == null ? startTs : age;
+            HomeCommits.Attempt attempt = new HomeCommits.Attempt(writes, primary(home.items()), startTs, age);
+            try {
+                CommitAnswer answer = homes.send(home.route(), attempt, patience);
+                if (!(answer instanceof CommitAnswer.Busy) || patience.isOver()) {
+                    return answer;
+                }
+                patience.pause();
+            } catch (NokvException e) {
+                Timestamp commitTs = e.code() == FailureCode.UNKNOWN_OUTCOME ? outcome(attempt, e, patience) : null;
+                if (commitTs != null) {
+                    return new CommitAnswer.Committed(commitTs);
+                }
+                regions.router().recover(Regions.place(attempt.primary()), home.route(), e, patience);
+            }
+        }
+    }
+
+    /**
+     * Chooses the region whose keys are not locked. A commit that writes the root's own rows has its home there, because root events are written with
+     * it. Otherwise it is the region with the most counters, for which many transactions compete.
+     */
+    private Regions.Group<Mutation> home(WriteSet writes, Patience patience) {
+        List<Regions.Group<Mutation>> groups = regions.group(writes.mutations(), Mutation::key, patience);
+        Regions.Group<Mutation> first = groups.getFirst();
+        if (groups.size() == 1
+                || (first.route().region().range().from().length == 0
+                        && first.items().stream().anyMatch(Mutation::writes))) {
+            return first;
+        }
+        return Collections.max(groups, Comparator
+                .comparingLong((Regions.Group<Mutation> group) -> group.items().stream()
+                        .filter(Mutation.Add.class::isInstance).count())
+                .thenComparing(group -> regions.router().isLocal(group.route()))
+                .thenComparingInt(group -> group.items().size()));
+    }
+
+    /** Prefers a key that is written anyway and that few others write, so that the transaction's record is found at once. */
+    private static byte[] primary(List<Mutation> mutations) {
+        return mutations.stream().filter(mutation -> mutation.writes() && !(mutation instanceof Mutation.Add))
+                .findFirst()
+                .orElse(mutations.getFirst()).key();
+    }
+
+    /** Returns the version of an attempt whose answer was lost, or null if it will never commit. */
+    private @Nullable Timestamp outcome(HomeCommits.Attempt attempt, NokvException lost, Patience patience) {
+        NokvException last = lost;
+        try {
+            while (true) {
+                CheckTxnStatus.Outcome status = resolver.status(attempt.primary(), attempt.startTs(), Timestamp.ZERO,
+                        patience);
+                if (status instanceof CheckTxnStatus.Outcome.Committed(Timestamp commitTs)) {
+                    return commitTs;
+                }
+                if (status instanceof CheckTxnStatus.Outcome.RolledBack) {
+                    return null;
+                }
+                if (status instanceof CheckTxnStatus.Outcome.Forgotten || patience.isOver()) {
+                    break;
+                }
+                patience.pause();
+            }
+        } catch (NokvException e) {
+            last = e;
+        }
+        throw new NokvException(FailureCode.UNKNOWN_OUTCOME,
+                "the change may or may not have happened: " + last.getMessage(), last);
+    }
+}

@@ -1,0 +1,186 @@
+package io.nokv.kv.cluster;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Promise;
+import io.nokv.control.route.Route;
+import io.nokv.control.route.Router;
+import io.nokv.control.rpc.Call;
+import io.nokv.control.rpc.Codec;
+import io.nokv.control.rpc.Patience;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.KvOptions;
+import io.nokv.kv.client.CommitAnswer;
+import io.nokv.kv.layout.LockRecord;
+import io.nokv.kv.leader.Decision;
+import io.nokv.kv.leader.LedRegion;
+import io.nokv.kv.percolator.Mutation;
+import io.nokv.kv.percolator.MutationRefusal;
+import io.nokv.kv.percolator.Prewrite;
+import io.nokv.kv.store.WriteSet;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Coordinates the commits whose home this node leads, and takes the prewrites of others. Thread-safe. */
+@SuppressWarnings("ArrayRecordComponent") // These records are never compared.
+final class HomeCommits {
+    /** How long the answer to a failed attempt waits for its locks to be taken back, so that the next attempt does not meet them. */
+    private static final long ROLLBACK_NANOS = 200_000_000L;
+
+    /**
+     * One attempt of a commit.
+     *
+     * @param writes with the mutations in key order
+     * @param age the start of the first attempt
+     */
+    record Attempt(WriteSet writes, byte[] primary, Timestamp startTs, Timestamp age) {}
+
+    private static final Call<Attempt, CommitAnswer> COMMIT = new Call<>(18, "commit", new Codec<>((out, attempt) -> {
+        Wire.WRITE_SET.write(out, attempt.writes);
+        out.bytes(attempt.primary).u64(attempt.startTs.value()).u64(attempt.age.value());
+    }, in -> new Attempt(Wire.WRITE_SET.read(in), in.bytes(), Wire.TIMESTAMP.read(in), Wire.TIMESTAMP.read(in))),
+            Wire.COMMIT_ANSWER);
+    /** The answer is empty if the keys are locked. */
+    private static final Call<Prewrite.Request, List<CommitAnswer>> PREWRITE = new Call<>(19, "prewrite",
+            new Codec<>(
+                    (out, request) -> Wire.MUTATIONS.write(out.bytes(request.primary()).u64(request.startTs().value())
+                            .u64(request.age().value()).u64(request.readTs().value()), request.mutations()),
+                    in -> new Prewrite.Request(in.bytes(), Wire.TIMESTAMP.read(in), Wire.TIMESTAMP.read(in),
+                            Wire.TIMESTAMP.read(in), Wire.MUTATIONS.read(in))),
+            Wire.COMMIT_ANSWER.list());
+
+    private final Regions regions;
+    private final LockResolver resolver;
+    private final KvCounters counters;
+    private final long deadlineNanos;
+    private final Router.Endpoint<Attempt, CommitAnswer> commit;
+    private final Router.Endpoint<Prewrite.Request, List<CommitAnswer>> prewrite;
+
+    HomeCommits(Regions regions, LockResolver resolver, KvCounters counters, KvOptions options) {
+        this.regions = regions;
+        this.resolver = resolver;
+        this.counters = counters;
+        this.deadlineNanos = options.lockTtlMillis() * 1_000_000L;
+        this.commit = regions.endpoint(COMMIT,
+                (home, attempt) -> home.writes().whileRunning(attempt.startTs, () -> coordinate(home, attempt)));
+        this.prewrite = regions.endpoint(PREWRITE, this::lock);
+    }
+
+    /**
+     * Sends an attempt to its home, once. After {@link CommitAnswer.Busy} or OVERLOADED it will never commit; after UNKNOWN_OUTCOME the primary key
+     * tells.
+     */
+    CommitAnswer send(Route home, Attempt attempt, Patience patience) {
+        return commit.once(home, attempt, patience);
+    }
+
+    private CommitAnswer coordinate(LedRegion home, Attempt attempt) {
+        WriteSet writes = attempt.writes;
+        Patience patience = regions.patience(deadlineNanos);
+        if (writes.mutations().stream().allMatch(mutation -> home.keys().contains(mutation.key()))) {
+            return decide(home, attempt, writes, Timestamp.ZERO, patience);
+        }
+        List<Mutation> here = writes.mutations().stream().filter(mutation -> home.keys().contains(mutation.key()))
+                .toList();
+        List<Mutation> elsewhere = writes.mutations().stream().filter(mutation -> !home.keys().contains(mutation.key()))
+                .toList();
+        List<byte[]> locked = Mutation.keysOf(elsewhere);
+        CommitAnswer answer;
+        try {
+            answer = prewriteAll(attempt, elsewhere, patience).orElseGet(() -> decide(home, attempt,
+                    new WriteSet(writes.readTs(), here, writes.annotation(), writes.topics()), attempt.age, patience));
+        } catch (NokvException e) {
+            if (e.code() != FailureCode.UNKNOWN_OUTCOME) {
+                rollBack(locked, attempt);
+            }
+            throw e;
+        }
+        if (answer instanceof CommitAnswer.Committed(Timestamp commitTs)) {
+            counters.twoPhaseCommits.increment();
+            resolveLater(locked, attempt, commitTs);
+        } else {
+            rollBack(locked, attempt);
+        }
+        return answer;
+    }
+
+    /** Returns why the keys could not all be locked. */
+    private Optional<CommitAnswer> prewriteAll(Attempt attempt, List<Mutation> mutations, Patience patience) {
+        try {
+            return regions
+                    .forEach(mutations, Mutation::key, patience, failure -> failure.code() == FailureCode.OVERLOADED,
+                            (group, own) -> prewrite.once(group.route(),
+                                    new Prewrite.Request(attempt.primary, attempt.startTs,
+                                            attempt.age, attempt.writes.readTs(), group.items()),
+                                    own))
+                    .stream().flatMap(List::stream).findFirst();
+        } catch (NokvException e) {
+            // Whatever became of the prewrite, the transaction's outcome is certain.
+            throw e.code() == FailureCode.UNKNOWN_OUTCOME
+                    ? new NokvException(FailureCode.OVERLOADED, String.valueOf(e.getMessage()), e)
+                    : e;
+        }
+    }
+
+    private List<CommitAnswer> lock(LedRegion region, Prewrite.Request request) {
+        Patience patience = regions.patience(deadlineNanos);
+        while (true) {
+            switch (region.writes().prewrite(request)) {
+                case Prewrite.Outcome.Prewritten _ -> {
+                    counters.prewrites.increment();
+                    return List.of();
+                }
+                case Prewrite.Outcome.Refused(MutationRefusal why) -> {
+                    return List.of(new CommitAnswer.Refused(why));
+                }
+                case Prewrite.Outcome.Locked(byte[] key, LockRecord lock) -> {
+                    if (!resolver.await(region, key, lock, request.age(), patience)) {
+                        return List.of(new CommitAnswer.Busy(key));
+                    }
+                }
+            }
+        }
+    }
+
+    /** @param age of the transaction if it holds locks, else {@link Timestamp#ZERO} */
+    private CommitAnswer decide(LedRegion home, Attempt attempt, WriteSet writes, Timestamp age, Patience patience) {
+        while (true) {
+            switch (home.writes().commit(writes, attempt.primary, attempt.startTs)) {
+                case Decision.Ended(CommitAnswer answer) -> {
+                    if (answer instanceof CommitAnswer.Committed) {
+                        counters.commits.increment();
+                    }
+                    return answer;
+                }
+                case Decision.RolledBack _ -> {
+                    return new CommitAnswer.Busy(attempt.primary);
+                }
+                case Decision.Locked(byte[] key, LockRecord lock) -> {
+                    if (!resolver.await(home, key, lock, age, patience)) {
+                        return new CommitAnswer.Busy(key);
+                    }
+                }
+            }
+        }
+    }
+
+    private void rollBack(List<byte[]> keys, Attempt attempt) {
+        counters.rollbacks.increment();
+        Patience.await(regions.ports().scheduler(), resolveLater(keys, attempt, null), ROLLBACK_NANOS);
+    }
+
+    private Promise<Void> resolveLater(List<byte[]> keys, Attempt attempt, @Nullable Timestamp commitTs) {
+        Promise<Void> over = regions.ports().scheduler().promise();
+        regions.ports().scheduler().execute("resolve-locks", () -> {
+            try {
+                resolver.resolve(keys, attempt.startTs, commitTs, regions.patience(deadlineNanos));
+            } catch (NokvException _) {
+                // The leaders of these regions ask about the locks themselves.
+            } finally {
+                over.complete(null);
+            }
+        });
+        return over;
+    }
+}

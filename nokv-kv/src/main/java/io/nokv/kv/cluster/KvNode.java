@@ -1,0 +1,278 @@
+package io.nokv.kv.cluster;
+
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Clock;
+import io.nokv.base.port.Ports;
+import io.nokv.control.route.Route;
+import io.nokv.control.route.RouteCache;
+import io.nokv.control.route.Router;
+import io.nokv.control.rpc.Parallel;
+import io.nokv.control.rpc.Rpc;
+import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.TimestampClient;
+import io.nokv.control.time.TimestampOracle;
+import io.nokv.control.time.TimestampService;
+import io.nokv.kv.KvOptions;
+import io.nokv.kv.LocalKv;
+import io.nokv.kv.gc.Lifetimes;
+import io.nokv.kv.gc.TimestampFence;
+import io.nokv.kv.gc.VersionFilter;
+import io.nokv.kv.layout.LockRecord;
+import io.nokv.kv.leader.Leaderships;
+import io.nokv.kv.leader.LedRegion;
+import io.nokv.kv.leader.RegionContext;
+import io.nokv.kv.store.LatchTable;
+import io.nokv.lsm.Engine;
+import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.raft.store.ApplyObserver;
+import io.nokv.raft.store.RaftStore;
+import io.nokv.raft.store.RegionStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node of a cluster below the namespace: it leads regions, serves the calls of other nodes, and gives its own namespace a {@link ClusterKv}. It uses
+ * only ports, so the simulator runs it as it is. Thread-safe.
+ */
+public final class KvNode implements ApplyObserver, AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(KvNode.class.getName());
+    /** How often an idle node learns of changed topics. */
+    private static final long POLL_NANOS = 200_000_000L;
+    private static final long REPORT_NANOS = 1_000_000_000L;
+    /** A leader asks about a lock that it finds in two sweeps in a row. */
+    private static final long SWEEP_NANOS = 500_000_000L;
+
+    /** What a node needs from the layers above. */
+    public interface Host {
+        /** Returns the id of this node. */
+        long id();
+
+        /** Returns the ids of all nodes. Does not wait. */
+        Collection<Long> members();
+
+        /** Whether this node is cut off from its cluster, so that calls should fail instead of waiting. Does not wait. */
+        boolean isIsolated();
+
+        /** Returns the oldest version that a snapshot needs, read at a fresh version; {@link Timestamp#MAX} if there is none. */
+        Timestamp oldestSnapshot();
+
+        /** Starts what the root's leader does, and returns what ends it. Timestamps are issued only afterwards, so it runs no transaction itself. */
+        AutoCloseable leadRoot(LedRegion root);
+    }
+
+    private final KvOptions options;
+    private final Ports ports;
+    private final Clock rootClock;
+    private final Host host;
+    private final KvCounters counters = new KvCounters();
+    private final RouteCache routes;
+    private final Regions regions;
+    private final TimestampClient timestamps;
+    private final Replicas replicas;
+    private final LockResolver resolver;
+    private final GarbageCollection garbage;
+    private final Upgrade upgrade;
+    private final Leaderships leaderships;
+    private final ClusterKv kv;
+    /** The transactions whose locks the last sweep found. */
+    private Set<Timestamp> lockers = Set.of();
+    private volatile @Nullable RaftStore store;
+    private volatile @Nullable TimestampService service;
+    private volatile boolean closed;
+
+    /**
+     * @param engine has the options of {@link LocalKv#optionsOf} with {@code filter}
+     * @param rootClock the clock that timestamps follow while this node leads the root
+     */
+    public KvNode(Engine engine, VersionFilter filter, KvOptions options, Ports ports, Clock rootClock, Rpc rpc,
+            Host host) {
+        this.options = options;
+        this.ports = ports;
+        this.rootClock = rootClock;
+        this.host = host;
+        this.routes = new RouteCache(rpc, ports.clock(), host::id, host::members);
+        routes.add(this::ownRoutes);
+        Router router = new Router(rpc, routes, host::id);
+        this.regions = new Regions(router, ports, () -> closed || host.isIsolated(), this::led);
+        this.timestamps = new TimestampClient(router, ports, () -> service);
+        this.replicas = new Replicas(engine, () -> store, timestamps::lifetimeMillis, ports.scheduler());
+        this.resolver = new LockResolver(regions, counters);
+        this.garbage = new GarbageCollection(regions, timestamps, options, host);
+        this.upgrade = new Upgrade(regions);
+        MergedChangeLog log = new MergedChangeLog(regions, rpc);
+        this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, counters), replicas,
+                new CommitClient(regions, timestamps, new HomeCommits(regions, resolver, counters, options), resolver),
+                log,
+                garbage.holds());
+        this.leaderships = new Leaderships(new RegionContext(engine, filter, options, ports, timestamps,
+                new LatchTable(ports.scheduler(), options.latchStripes()), log::logged), this::lead);
+    }
+
+    /** Begins to work. {@code opened} has had this for its observer; it is null on a node without replicas. */
+    public void start(@Nullable RaftStore opened) {
+        if (opened != null) {
+            store = opened;
+            opened.regions().stream().filter(status -> status.region() != null)
+                    .forEach(status -> routes.learn(Route.of(status, opened.storeId())));
+            leaderships.start(opened);
+        }
+        long collectNanos = options.safePointIntervalMillis() * 1_000_000L;
+        repeat("topics", 0, POLL_NANOS, () -> timestamps.poll(regions.patience(REPORT_NANOS)));
+        repeat("holds", 0, Math.min(REPORT_NANOS, collectNanos), () -> garbage.report(regions.patience(REPORT_NANOS)));
+        repeat("lock-sweep", SWEEP_NANOS, SWEEP_NANOS, this::sweepLocks);
+        repeat("safe-point", collectNanos, collectNanos, garbage::advance);
+        repeat("garbage", collectNanos, collectNanos,
+                () -> leaderships.open().forEach(region -> attempt("garbage", () -> garbage.collect(region))));
+    }
+
+    private void repeat(String name, long delayNanos, long periodNanos, Runnable work) {
+        ports.scheduler().after(delayNanos, name, () -> {
+            if (!closed) {
+                attempt(name, work);
+                if (!closed) {
+                    repeat(name, periodNanos, periodNanos, work);
+                }
+            }
+        });
+    }
+
+    private static void attempt(String name, Runnable work) {
+        try {
+            work.run();
+        } catch (NokvException e) {
+            LOG.log(System.Logger.Level.DEBUG, "the task " + name + " is put off until its next round", e);
+        }
+    }
+
+    /** Resolves the locks that nobody meets. They would hold back the safe point and the reads of replicas. */
+    private void sweepLocks() {
+        Set<Timestamp> found = new HashSet<>();
+        List<Runnable> questions = new ArrayList<>();
+        for (LedRegion region : leaderships.open()) {
+            Map<Timestamp, LockRecord> byTransaction = new TreeMap<>();
+            region.locks().within(region.keys()).values().forEach(lock -> byTransaction.put(lock.startTs(), lock));
+            found.addAll(byTransaction.keySet());
+            byTransaction.values().stream().filter(lock -> lockers.contains(lock.startTs())).forEach(lock -> questions
+                    .add(() -> resolver.clear(region, lock, Timestamp.ZERO, regions.patience(SWEEP_NANOS))));
+        }
+        lockers = found;
+        Parallel.map(ports.scheduler(), questions, question -> {
+            question.run();
+            return true;
+        });
+    }
+
+    private List<Route> ownRoutes(byte[] key) {
+        RaftStore hosted = store;
+        if (hosted == null) {
+            return List.of();
+        }
+        Route cached = routes.get(key);
+        RegionStatus likely = cached == null ? null : hosted.status(cached.region().id());
+        Predicate<RegionStatus> hasKey = status -> status.region() != null && status.region().range().contains(key);
+        return (likely != null && likely.state() == RegionStatus.State.SERVING && hasKey.test(likely)
+                ? Stream.of(likely)
+                : hosted.regions().stream().filter(hasKey)).map(status -> Route.of(status, hosted.storeId())).toList();
+    }
+
+    // ---- leadership ----------------------------------------------------------------------------------------------
+
+    private AutoCloseable lead(LedRegion region) {
+        routes.learn(new Route(region.region(), host.id(), region.term()));
+        AutoCloseable root = region.isRoot() ? leadRoot(region) : () -> {};
+        timestamps.marks().notifyListeners();
+        return () -> {
+            timestamps.marks().notifyListeners();
+            root.close();
+        };
+    }
+
+    private AutoCloseable leadRoot(LedRegion root) {
+        upgrade.run(root, regions.patience(REPORT_NANOS));
+        TimestampFence fence = new TimestampFence(root.engine(), rootClock);
+        Timestamp before = new Timestamp(fence.load());
+        LocalKv.warnOfClock(before.millis(), rootClock.wallMillis());
+        TimestampOracle oracle = TimestampOracle.open(fence, rootClock, ports.scheduler(),
+                options.timestampWindowMillis());
+        Lifetimes lifetimes = new Lifetimes(oracle, rootClock, fence.lastMillis(), options.longestPromiseMillis());
+        fence.follow(lifetimes);
+        root.changeLog().open(before, oracle.current());
+        AutoCloseable duty = host.leadRoot(root);
+        Runnable collection = garbage.lead(root);
+        service = new TimestampService(oracle, root::requireLease, lifetimes::now);
+        return () -> {
+            service = null;
+            collection.run();
+            try (duty) {
+                attempt("timestamp-fence", oracle::close);
+            }
+        };
+    }
+
+    @Override
+    public void leads(RegionDescriptor region, long term, boolean now) {
+        routes.learn(new Route(region, now ? host.id() : 0, term));
+        leaderships.leads(region, term, now);
+    }
+
+    @Override
+    public void changed(RegionDescriptor region) {
+        routes.learn(new Route(region, 0, 0));
+        leaderships.changed(region);
+    }
+
+    @Override
+    public void replaced(RegionDescriptor region, long index) {
+        changed(region);
+    }
+
+    @Override
+    public void gone(RegionDescriptor region) {
+        replicas.forget(region.id());
+        leaderships.gone(region);
+    }
+
+    // ---- for the layers above ------------------------------------------------------------------------------------
+
+    public ClusterKv store() {
+        return kv;
+    }
+
+    public Leaderships leaderships() {
+        return leaderships;
+    }
+
+    /** Returns a region while this node leads it, else null. */
+    public @Nullable LedRegion led(long regionId) {
+        return leaderships.open(regionId);
+    }
+
+    /** Whether this node issues the cluster's timestamps. */
+    public boolean leadsRoot() {
+        return service != null;
+    }
+
+    public Router router() {
+        return regions.router();
+    }
+
+    public KvStats stats() {
+        return counters.stats(timestamps.requests());
+    }
+
+    /** Ends all leaderships. To be called before the store of regions closes. */
+    @Override
+    public void close() {
+        closed = true;
+        kv.close();
+        leaderships.close();
+    }
+}

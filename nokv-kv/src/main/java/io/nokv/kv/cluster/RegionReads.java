@@ -1,0 +1,224 @@
+package io.nokv.kv.cluster;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.control.route.Route;
+import io.nokv.control.route.Router;
+import io.nokv.control.rpc.Call;
+import io.nokv.control.rpc.Codec;
+import io.nokv.control.rpc.Patience;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.client.RowScan;
+import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.layout.VersionedKey;
+import io.nokv.kv.leader.LedRegion;
+import io.nokv.kv.leader.Position;
+import io.nokv.kv.mvcc.KeyCursor;
+import io.nokv.kv.store.StoredRow;
+import io.nokv.raft.region.KeyRange;
+import io.nokv.raft.region.RegionDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads one region at a version: here if this node leads it or its replica has the version, else at the leader. Thread-safe. */
+@SuppressWarnings("ArrayRecordComponent") // These records are never compared.
+final class RegionReads {
+    /** How long a scan waits for the local replica before it has the leader send the rows. */
+    private static final long REPLICA_NANOS = 1_000_000_000L;
+    private static final int PAGE_KEYS = 4_096;
+
+    private record Get(List<byte[]> keys, Timestamp at) {}
+
+    private record Got(List<StoredRow> rows, Position position) {}
+
+    /**
+     * @param maxBytes the page ends with the row that reaches this size; with 0 it is empty
+     * @param hasReplica whether the caller would read the rest from its replica
+     */
+    private record Scan(KeyRange range, boolean reverse, Timestamp at, int maxBytes, boolean hasReplica) {}
+
+    record KeyedRow(byte[] key, StoredRow row) {}
+
+    /** @param position a replica that has applied its index has the scanned range up to the scan's version */
+    record Page(List<KeyedRow> rows, boolean more, Position position) {}
+
+    private record Changed(KeyRange range, Timestamp after, Timestamp last) {}
+
+    private static final Codec<List<KeyedRow>> KEYED_ROWS = new Codec<KeyedRow>(
+            (out, one) -> Wire.ROW.write(out.bytes(one.key), one.row),
+            in -> new KeyedRow(in.bytes(), Wire.ROW.read(in))).list();
+    private static final Call<Get, Got> GET = new Call<>(20, "get",
+            new Codec<>((out, get) -> Wire.KEYS.write(out.u64(get.at.value()), get.keys), in -> {
+                Timestamp at = Wire.TIMESTAMP.read(in);
+                return new Get(Wire.KEYS.read(in), at);
+            }), new Codec<>(RegionReads::write, RegionReads::readGot));
+    private static final Call<Scan, Page> SCAN = new Call<>(21, "scan", new Codec<>((out, scan) -> {
+        Wire.RANGE.write(out, scan.range);
+        out.u8(scan.reverse ? 1 : 0).u64(scan.at.value()).varint(scan.maxBytes).u8(scan.hasReplica ? 1 : 0);
+    }, in -> new Scan(Wire.RANGE.read(in), in.u8() != 0, Wire.TIMESTAMP.read(in), in.varint(Integer.MAX_VALUE),
+            in.u8() != 0)),
+            new Codec<>((out, page) -> {
+                KEYED_ROWS.write(out, page.rows);
+                Wire.POSITION.write(out.u8(page.more ? 1 : 0), page.position);
+            }, in -> new Page(KEYED_ROWS.read(in), in.u8() != 0, Wire.POSITION.read(in))));
+    private static final Call<Changed, List<byte[]>> CHANGED = new Call<>(22, "changed keys",
+            new Codec<>((out, asked) -> {
+                Wire.RANGE.write(out, asked.range);
+                out.u64(asked.after.value()).u64(asked.last.value());
+            }, in -> new Changed(Wire.RANGE.read(in), Wire.TIMESTAMP.read(in), Wire.TIMESTAMP.read(in))), Wire.KEYS);
+    /** The leader answers a point read with at most about this many bytes; the caller asks again for the rest. */
+    private static final int MAX_GET_BYTES = 8 << 20;
+
+    private final Regions regions;
+    private final LockResolver resolver;
+    private final Replicas replicas;
+    private final KvCounters counters;
+    private final Router.Endpoint<Get, Got> get;
+    private final Router.Endpoint<Scan, Page> scan;
+    private final Router.Endpoint<Changed, List<byte[]>> changed;
+
+    RegionReads(Regions regions, LockResolver resolver, Replicas replicas, KvCounters counters) {
+        this.regions = regions;
+        this.resolver = resolver;
+        this.replicas = replicas;
+        this.counters = counters;
+        this.get = regions.endpoint(GET, this::serve);
+        this.scan = regions.endpoint(SCAN, this::serve);
+        this.changed = regions.endpoint(CHANGED, this::serve);
+    }
+
+    private static void write(ByteWriter out, Got got) {
+        out.varint(got.rows.size());
+        got.rows.forEach(row -> Wire.ROW.writeNullable(out, row));
+        Wire.POSITION.write(out, got.position);
+    }
+
+    private static Got readGot(ByteReader in) {
+        List<StoredRow> rows = new ArrayList<>();
+        for (int left = in.varint(in.remaining()); left > 0; left--) {
+            rows.add(Wire.ROW.readNullable(in));
+        }
+        return new Got(rows, Wire.POSITION.read(in));
+    }
+
+    private Got serve(LedRegion region, Get request) {
+        List<StoredRow> rows = region.get(request.keys, request.at, resolver.forReader(region, request.at));
+        long bytes = 0;
+        int count = 0;
+        while (count < rows.size() && bytes < MAX_GET_BYTES) {
+            StoredRow row = rows.get(count++);
+            bytes += row == null ? 0 : row.value().length;
+        }
+        return new Got(rows.subList(0, count), region.position());
+    }
+
+    private Page serve(LedRegion region, Scan request) {
+        SnapshotReader reader = region.complete(request.range, request.at, resolver.forReader(region, request.at));
+        Position position = region.position();
+        List<KeyedRow> page = new ArrayList<>();
+        boolean more = true;
+        if (request.maxBytes > 0) {
+            try (RowScan rows = reader.scan(request.range.from(), request.range.to(), request.reverse)) {
+                long bytes = 0;
+                for (more = rows.next(); more && bytes < request.maxBytes; more = rows.next()) {
+                    KeyedRow row = new KeyedRow(rows.key(), new StoredRow(rows.value(), rows.commitTs()));
+                    page.add(row);
+                    bytes += row.key.length + row.row.value().length;
+                }
+            }
+        }
+        if (more && request.hasReplica) {
+            replicas.tellCommit(region.region().id());
+        }
+        return new Page(page, more, position);
+    }
+
+    private List<byte[]> serve(LedRegion region, Changed request) {
+        List<byte[]> page = new ArrayList<>();
+        try (KeyCursor keys = region.changedKeys(request.range, request.after, request.last,
+                resolver.forReader(region, request.last))) {
+            for (byte[] key = keys.next(); key != null; key = page.size() < PAGE_KEYS ? keys.next() : null) {
+                page.add(key);
+            }
+        }
+        return page;
+    }
+
+    /** Returns a reader of the local replica that needs no leader, or null. */
+    @Nullable
+    SnapshotReader resolvedReader(@Nullable Route route, Timestamp at) {
+        SnapshotReader reader = route == null ? null : replicas.resolvedReader(route.region(), at);
+        if (reader != null) {
+            counters.replicaReads.increment();
+        }
+        return reader;
+    }
+
+    /** Reads keys of one region; null where there is no row. */
+    List<StoredRow> get(Route route, List<byte[]> keys, Timestamp at, Patience patience) {
+        SnapshotReader replica = resolvedReader(route, at);
+        if (replica != null) {
+            return replica.multiGet(keys);
+        }
+        if (regions.router().isLocal(route)) {
+            LedRegion region = regions.led(route);
+            return region.get(keys, at, resolver.forReader(region, at));
+        }
+        List<StoredRow> rows = new ArrayList<>(keys.size());
+        while (rows.size() < keys.size()) {
+            Got got = get.once(route, new Get(keys.subList(rows.size(), keys.size()), at), patience);
+            counters.remoteReads.increment();
+            replicas.learn(route.region(), got.position);
+            rows.addAll(got.rows);
+        }
+        return rows;
+    }
+
+    /** Returns a reader of this node's rows for {@code range}, or null if the leader must be asked. */
+    @Nullable
+    SnapshotReader localReader(Route route, KeyRange range, Timestamp at) {
+        SnapshotReader replica = resolvedReader(route, at);
+        if (replica != null || !regions.router().isLocal(route)) {
+            return replica;
+        }
+        LedRegion region = regions.led(route);
+        return region.complete(range, at, resolver.forReader(region, at));
+    }
+
+    /** Has the leader read the first rows of {@code range}. */
+    Page page(Route route, KeyRange range, boolean reverse, Timestamp at, int maxBytes, Patience patience) {
+        Page page = scan.once(route, new Scan(range, reverse, at, maxBytes, replicas.has(route.region())), patience);
+        counters.remoteReads.increment();
+        replicas.learn(route.region(), page.position);
+        return page;
+    }
+
+    /** Returns a reader of the local replica for the rest of the range that {@code page} begins, or null if there is none that keeps up. */
+    @Nullable
+    SnapshotReader replicaAfter(Route route, Page page, Timestamp at) {
+        return replicas.awaitReader(route.region(), page.position.index(), at, REPLICA_NANOS);
+    }
+
+    /** Waits until the local replica of a region has everything up to {@code at}. OVERLOADED if it stays behind, or is not here. */
+    void catchUp(Route route, Timestamp at, Patience patience) {
+        RegionDescriptor region = route.region();
+        long index = page(route, VersionedKey.userRange(region.range()), false, at, 0, patience).position.index();
+        if (replicas.awaitReader(region, index, at, Math.min(REPLICA_NANOS, patience.leftNanos())) == null) {
+            throw new NokvException(FailureCode.OVERLOADED, "the replicas of this node are behind version " + at.value()
+                    + "; try again, or use another node");
+        }
+        replicas.learn(region, new Position(at, index));
+    }
+
+    /** Returns the first keys of {@code range} that changed; all of them if {@link #isLast} says so. */
+    List<byte[]> changedKeys(Route route, KeyRange range, Timestamp after, Timestamp last, Patience patience) {
+        return changed.once(route, new Changed(range, after, last), patience);
+    }
+
+    static boolean isLast(List<byte[]> changedKeys) {
+        return changedKeys.size() < PAGE_KEYS;
+    }
+}

@@ -1,0 +1,138 @@
+package io.nokv.kv.cluster;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Promise;
+import io.nokv.base.port.Scheduler;
+import io.nokv.control.rpc.Patience;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.gc.SafePoints;
+import io.nokv.kv.leader.Position;
+import io.nokv.kv.mvcc.DeadRows;
+import io.nokv.kv.replica.RegionFences;
+import io.nokv.kv.replica.RegionLayout;
+import io.nokv.kv.store.KvStore;
+import io.nokv.lsm.Engine;
+import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.raft.store.RaftStore;
+import io.nokv.raft.store.RegionStatus;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the replicas of this node, up to the versions that their leaders have reported as resolved. Thread-safe. */
+final class Replicas {
+    /** What is learned of deleted rows must hear of every write; the leader alone does that. */
+    private static final DeadRows UNKNOWN = new DeadRows(Integer.MAX_VALUE, _ -> {});
+
+    /** @param version of the region's range */
+    private record Known(long version, Position position) {}
+
+    /** The last position that the replica has reached, and a newer one that it may not have reached yet. */
+    private record Positions(@Nullable Known reached, Known reported) {}
+
+    private final Engine engine;
+    private final Supplier<@Nullable RaftStore> store;
+    private final LongSupplier lifetimeMillis;
+    private final Scheduler scheduler;
+    private final Map<Long, Positions> positions = new ConcurrentHashMap<>();
+
+    /** @param store null while the node hosts no replicas */
+    Replicas(Engine engine, Supplier<@Nullable RaftStore> store, LongSupplier lifetimeMillis, Scheduler scheduler) {
+        this.engine = engine;
+        this.store = store;
+        this.lifetimeMillis = lifetimeMillis;
+        this.scheduler = scheduler;
+    }
+
+    /** Returns the status of this node's replica if it serves, and has the range of {@code region}. */
+    private @Nullable RegionStatus serving(RegionDescriptor region) {
+        RaftStore hosted = store.get();
+        RegionStatus status = hosted == null ? null : hosted.status(region.id());
+        return status != null && status.state() == RegionStatus.State.SERVING && status.region() != null
+                && status.region().epoch().version() == region.epoch().version() ? status : null;
+    }
+
+    boolean has(RegionDescriptor region) {
+        return serving(region) != null;
+    }
+
+    /** Notes what the leader of {@code region} has reported. */
+    void learn(RegionDescriptor region, Position position) {
+        RegionStatus status = serving(region);
+        if (status == null) {
+            return;
+        }
+        Known news = new Known(region.epoch().version(), position);
+        positions.merge(region.id(), new Positions(null, news), (old, fresh) -> {
+            if (old.reported.version != news.version) {
+                return fresh;
+            }
+            return position.resolved().isAfter(old.reported.position.resolved())
+                    ? new Positions(old.reported.position.index() <= status.applied() ? old.reported : old.reached,
+                            news)
+                    : old;
+        });
+    }
+
+    void forget(long region) {
+        positions.remove(region);
+    }
+
+    /** Returns a reader of the replica if that is known to have everything up to {@code at}. Its reads are OVERLOADED once the replica is gone. */
+    @Nullable
+    SnapshotReader resolvedReader(RegionDescriptor region, Timestamp at) {
+        Positions known = positions.get(region.id());
+        if (known == null || at.isAfter(known.reported.position.resolved())) {
+            return null;
+        }
+        RegionStatus status = serving(region);
+        return status != null && (covers(known.reported, status, at) || covers(known.reached, status, at))
+                ? reader(region, status, at)
+                : null;
+    }
+
+    private static boolean covers(@Nullable Known known, RegionStatus status, Timestamp at) {
+        return known != null && known.version == status.region().epoch().version()
+                && known.position.index() <= status.applied() && !at.isAfter(known.position.resolved());
+    }
+
+    /** Waits until the replica has applied the log up to {@code index}, and returns its reader. Null if it stays behind or is not here. */
+    @Nullable
+    SnapshotReader awaitReader(RegionDescriptor region, long index, Timestamp at, long timeoutNanos) {
+        RaftStore hosted = store.get();
+        RegionStatus status = serving(region);
+        if (hosted != null && status != null && status.applied() < index && hosted.hasSpace()) {
+            Promise<Boolean> applied = hosted.awaitApplied(region.id(), index);
+            boolean isThere = Patience.await(scheduler, applied, timeoutNanos) && applied.await();
+            applied.complete(false);
+            status = serving(region);
+            return isThere && status != null ? reader(region, status, at) : null;
+        }
+        return status != null && status.applied() >= index ? reader(region, status, at) : null;
+    }
+
+    /** Makes the followers of a region that this node leads apply what is committed without delay. */
+    void tellCommit(long region) {
+        RaftStore hosted = store.get();
+        if (hosted != null) {
+            hosted.tellCommit(region);
+        }
+    }
+
+    private SnapshotReader reader(RegionDescriptor region, RegionStatus before, Timestamp at) {
+        RegionLayout layout = new RegionLayout(region.range());
+        return new SnapshotReader(new KvStore(engine, engine, UNKNOWN, () -> {
+            SafePoints safePoints = RegionFences.safePoints(engine, layout);
+            RegionStatus now = serving(region);
+            if (now == null || now.peerId() != before.peerId()) {
+                throw new NokvException(FailureCode.OVERLOADED,
+                        "the replica of region " + region.id() + " has changed");
+            }
+            return safePoints;
+        }, lifetimeMillis), at);
+    }
+}

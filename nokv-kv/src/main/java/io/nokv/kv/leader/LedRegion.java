@@ -1,0 +1,249 @@
+package io.nokv.kv.leader;
+
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Scheduler;
+import io.nokv.control.route.Router;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.client.BackgroundWork;
+import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.gc.GarbageSweeper;
+import io.nokv.kv.gc.SafePoint;
+import io.nokv.kv.gc.VersionFilter;
+import io.nokv.kv.layout.LockRecord;
+import io.nokv.kv.layout.VersionedKey;
+import io.nokv.kv.layout.WriteRecord;
+import io.nokv.kv.mvcc.DeadRows;
+import io.nokv.kv.mvcc.KeyCursor;
+import io.nokv.kv.replica.ReplicatedEngine;
+import io.nokv.kv.store.ChangeLog;
+import io.nokv.kv.store.CommittedChanges;
+import io.nokv.kv.store.KvStore;
+import io.nokv.kv.store.LockIndex;
+import io.nokv.kv.store.StoredRow;
+import io.nokv.raft.region.KeyRange;
+import io.nokv.raft.region.RegionDescriptor;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * A region for one leadership of this node and one range: its rows, locks and change log. Versions passed to it have been issued by the root. Calls
+ * are OVERLOADED once another node may lead. Thread-safe.
+ */
+public final class LedRegion implements AutoCloseable {
+    /** Deals with a lock in a reader's way: resolves it, or returns true if its transaction cannot commit at or below the reader's version. */
+    public interface LockHandler {
+        boolean mayPass(LockRecord lock);
+    }
+
+    private final RegionDescriptor region;
+    private final long term;
+    private final KeyRange keys;
+    private final ReplicatedEngine engine;
+    private final Runnable lease;
+    private final LockIndex locks;
+    private final SafePoint safePoint;
+    private final GarbageSweeper sweeper;
+    private final KvStore store;
+    private final CommitQueue queue;
+    private final RegionWrites writes;
+    private final ChangeLog changes;
+    private final Counters counters = new Counters();
+    private final BackgroundWork background;
+    private final VersionFilter.Work filtering;
+    private volatile boolean closed;
+
+    LedRegion(RegionContext node, RegionDescriptor region, long term, ReplicatedEngine engine, Runnable lease) {
+        Scheduler scheduler = node.ports().scheduler();
+        this.region = region;
+        this.term = term;
+        this.keys = VersionedKey.userRange(region.range());
+        this.engine = engine;
+        this.lease = lease;
+        this.background = new BackgroundWork(scheduler);
+        this.locks = new LockIndex(engine, region.range(), scheduler);
+        this.safePoint = SafePoint.of(engine, scheduler);
+        this.sweeper = new GarbageSweeper(engine, safePoint, this::sweepLater);
+        DeadRows dead = new DeadRows(node.options().deadRunRows(), this::scanLater);
+        engine.observe(dead);
+        this.store = new KvStore(engine, engine.applied(), dead, safePoint::ofRows, node.timestamps()::lifetimeMillis);
+        this.queue = new CommitQueue(engine, node, () -> closed);
+        this.writes = new RegionWrites(node, engine, store, locks, queue, safePoint, this::requireLease);
+        this.changes = new ChangeLog(engine, engine.applied());
+        this.filtering = node.filter().start(region.range(), safePoint, sweeper, false);
+    }
+
+    /** Returns the region as it was when the leadership began; its members may have changed since. */
+    public RegionDescriptor region() {
+        return region;
+    }
+
+    public long term() {
+        return term;
+    }
+
+    /** Returns the range of user keys. */
+    public KeyRange keys() {
+        return keys;
+    }
+
+    public boolean isRoot() {
+        return region.range().from().length == 0;
+    }
+
+    /** Returns the engine that writes through the region's log. */
+    public ReplicatedEngine engine() {
+        return engine;
+    }
+
+    public RegionWrites writes() {
+        return writes;
+    }
+
+    public LockIndex locks() {
+        return locks;
+    }
+
+    public ChangeLog changeLog() {
+        return changes;
+    }
+
+    public Timestamp safePoint() {
+        return safePoint.get();
+    }
+
+    public boolean isClosed() {
+        return closed;
+    }
+
+    /** OVERLOADED unless this node has led the region at some moment after the call began. */
+    public void requireLease() {
+        lease.run();
+        if (closed) {
+            throw Router.notLeader(region.id());
+        }
+    }
+
+    /** Reads rows; null where there is none. It waits for the replication of these keys only. */
+    public List<StoredRow> get(List<byte[]> wanted, Timestamp at, LockHandler handler) {
+        requireLease();
+        queue.awaitPlaced(at);
+        List<StoredRow> rows = new ArrayList<>(wanted.size());
+        Set<Timestamp> passed = new HashSet<>(0);
+        Timestamp newest = Timestamp.ZERO;
+        for (byte[] key : wanted) {
+            LockRecord lock = locks.get(key);
+            while (lock != null && blocks(lock, at, passed, handler)) {
+                lock = locks.get(key);
+            }
+            WriteRecord record = store.versionAt(key, at);
+            newest = record == null ? newest : Timestamp.max(newest, record.commitTs());
+            rows.add(store.rowOf(key, record, at));
+        }
+        queue.awaitDurable(newest);
+        return rows;
+    }
+
+    /** Returns whether the key must be looked at again. */
+    private static boolean blocks(LockRecord lock, Timestamp at, Set<Timestamp> passed, LockHandler handler) {
+        if (!lock.changesRow() || lock.startTs().isAfter(at) || passed.contains(lock.startTs())) {
+            return false;
+        }
+        return !(handler.mayPass(lock) && passed.add(lock.startTs()));
+    }
+
+    /** Waits until the applied rows of {@code range} have everything up to {@code at}, and returns the reader of these rows. */
+    public SnapshotReader complete(KeyRange range, Timestamp at, LockHandler handler) {
+        requireLease();
+        queue.awaitPlaced(at);
+        Set<Timestamp> passed = new HashSet<>(0);
+        // A lock that is written from now on belongs to a commit above this version.
+        for (Map.Entry<byte[], LockRecord> entry : locks.within(range).entrySet()) {
+            LockRecord lock = locks.get(entry.getKey());
+            while (lock != null && blocks(lock, at, passed, handler)) {
+                lock = locks.get(entry.getKey());
+            }
+        }
+        queue.awaitDurable(at);
+        writes.awaitResolutions();
+        return new SnapshotReader(store, at);
+    }
+
+    /** Returns the keys of {@code range} that changed above {@code after}, up to {@code last}; close them. */
+    public KeyCursor changedKeys(KeyRange range, Timestamp after, Timestamp last, LockHandler handler) {
+        complete(range, last, handler);
+        return store.changedKeys(range, after, last);
+    }
+
+    /** Returns the annotations of the commits above {@code after}, up to {@code last}, whose home was here; close them. */
+    public CommittedChanges changes(Timestamp after, Timestamp last) {
+        requireLease();
+        queue.awaitPlaced(last);
+        queue.awaitDurable(last);
+        engine.changeLog().await();
+        return changes.read(after, last);
+    }
+
+    /** Returns what replicas may read without asking. Does not wait. */
+    public Position position() {
+        // In this order: a lock that is missed here is gone, or belongs to a later commit.
+        Timestamp resolved = Timestamp.min(queue.settled(), locks.oldest());
+        return new Position(writes.resolutionsAreDurable() ? resolved : Timestamp.ZERO, engine.durableIndex());
+    }
+
+    /** Returns the start of the oldest transaction whose lock the next leader could find; {@link Timestamp#MAX} if there is none. */
+    public Timestamp oldestLock() {
+        requireLease();
+        Timestamp oldest = locks.oldest();
+        writes.awaitResolutions();
+        return oldest;
+    }
+
+    /** Returns the first of {@code count} numbers from a counter that this leadership keeps in memory. */
+    public long claim(byte[] key, long floor, int count) {
+        return counters.claim(key, floor, count);
+    }
+
+    /** Drops the history below the cluster's safe point, and the change log up to {@code changesUpTo}. Waits. */
+    public void collectGarbage(Timestamp clusterSafePoint, Timestamp changesUpTo) {
+        safePoint.advance(clusterSafePoint);
+        changes.collect(changesUpTo);
+        sweeper.sweep();
+    }
+
+    private void sweepLater() {
+        later("sweep", sweeper::sweep);
+    }
+
+    private void scanLater(DeadRows.Deleted rows) {
+        later("deleted-rows", () -> store.learnDeleted(rows, position().resolved(), () -> !closed));
+    }
+
+    /** Runs optional work that a failure or the end of the leadership may drop. */
+    private void later(String name, Runnable work) {
+        if (!closed) {
+            background.run(name, () -> {
+                try {
+                    work.run();
+                } catch (NokvException _) {
+                    // The next compaction or reader finds the same work.
+                }
+            });
+        }
+    }
+
+    /** Rejects further reads; the writes under way may still end. */
+    void retire() {
+        closed = true;
+        filtering.stop();
+    }
+
+    @Override
+    public void close() {
+        retire();
+        engine.close();
+        background.awaitIdle();
+    }
+}

@@ -1,2 +1,0 @@
-/** The transactional store over a replicated region, on stores in one process. */
-package io.nokv.kv.replica;
