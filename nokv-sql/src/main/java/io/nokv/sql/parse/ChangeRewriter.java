@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDelete;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -21,6 +22,7 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUpdate;
+import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 
@@ -48,7 +50,14 @@ public final class ChangeRewriter {
 
     /** 0A000 for statements that are neither queries nor changes, 42501 for what cannot be changed. */
     public static Rewritten rewrite(SqlNode tree) {
-        TreeRewriter rewriter = new TreeRewriter();
+        return tree instanceof SqlWith with && with.body.isA(SqlKind.DML)
+                ? rewrite(with.body, query -> new TreeRewriter()
+                        .rewrite(new SqlWith(with.getParserPosition(), with.withList, query)))
+                : rewrite(tree, new TreeRewriter()::rewrite);
+    }
+
+    /** @param rewriter prepares the query that finds the rows */
+    private static Rewritten rewrite(SqlNode tree, UnaryOperator<SqlNode> rewriter) {
         return switch (tree) {
             case SqlInsert insert -> insert(insert, rewriter);
             case SqlUpdate update -> update(update, rewriter);
@@ -57,12 +66,12 @@ public final class ChangeRewriter {
                 if (!tree.isA(SqlKind.QUERY)) {
                     throw SqlState.NOT_SUPPORTED.failure(tree.getKind().sql + " is not supported");
                 }
-                yield new Rewritten(rewriter.rewrite(ParameterTypes.ofResult(tree)), null);
+                yield new Rewritten(rewriter.apply(ParameterTypes.ofResult(tree)), null);
             }
         };
     }
 
-    private static Rewritten insert(SqlInsert insert, TreeRewriter rewriter) {
+    private static Rewritten insert(SqlInsert insert, UnaryOperator<SqlNode> rewriter) {
         NamespaceTable table = table(insert.getTargetTable());
         if (isOfAllMounts(insert.getTargetTable())) {
             throw SqlState.NOT_PERMITTED.failure("a row belongs to one mount: INSERT INTO " + table.tableName()
@@ -75,18 +84,18 @@ public final class ChangeRewriter {
         SqlNode source = insert.getSource();
         Change change = new Change(Change.Verb.INSERT, table, List.of(), names(columns), false);
         if (source.getKind() != SqlKind.VALUES) {
-            return new Rewritten(rewriter.rewrite(selected(source, columns)), change);
+            return new Rewritten(rewriter.apply(selected(source, columns)), change);
         }
         List<List<SqlNode>> rows = rows((SqlCall) source, columns);
         if (rows.size() < GivenRows.MIN_ROWS) {
-            return new Rewritten(rewriter.rewrite(values(source.getParserPosition(), rows, columns)), change);
+            return new Rewritten(rewriter.apply(values(source.getParserPosition(), rows, columns)), change);
         }
         GivenRows given = GivenRows.of(rows, columns);
         List<SqlNode> shared = given.shared().stream().map(GivenRows.SharedCell::expression).toList();
         List<TableColumn> types = given.shared().stream().map(GivenRows.SharedCell::column).toList();
         return new Rewritten(shared.isEmpty()
                 ? null
-                : rewriter.rewrite(values(source.getParserPosition(), List.of(shared), types)), change, given);
+                : rewriter.apply(values(source.getParserPosition(), List.of(shared), types)), change, given);
     }
 
     private static List<List<SqlNode>> rows(SqlCall values, List<TableColumn> columns) {
@@ -144,7 +153,7 @@ public final class ChangeRewriter {
         return new SqlSelect(pos, null, list, from, where, null, null, null, null, null, null, null, null);
     }
 
-    private static Rewritten update(SqlUpdate update, TreeRewriter rewriter) {
+    private static Rewritten update(SqlUpdate update, UnaryOperator<SqlNode> rewriter) {
         NamespaceTable table = table(update.getTargetTable());
         List<TableColumn> columns = targets(table, update.getTargetColumnList());
         for (TableColumn column : columns) {
@@ -158,7 +167,7 @@ public final class ChangeRewriter {
                 columns, typed, rewriter);
     }
 
-    private static Rewritten delete(SqlDelete delete, TreeRewriter rewriter) {
+    private static Rewritten delete(SqlDelete delete, UnaryOperator<SqlNode> rewriter) {
         NamespaceTable table = table(delete.getTargetTable());
         switch (table) {
             case INODES -> throw SqlState.NOT_PERMITTED
@@ -178,7 +187,7 @@ public final class ChangeRewriter {
     }
 
     private static Rewritten found(Change.Verb verb, NamespaceTable table, SqlNode target, SqlIdentifier alias,
-            SqlNode condition, List<TableColumn> columns, List<SqlNode> values, TreeRewriter rewriter) {
+            SqlNode condition, List<TableColumn> columns, List<SqlNode> values, UnaryOperator<SqlNode> rewriter) {
         SqlParserPos pos = target.getParserPosition();
         SqlIdentifier name = alias == null ? new SqlIdentifier(table.tableName(), pos) : alias;
         List<String> known = known(table);
@@ -187,8 +196,11 @@ public final class ChangeRewriter {
             list.add(new SqlIdentifier(List.of(name.getSimple(), column), pos));
         }
         list.addAll(values);
-        SqlNode from = SqlStdOperatorTable.AS.createCall(pos, target, name);
-        return new Rewritten(rewriter.rewrite(select(pos, list, from, condition)),
+        // With its schema, the target cannot be hidden by an item of WITH.
+        SqlNode qualified = new SqlIdentifier(
+                List.of(isOfAllMounts(target) ? Catalog.ALL_MOUNTS : Catalog.SCHEMA, table.tableName()), pos);
+        SqlNode from = SqlStdOperatorTable.AS.createCall(pos, qualified, name);
+        return new Rewritten(rewriter.apply(select(pos, list, from, condition)),
                 new Change(verb, table, known, names(columns), isOfAllMounts(target)));
     }
 

@@ -144,7 +144,7 @@ public final class FunctionOperator extends SqlFunction implements SqlTableFunct
             super(name, SqlKind.OTHER_FUNCTION,
                     ReturnTypes.explicit(returns).andThen(SqlTypeTransforms.FORCE_NULLABLE),
                     (binding, _, operandTypes) -> {
-                        for (int i = 0; i < operandTypes.length; i++) {
+                        for (int i = 0; i < Math.min(operandTypes.length, types.size()); i++) {
                             RelDataType type = binding.getTypeFactory().createSqlType(types.get(i));
                             operandTypes[i] = binding.getTypeFactory().createTypeWithNullability(type, true);
                         }

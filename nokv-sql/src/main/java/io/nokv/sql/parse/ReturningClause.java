@@ -17,6 +17,7 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUpdate;
+import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.util.SqlBasicVisitor;
@@ -27,10 +28,11 @@ public final class ReturningClause {
 
     /**
      * @param query the list behind RETURNING, as a SELECT without a FROM
-     * @param change as it was parsed
+     * @param statement the change as it was parsed
      * @param parameters how many the whole statement has; one for each column of the key follows them
      */
-    public static ChangeRewriter.Rewritten query(SqlSelect query, SqlNode change, int parameters) {
+    public static ChangeRewriter.Rewritten query(SqlSelect query, SqlNode statement, int parameters) {
+        SqlNode change = statement instanceof SqlWith with ? with.body : statement;
         requirePlain(query);
         SqlNode target = switch (change) {
             case SqlInsert insert -> insert.getTargetTable();

@@ -3,82 +3,81 @@ package io.nokv.sql.parse;
 import io.nokv.sql.error.SqlState;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.Set;
 import org.apache.calcite.sql.SqlCall;
-import org.apache.calcite.sql.SqlCharStringLiteral;
 import org.apache.calcite.sql.SqlDynamicParam;
+import org.apache.calcite.sql.SqlFunction;
+import org.apache.calcite.sql.SqlFunctionCategory;
+import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNumericLiteral;
 import org.apache.calcite.sql.SqlUtil;
+import org.apache.calcite.sql.parser.SqlParserPos;
+import org.apache.calcite.sql.type.OperandTypes;
+import org.apache.calcite.sql.type.ReturnTypes;
+import org.apache.calcite.sql.type.SqlTypeName;
+import org.apache.calcite.sql.util.SqlShuttle;
 import org.jspecify.annotations.Nullable;
 
-/** The reduction of the counts in LIMIT, OFFSET and FETCH to what Calcite plans: a literal or a parameter. */
+/** The counts of LIMIT, OFFSET and FETCH. Calcite plans only a literal or a parameter there, so any other expression is wrapped in a marker. */
 public final class RowCounts {
+    /** The marker around a count that is computed when the statement runs. */
+    public static final SqlFunction COMPUTED = new SqlFunction("NOKV_COUNT", SqlKind.OTHER_FUNCTION, ReturnTypes.BIGINT,
+            null, OperandTypes.ANY, SqlFunctionCategory.SYSTEM);
     private static final BigDecimal MAX_COUNT = BigDecimal.valueOf(Long.MAX_VALUE);
 
     private RowCounts() {}
 
     /**
-     * Returns a count as a literal or a parameter.
+     * Returns a count as a literal, a parameter, or a call of {@link #COMPUTED}.
      *
      * @return null for NULL, which means no limit
-     * @throws SqlFailure 22023 for a negative count, 0A000 for a count that is neither constant arithmetic nor a parameter
      */
     public static @Nullable SqlNode simplified(SqlNode count, String clause) {
-        SqlNode plain = withoutCasts(count);
+        // Clients cast the count, as in LIMIT $1::integer, and the planner can use a plain one.
+        SqlNode plain = count instanceof SqlCall cast && cast.getKind() == SqlKind.CAST ? cast.operand(0) : count;
         if (plain instanceof SqlDynamicParam) {
             return plain;
         }
         if (SqlUtil.isNullLiteral(plain, false)) {
             return null;
         }
-        BigDecimal value = evaluate(plain, clause).setScale(0, RoundingMode.HALF_UP);
+        SqlParserPos position = count.getParserPosition();
+        if (!(plain instanceof SqlNumericLiteral number)) {
+            requireScalar(count, clause);
+            return COMPUTED.createCall(position, TreeRewriter.cast(count, SqlTypeName.BIGINT, 0));
+        }
+        BigDecimal value = number.getValueAs(BigDecimal.class).min(MAX_COUNT).setScale(0, RoundingMode.HALF_UP);
         if (value.signum() < 0) {
             throw SqlState.INVALID_PARAMETER.failure(clause + " must not be negative" + TreeRewriter.at(count));
         }
-        return SqlLiteral.createExactNumeric(value.min(MAX_COUNT).toPlainString(), count.getParserPosition());
+        return SqlLiteral.createExactNumeric(value.toPlainString(), position);
     }
 
-    private static SqlNode withoutCasts(SqlNode count) {
-        SqlNode plain = count;
-        while (plain instanceof SqlCall cast && cast.getKind() == SqlKind.CAST) {
-            plain = cast.operand(0);
-        }
-        return plain;
-    }
-
-    /** Returns whether it is an integer literal, or a sum, difference or product of such. */
-    private static boolean isInteger(SqlNode node) {
-        return node instanceof SqlCall call
-                ? call.isA(Set.of(SqlKind.PLUS, SqlKind.MINUS, SqlKind.TIMES)) && call.operandCount() == 2
-                        && call.getOperandList().stream().allMatch(RowCounts::isInteger)
-                : node instanceof SqlNumericLiteral number && number.isInteger()
-                        && number.getValueAs(BigDecimal.class).abs().compareTo(MAX_COUNT) <= 0;
-    }
-
-    private static BigDecimal evaluate(SqlNode count, String clause) {
-        if (count instanceof SqlNumericLiteral number) {
-            return number.getValueAs(BigDecimal.class);
-        }
-        if (count instanceof SqlCharStringLiteral text) {
-            String digits = text.getValueAs(String.class).strip();
-            if (!digits.matches("[+-]?\\d{1,19}")) {
-                throw SqlState.INVALID_TEXT.failure(clause + " must be an integer" + TreeRewriter.at(count));
+    private static void requireScalar(SqlNode count, String clause) {
+        count.accept(new SqlShuttle() {
+            @Override
+            public SqlNode visit(SqlIdentifier name) {
+                if (OperatorTable.named(name.toString()).isEmpty()) {
+                    throw SqlState.INVALID_COLUMN_REFERENCE
+                            .failure("the argument of " + clause + " must not contain columns" + TreeRewriter.at(name));
+                }
+                return name;
             }
-            return new BigDecimal(digits);
-        }
-        if (count instanceof SqlCall call && isInteger(call)) {
-            BigDecimal left = evaluate(call.operand(0), clause);
-            BigDecimal right = evaluate(call.operand(1), clause);
-            return switch (call.getKind()) {
-                case PLUS -> left.add(right);
-                case MINUS -> left.subtract(right);
-                default -> left.multiply(right);
-            };
-        }
-        throw SqlState.NOT_SUPPORTED
-                .failure("an expression in " + clause + " is not supported" + TreeRewriter.at(count));
+
+            @Override
+            public @Nullable SqlNode visit(SqlCall call) {
+                if (call.isA(SqlKind.QUERY)) {
+                    throw SqlState.NOT_SUPPORTED
+                            .failure("a subquery in " + clause + " is not supported" + TreeRewriter.at(call));
+                }
+                if (call.getKind() == SqlKind.OVER || OperatorTable.isAggregate(call.getOperator())) {
+                    throw SqlState.GROUPING_ERROR.failure(
+                            "aggregate and window functions are not allowed in " + clause + TreeRewriter.at(call));
+                }
+                return super.visit(call);
+            }
+        });
     }
 }

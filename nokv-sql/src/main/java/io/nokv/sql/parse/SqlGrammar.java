@@ -7,10 +7,8 @@ import io.nokv.sql.function.Builtins;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.TypeFactory;
 import io.nokv.sql.typing.TypedValidator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Properties;
-import java.util.Set;
 import org.apache.calcite.config.CalciteConnectionConfigImpl;
 import org.apache.calcite.config.CalciteConnectionProperty;
 import org.apache.calcite.config.CalciteSystemProperty;
@@ -21,11 +19,15 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDynamicParam;
+import org.apache.calcite.sql.SqlJoin;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.type.SqlTypeName;
+import org.apache.calcite.sql.type.SqlTypeUtil;
+import org.apache.calcite.sql.validate.AggregatingScope;
 import org.apache.calcite.sql.validate.SqlConformanceEnum;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
@@ -70,31 +72,8 @@ public final class SqlGrammar {
         return new TimedValidator(catalog, types, deadline);
     }
 
-    /** Calcite drops the groups that CUBE and ROLLUP make twice when they name a column twice; PostgreSQL has them twice. */
-    private static void requireDistinctColumns(SqlNode item) {
-        if (!(item instanceof SqlCall call)) {
-            return;
-        }
-        if (call.getKind() == SqlKind.GROUPING_SETS) {
-            call.getOperandList().forEach(SqlGrammar::requireDistinctColumns);
-        }
-        if (call.getKind() != SqlKind.CUBE && call.getKind() != SqlKind.ROLLUP) {
-            return;
-        }
-        Set<String> columns = new HashSet<>();
-        for (SqlNode operand : call.getOperandList()) {
-            List<SqlNode> within = operand instanceof SqlCall row && row.getKind() == SqlKind.ROW
-                    ? row.getOperandList()
-                    : operand instanceof SqlNodeList list ? list : List.of(operand);
-            for (SqlNode column : within) {
-                if (!columns.add(column.toString())) {
-                    throw SqlState.NOT_SUPPORTED.failure(call.getKind() + " with a column twice is not supported");
-                }
-            }
-        }
-    }
-
     private static final class TimedValidator extends TypedValidator {
+
         private final Runnable deadline;
 
         TimedValidator(CalciteCatalogReader catalog, RelDataTypeFactory types, Runnable deadline) {
@@ -109,17 +88,64 @@ public final class SqlGrammar {
         @Override
         protected void validateWhereClause(SqlSelect select) {
             CommonColumns.qualify(select, this);
-            if (select.getFetch() instanceof SqlCall choice && choice.getOperator() == RowChoice.OF_SORTED
-                    && choice.operand(2) instanceof SqlDynamicParam rows) {
-                setValidatedNodeType(rows, typeFactory.createSqlType(SqlTypeName.BIGINT));
-            }
+            validateCount(select.getOffset());
+            validateCount(select.getFetch() instanceof SqlCall choice && choice.getOperator() == RowChoice.OF_SORTED
+                    ? choice.operand(2)
+                    : select.getFetch());
             super.validateWhereClause(select);
+        }
+
+        private void validateCount(SqlNode count) {
+            RelDataType bigint = typeFactory.createSqlType(SqlTypeName.BIGINT);
+            if (count instanceof SqlDynamicParam) {
+                setValidatedNodeType(count, bigint);
+            } else if (count instanceof SqlCall computed) {
+                SqlNode expression = computed.operand(0);
+                inferUnknownTypes(bigint, getEmptyScope(), expression);
+                expression.validateExpr(this, getEmptyScope());
+            }
+        }
+
+        @Override
+        protected void validateJoin(SqlJoin join, SqlValidatorScope scope) {
+            CommonColumns.qualifyCondition(join, this);
+            super.validateJoin(join, scope);
+        }
+
+        @Override
+        protected void validateSelect(SqlSelect select, RelDataType targetRowType) {
+            super.validateSelect(select, targetRowType);
+            CommonColumns.rejoin(select.getFrom(), this);
         }
 
         @Override
         protected void validateHavingClause(SqlSelect select) {
             InputColumns.qualifyInHaving(select, this);
-            super.validateHavingClause(select);
+            SqlNode having = select.getHaving();
+            if (having == null || !SqlUtil.containsCall(having, call -> call.getKind() == SqlKind.OVER)
+                    || hasOwnWindow(having)) {
+                super.validateHavingClause(select);
+                return;
+            }
+            // Calcite would take a window function of a subquery for one of HAVING, and reject it.
+            AggregatingScope scope = (AggregatingScope) getSelectScope(select);
+            having = expand(having, scope);
+            select.setHaving(having);
+            inferUnknownTypes(typeFactory.createSqlType(SqlTypeName.BOOLEAN), scope, having);
+            scope.checkAggregateExpr(having, true);
+            having.validate(this, scope);
+            if (!SqlTypeUtil.inBooleanFamily(deriveType(scope, having))) {
+                throw SqlState.DATATYPE_MISMATCH.failure("HAVING must be a condition" + TreeRewriter.at(having));
+            }
+        }
+
+        private static boolean hasOwnWindow(SqlNode node) {
+            return switch (node) {
+                case SqlNodeList list -> list.stream().anyMatch(TimedValidator::hasOwnWindow);
+                case SqlCall call when !call.isA(SqlKind.QUERY) -> call.getKind() == SqlKind.OVER
+                        || call.getOperandList().stream().anyMatch(TimedValidator::hasOwnWindow);
+                case null, default -> false;
+            };
         }
 
         @Override
@@ -130,10 +156,8 @@ public final class SqlGrammar {
 
         @Override
         protected void validateGroupClause(SqlSelect select) {
+            GroupingSets.expandDuplicates(select, this);
             super.validateGroupClause(select);
-            if (select.getGroup() != null) {
-                select.getGroup().forEach(SqlGrammar::requireDistinctColumns);
-            }
         }
 
         @Override

@@ -1,11 +1,14 @@
 package io.nokv.sql.plan;
 
+import com.google.common.collect.Iterables;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.plan.Contexts;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.RelOptSchema;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.core.CorrelationId;
+import org.apache.calcite.rel.core.Values;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.tools.RelBuilder;
 
@@ -46,6 +49,8 @@ final class ConversionBuilder extends RelBuilder {
     @Override
     public RelBuilder projectNamed(Iterable<? extends RexNode> nodes, Iterable<? extends String> names, boolean force,
             Iterable<CorrelationId> variables) {
-        return super.projectNamed(nodes, names, force || isCorrelated(), variables);
+        // Calcite renames VALUES in place, and fails if a column has no name.
+        boolean unnamedValues = peek() instanceof Values && names != null && Iterables.any(names, Objects::isNull);
+        return super.projectNamed(nodes, names, force || unnamedValues || isCorrelated(), variables);
     }
 }

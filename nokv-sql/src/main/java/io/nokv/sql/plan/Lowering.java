@@ -224,11 +224,11 @@ final class Lowering {
         if (sort.fetch instanceof SortedChoice choice) {
             return chosen(sort, choice, input);
         }
-        Expr offset = sort.offset == null ? null : compiler().compile(sort.offset);
-        Expr fetch = sort.fetch == null ? null : compiler().compile(sort.fetch);
+        Expr offset = sort.offset == null ? null : compiler().compile(ComputedCount.unwrap(sort.offset));
+        Expr fetch = sort.fetch == null ? null : compiler().compile(ComputedCount.unwrap(sort.fetch));
         ExprText text = ExprText.of(input.type().getFieldNames());
-        String limits = (sort.fetch == null ? "" : " fetch " + text.of(sort.fetch))
-                + (sort.offset == null ? "" : " offset " + text.of(sort.offset));
+        String limits = (sort.fetch == null ? "" : " fetch " + text.of(ComputedCount.unwrap(sort.fetch)))
+                + (sort.offset == null ? "" : " offset " + text.of(ComputedCount.unwrap(sort.offset)));
         double rows = sort.fetch == null ? input.rows() : Math.min(input.rows(), 100);
         RowOrder order = order(sort.getCollation());
         if (input.ordering().satisfies(order)) {
@@ -257,10 +257,10 @@ final class Lowering {
                 + (choice.distinctKeys() == 0 ? "" : " distinct by the first " + choice.distinctKeys())
                 + (choice.rows() == null ? "" : " fetch " + text.of(choice.rows()))
                 + (choice.hasTies() ? " with ties" : "")
-                + (sort.offset == null ? "" : " offset " + text.of(sort.offset));
+                + (sort.offset == null ? "" : " offset " + text.of(ComputedCount.unwrap(sort.offset)));
         return new PlanNode("TopN", detail, List.of(input), sort.getRowType(), Math.min(input.rows(), 100),
                 RowOrdering.NONE, new ChosenRows(input.operator(), order, choice.distinctKeys(), choice.hasTies(),
-                        sort.offset == null ? null : compiler().compile(sort.offset),
+                        sort.offset == null ? null : compiler().compile(ComputedCount.unwrap(sort.offset)),
                         choice.rows() == null ? null : compiler().compile(choice.rows())));
     }
 

@@ -3,6 +3,7 @@ package io.nokv.sql.plan;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.RowChoice;
+import io.nokv.sql.parse.RowCounts;
 import io.nokv.sql.typing.Coercions;
 import io.nokv.sql.typing.TypedCall;
 import java.util.ArrayList;
@@ -19,12 +20,12 @@ import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.rex.RexBuilder;
-import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexCall;
-import org.apache.calcite.rex.RexUtil;
-import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlOperator;
@@ -92,13 +93,16 @@ final class TimedConverter extends SqlToRelConverter {
     /** Of FETCH and OFFSET among others. */
     @Override
     public RexNode convertExpression(SqlNode node) {
+        if (node instanceof SqlCall count && count.getOperator() == RowCounts.COMPUTED) {
+            return new ComputedCount(choices++, super.convertExpression(count.operand(0)));
+        }
         if (!(node instanceof SqlCall choice) || choice.getOperator() != RowChoice.OF_SORTED) {
             return super.convertExpression(node);
         }
         SqlNode rows = choice.operand(2);
         return new SortedChoice(typeFactory.createSqlType(SqlTypeName.BIGINT), choices++,
                 ((SqlLiteral) choice.operand(0)).intValue(true), ((SqlLiteral) choice.operand(1)).booleanValue(),
-                SqlUtil.isNullLiteral(rows, false) ? null : super.convertExpression(rows));
+                SqlUtil.isNullLiteral(rows, false) ? null : ComputedCount.unwrap(convertExpression(rows)));
     }
 
     /** Whoever rewrites makes calls. */

@@ -24,7 +24,8 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals, Prepar
     private static final Set<String> DEFERRED = Stream
             .of(SqlState.NOT_SUPPORTED, SqlState.UNDEFINED_TABLE, SqlState.UNDEFINED_FUNCTION,
                     SqlState.UNDEFINED_PARAMETER,
-                    SqlState.INVALID_PARAMETER, SqlState.INVALID_TEXT, SqlState.NUMERIC_OUT_OF_RANGE)
+                    SqlState.INVALID_PARAMETER, SqlState.GROUPING_ERROR, SqlState.INVALID_COLUMN_REFERENCE,
+                    SqlState.NUMERIC_OUT_OF_RANGE)
             .map(SqlState::code).collect(Collectors.toUnmodifiableSet());
 
     /** Prepares the text of a Parse message, which has at most one statement. */
@@ -120,6 +121,9 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals, Prepar
         transaction.applySettings();
         PreparedSql prepared = sql.prepare(text);
         int[] types = types(prepared.parameters(), declared);
+        if (verb.equals("WITH") && prepared.kind() == PreparedSql.Kind.CHANGE) {
+            return new Statement(text, StatementParser.verb(text), null, prepared, prepared.columns(), types, null);
+        }
         ArrayParameters.describe(text, sql.catalog(), declared, types);
         return new Statement(text, verb, null, prepared, prepared.returnsRows() ? prepared.columns() : List.of(), types,
                 null);

@@ -134,6 +134,11 @@ class PostgresSessionTest {
     }
 
     @Test
+    void aChangeAfterWithHasItsOwnTag() throws IOException {
+        assertEquals("C DELETE 1, Z I", query("WITH n AS (SELECT 'keep') DELETE FROM entries WHERE name IN (TABLE n)"));
+    }
+
+    @Test
     void executeIsPartOfTheTransactionAndPrepareIsNot() throws IOException {
         query("BEGIN; PREPARE remove AS " + DELETE + " RETURNING name");
         assertEquals("keep", rows("EXECUTE remove"));

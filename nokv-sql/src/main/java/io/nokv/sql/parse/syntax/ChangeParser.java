@@ -11,6 +11,7 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUpdate;
+import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +25,8 @@ final class ChangeParser {
         this.queries = queries;
     }
 
-    /** Reads a change from its first keyword. */
-    ParsedStatement.Planned change(@Nullable ExplainOptions explain) {
+    /** Reads a change from its first keyword, after the items of an optional WITH. */
+    ParsedStatement.Planned change(@Nullable SqlNodeList withItems, @Nullable ExplainOptions explain) {
         in.beginChange();
         SqlParserPos start = in.position();
         SqlNode change = switch (in.next().key()) {
@@ -39,7 +40,8 @@ final class ChangeParser {
             in.acceptUnlisted("ALL");
             returning = Calls.select(position, queries.selects().items(), null);
         }
-        return new ParsedStatement.Planned(change, returning, explain, in.parameters());
+        return new ParsedStatement.Planned(withItems == null ? change : new SqlWith(start, withItems, change),
+                returning, explain, in.parameters());
     }
 
     private SqlNode insert(SqlParserPos start) {

@@ -1,6 +1,8 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.parse.OperatorTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.Set;
 import org.apache.calcite.sql.JoinConditionType;
 import org.apache.calcite.sql.JoinType;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlFunctionCategory;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlJoin;
@@ -223,6 +226,11 @@ final class FromParser {
                 SqlFunctionCategory.USER_DEFINED_TABLE_FUNCTION);
         if (wrapped) {
             in.expect(")");
+        }
+        if (!function.equals("unnest") && OperatorTable.named(function).stream()
+                .anyMatch(operator -> operator.isAggregator() || !(operator instanceof SqlFunction))) {
+            throw SqlState.UNDEFINED_FUNCTION
+                    .failure(function + " cannot be called in FROM" + TokenStream.locate(start));
         }
         if (call.getKind() == SqlKind.WITHIN_GROUP || call.getFunctionQuantifier() != null) {
             throw in.invalid("a function in FROM takes neither DISTINCT nor ORDER BY", start);

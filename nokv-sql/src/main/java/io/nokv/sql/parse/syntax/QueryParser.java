@@ -86,14 +86,16 @@ final class QueryParser {
         if (!in.is("WITH")) {
             return continued(primary(defaults));
         }
-        SqlNodeList items = withItems();
-        if (CHANGES.contains(in.key())) {
-            throw in.unsupported("WITH before " + in.key());
-        }
+        return queryAfter(withItems());
+    }
+
+    /** Reads the query after the items of its WITH. */
+    SqlNode queryAfter(SqlNodeList items) {
+        in.reject("MERGE");
         return with(items, continued(primary(false)));
     }
 
-    static SqlNode with(SqlNodeList items, SqlNode body) {
+    private static SqlNode with(SqlNodeList items, SqlNode body) {
         // Calcite expects ORDER BY around WITH.
         return body instanceof SqlOrderBy sorted
                 ? new SqlOrderBy(sorted.getParserPosition(), with(items, sorted.query), sorted.orderList, sorted.offset,

@@ -12,6 +12,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlWith;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +75,12 @@ public final class StatementParser {
         return sql != null && DEFINITIONS.contains(SqlLexer.firstWord(sql)) ? parse(sql) : null;
     }
 
+    /** Returns the first keyword of a statement in upper case. For a change after WITH, it returns the keyword of the change. */
+    public static String verb(String change) {
+        return parse(change) instanceof ParsedStatement.Planned planned && planned.tree() instanceof SqlWith with
+                && with.body.isA(SqlKind.DML) ? with.body.getKind().name() : SqlLexer.firstWord(change);
+    }
+
     private static ParsedStatement statement(TokenStream in) {
         if (in.acceptUnlisted("SHOW", "TABLES")) {
             return parse("SELECT table_name FROM information_schema.tables WHERE table_schema = CURRENT_SCHEMA"
@@ -103,8 +112,14 @@ public final class StatementParser {
     private static ParsedStatement planned(TokenStream in, @Nullable ExplainOptions explain, String expected) {
         QueryParser queries = new QueryParser(in);
         return switch (in.key()) {
-            case "INSERT", "UPDATE", "DELETE" -> new ChangeParser(in, queries).change(explain);
-            case "SELECT", "WITH", "VALUES", "VALUE", "TABLE", "(" ->
+            case "INSERT", "UPDATE", "DELETE" -> new ChangeParser(in, queries).change(null, explain);
+            case "WITH" -> {
+                SqlNodeList items = queries.withItems();
+                yield in.is("INSERT") || in.is("UPDATE") || in.is("DELETE")
+                        ? new ChangeParser(in, queries).change(items, explain)
+                        : new ParsedStatement.Planned(queries.queryAfter(items), null, explain, in.parameters());
+            }
+            case "SELECT", "VALUES", "VALUE", "TABLE", "(" ->
                 new ParsedStatement.Planned(queries.query(), null, explain, in.parameters());
             default -> throw in.error(expected);
         };
