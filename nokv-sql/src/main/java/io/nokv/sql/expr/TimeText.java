@@ -19,11 +19,12 @@ public final class TimeText {
     /** 24:00:00, the one TIME that is no time of a clock. */
     public static final int END_OF_DAY = 86_400_000;
 
-    private static final String DATE = "(-?\\d{4,9})-(\\d{2})-(\\d{2})";
-    private static final String TIME = "(\\d{2}):(\\d{2})(?::(\\d{2})(?:\\.(\\d{1,9}))?)?";
-    private static final String ZONE = " ?(Z|z|[+-]\\d{2}(?::?\\d{2}(?::?\\d{2})?)?|UTC|GMT|[A-Z]\\w+(?:/[\\w+-]+)+)";
-    private static final Pattern TIME_ALONE = Pattern.compile(TIME);
-    private static final Pattern TIMESTAMP = Pattern.compile(DATE + "(?:(?: +|T)" + TIME + ")?(?:" + ZONE + ")?");
+    private static final String DATE = "(-?\\d{4,9})[-/](\\d{1,2})[-/](\\d{1,2})";
+    private static final Pattern COMPACT_DATE = Pattern.compile("^(\\d{4})(\\d{2})(\\d{2})(?=$|[ T])");
+    private static final String TIME = "(\\d{1,2}):(\\d{1,2})(?::(\\d{1,2})(?:\\.(\\d{1,9}))?)?";
+    private static final String ZONE = " ?(Z|z|[+-]\\d(?!\\d)|[+-]\\d{2}(?::?\\d{2}(?::?\\d{2})?)?|UTC|GMT|[A-Z]\\w+(?:/[\\w+-]+)+)";
+    private static final Pattern TIME_ALONE = Pattern.compile("(?:\\d{4}-\\d{2}-\\d{2}[ T])?" + TIME + "(?:" + ZONE + ")?");
+    private static final Pattern TIMESTAMP = Pattern.compile(DATE + "(?:(?: +|T)" + TIME + ")?(?:" + ZONE + ")?(?: (BC|AD))?");
 
     /**
      * A time as written.
@@ -58,14 +59,18 @@ public final class TimeText {
     }
 
     static Written written(String text, String type) {
-        Matcher m = TIMESTAMP.matcher(text.strip());
+        if (text.strip().equalsIgnoreCase("epoch")) {
+ return new Written(LocalDate.EPOCH, 0, ZoneOffset.UTC);
+ }
+ Matcher m = TIMESTAMP.matcher(COMPACT_DATE.matcher(text.strip()).replaceFirst("$1-$2-$3"));
         if (!m.matches()) {
             throw invalid(text, type);
         }
         try {
-            LocalDate date = LocalDate.of(Integer.parseInt(m.group(1)), Integer.parseInt(m.group(2)),
+            int year = Integer.parseInt(m.group(1));
+ LocalDate date = LocalDate.of("BC".equals(m.group(9)) ? 1 - year : year, Integer.parseInt(m.group(2)),
                     Integer.parseInt(m.group(3)));
-            Math.toIntExact(date.toEpochDay());
+            DateTimes.checkedDate(date.toEpochDay());
             long nanos = m.group(4) == null ? 0 : nanoOfDay(m, 4);
             String zone = m.group(8);
             return new Written(date, nanos, zone == null ? null : zone(zone));
