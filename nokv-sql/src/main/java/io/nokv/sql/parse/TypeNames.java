@@ -82,7 +82,7 @@ public final class TypeNames {
             case "date", "time", "timestamp", "interval" ->
                 SqlLiteral.createUnknown(type.name().toUpperCase(Locale.ROOT), text, position);
             case "timestamptz" -> SqlLiteral.createUnknown("TIMESTAMP WITH TIME ZONE", text, position);
-            case "numeric" -> text.strip().matches("[+-]?\\d{1,38}(\\.\\d{1,38})?")
+            case "numeric" -> text.strip().matches("[+-]?\\d{1,38}\\.\\d{1,38}")
                     ? SqlLiteral.createExactNumeric(new BigDecimal(text.strip()).toPlainString(), position)
                     : null;
 
@@ -98,9 +98,7 @@ public final class TypeNames {
             throw SqlState.NOT_SUPPORTED.failure("type " + type.name() + " is not supported" + where);
         }
         List<Integer> modifiers = type.modifiers();
-        SqlTypeName basic = type.name().equals("bpchar") && modifiers.isEmpty()
-                ? SqlTypeName.VARCHAR
-                : BASIC.get(type.name());
+        SqlTypeName basic = type.name().equals("bpchar") && modifiers.isEmpty() ? null : BASIC.get(type.name());
         if (basic == null) {
             return new SqlUserDefinedTypeNameSpec(type.name(), position);
         }

@@ -66,6 +66,7 @@ final class CallRewriter extends SqlShuttle {
                     ? TypedCall.cast(operands.get(0), CastTarget.of(operands.get(1), table.dialect()), pos)
                     : call;
             case CASE -> choice((SqlCase) call);
+ case AND, OR, NOT, IS_TRUE, IS_NOT_TRUE, IS_FALSE, IS_NOT_FALSE -> withConditions(call);
             case IN, NOT_IN -> operands.get(1) instanceof SqlNodeList list && !isRow(operands.get(0)) && !list.isEmpty()
                     ? typed(name, pos, Stream.concat(Stream.of(operands.get(0)), list.stream()).toList())
                     : call;
@@ -105,7 +106,14 @@ final class CallRewriter extends SqlShuttle {
         return typed(name, call.getParserPosition(), call.getOperandList().stream().map(CallRewriter::plain).toList());
     }
 
-    private static boolean isRow(@Nullable SqlNode operand) {
+    /** Reads the string literals among the operands as Booleans. */
+ private static SqlNode withConditions(SqlCall call) {
+ return call.getOperandList().stream().noneMatch(SqlCharStringLiteral.class::isInstance) ? call
+ : call.getOperator().createCall(call.getParserPosition(), call.getOperandList().stream()
+ .map(operand -> operand instanceof SqlCharStringLiteral ? TypedCall.cast(operand, Column.Type.BOOLEAN) : operand).toList());
+ }
+
+ private static boolean isRow(@Nullable SqlNode operand) {
         return operand != null && operand.getKind() == SqlKind.ROW;
     }
 

@@ -38,7 +38,9 @@ public abstract class TypedValidator extends SqlValidatorImpl {
         if (node instanceof SqlCall call && call.getOperator() instanceof TypedCall) {
             deriveType(scope, node);
         } else {
-            super.inferUnknownTypes(inferred, scope, node);
+            // Calcite gives the left side of IN the row type of the subquery.
+ boolean column = node instanceof SqlDynamicParam && inferred.isStruct() && inferred.getFieldCount() == 1;
+ super.inferUnknownTypes(column ? inferred.getFieldList().getFirst().getType() : inferred, scope, node);
         }
     }
 

@@ -1,5 +1,17 @@
 package io.nokv.benchmark.expressions;
 
+import io.nokv.sql.api.Column;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.DataType;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.Interval;
+import io.nokv.sql.type.IntervalParser;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
 /**
  * The test of whether NoKV's result is PostgreSQL's. It allows only the differences in docs/sql.md.
  *

@@ -1,6 +1,26 @@
 package io.nokv.benchmark.expressions;
 
+import io.nokv.sql.api.Column;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.DataType;
+import io.nokv.sql.type.Dialect;
+import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
 import java.sql.Types;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /** A session of NoKV's JDBC driver, whose results are converted to PostgreSQL's types and text. */
 final class JdbcClient implements AutoCloseable {

@@ -1,6 +1,11 @@
 package io.nokv.benchmark.expressions;
 
+import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A piece of a generated statement. */
 sealed interface Node {

@@ -7,10 +7,23 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.nokv.benchmark.postgres.PostgresServer;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.sql.function.Aggregates;
+import io.nokv.sql.function.Builtins;
+import io.nokv.sql.type.Dialect;
 import io.nokv.testing.Tier;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -20,6 +33,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,7 +89,7 @@ final class RandomExpressionsTest {
                 PostgresServer postgres = PostgresServer.start(Path.of("target", "postgres-expressions-" + ProcessHandle.current().pid()),
                         Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"));
                 ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
-            Sessions.Ports ports = new Sessions.Ports(nokv.jdbcPort(), nokv.postgresPort(), postgres.port());
+            Sessions.Ports ports = new Sessions.Ports(port(nokv.jdbcAddress()), port(nokv.postgresAddress()), postgres.port());
             insertRows(ports);
             for (Future<Void> thread : threads.invokeAll(Collections.<Callable<Void>>nCopies(THREADS, () -> compareAll(ports)))) {
                 thread.get();
@@ -87,6 +102,10 @@ final class RandomExpressionsTest {
             long rejected = counts.getOrDefault(Sessions.Verdict.REJECTED, 0L);
             assertTrue(rejected <= 3 || rejected * 99 < counts.get(Sessions.Verdict.SAME), this::summary);
         }
+    }
+
+    private static int port(String address) {
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
     private static void insertRows(Sessions.Ports ports) throws IOException {

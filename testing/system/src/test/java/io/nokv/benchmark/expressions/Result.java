@@ -1,5 +1,7 @@
 package io.nokv.benchmark.expressions;
 
+import java.util.List;
+
 /**
  * The response to a statement.
  *

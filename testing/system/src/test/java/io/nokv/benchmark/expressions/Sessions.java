@@ -1,5 +1,19 @@
 package io.nokv.benchmark.expressions;
 
+import io.nokv.sql.type.Dialect;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 /** One thread's sessions with both servers, for one dialect and time zone. */
 final class Sessions implements AutoCloseable {
     enum Verdict {

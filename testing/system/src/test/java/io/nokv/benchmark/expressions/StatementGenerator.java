@@ -1,6 +1,9 @@
 package io.nokv.benchmark.expressions;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /** The generator of one random statement. */
 final class StatementGenerator {

@@ -1,9 +1,19 @@
 package io.nokv.benchmark.expressions;
 
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 
 /** A minimal client of PostgreSQL's extended query protocol, which shows the types and bytes that a driver would hide. */
 final class WireClient implements AutoCloseable {
