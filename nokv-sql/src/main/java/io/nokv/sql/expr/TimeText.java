@@ -23,8 +23,10 @@ public final class TimeText {
     private static final Pattern COMPACT_DATE = Pattern.compile("^(\\d{4})(\\d{2})(\\d{2})(?=$|[ T])");
     private static final String TIME = "(\\d{1,2}):(\\d{1,2})(?::(\\d{1,2})(?:\\.(\\d{1,9}))?)?";
     private static final String ZONE = " ?(Z|z|[+-]\\d(?!\\d)|[+-]\\d{2}(?::?\\d{2}(?::?\\d{2})?)?|UTC|GMT|[A-Z]\\w+(?:/[\\w+-]+)+)";
-    private static final Pattern TIME_ALONE = Pattern.compile("(?:\\d{4}-\\d{2}-\\d{2}[ T])?" + TIME + "(?:" + ZONE + ")?");
-    private static final Pattern TIMESTAMP = Pattern.compile(DATE + "(?:(?: +|T)" + TIME + ")?(?:" + ZONE + ")?(?: (BC|AD))?");
+    private static final Pattern TIME_ALONE = Pattern
+            .compile("(?:\\d{4}-\\d{2}-\\d{2}[ T])?" + TIME + "(?:" + ZONE + ")?");
+    private static final Pattern TIMESTAMP = Pattern
+            .compile(DATE + "(?:(?: +|T)" + TIME + ")?(?:" + ZONE + ")?(?: (BC|AD))?");
 
     /**
      * A time as written.
@@ -60,15 +62,15 @@ public final class TimeText {
 
     static Written written(String text, String type) {
         if (text.strip().equalsIgnoreCase("epoch")) {
- return new Written(LocalDate.EPOCH, 0, ZoneOffset.UTC);
- }
- Matcher m = TIMESTAMP.matcher(COMPACT_DATE.matcher(text.strip()).replaceFirst("$1-$2-$3"));
+            return new Written(LocalDate.EPOCH, 0, ZoneOffset.UTC);
+        }
+        Matcher m = TIMESTAMP.matcher(COMPACT_DATE.matcher(text.strip()).replaceFirst("$1-$2-$3"));
         if (!m.matches()) {
             throw invalid(text, type);
         }
         try {
             int year = Integer.parseInt(m.group(1));
- LocalDate date = LocalDate.of("BC".equals(m.group(9)) ? 1 - year : year, Integer.parseInt(m.group(2)),
+            LocalDate date = LocalDate.of("BC".equals(m.group(9)) ? 1 - year : year, Integer.parseInt(m.group(2)),
                     Integer.parseInt(m.group(3)));
             DateTimes.checkedDate(date.toEpochDay());
             long nanos = m.group(4) == null ? 0 : nanoOfDay(m, 4);

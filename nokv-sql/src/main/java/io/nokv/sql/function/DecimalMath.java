@@ -49,7 +49,8 @@ final class DecimalMath {
                     .setScale(whole ? scale(0, base, exponent) : MIN_DIGITS);
         }
         double weight = exponent.doubleValue() * log10(base.abs());
-        int scale = scale((int) Math.clamp(weight, -2_000, 2_000), base, exponent);
+        int scale = scale((int) Math.clamp(whole ? weight : roughWeight(base, exponent), -2_000, 2_000), base,
+                exponent);
         if (!(Math.abs(weight) <= MAX_WEIGHT)) {
             return exp(base, weight, scale, "POWER");
         }
@@ -63,6 +64,13 @@ final class DecimalMath {
         }
         BigDecimal result = exp(ln(base.abs(), digits).multiply(exponent), weight, scale, "POWER");
         return base.signum() < 0 && exponent.toBigInteger().testBit(0) ? result.negate() : result;
+    }
+
+    /** Estimates a power's digits before the point from eight digits of the logarithm, as PostgreSQL does to choose its scale. */
+    private static double roughWeight(BigDecimal base, BigDecimal exponent) {
+        int scale = Math.clamp(8 - weightOfLn(base), 0, MAX_SCALE);
+        return ln(base, scale).setScale(scale, RoundingMode.HALF_UP).multiply(exponent)
+                .setScale(scale, RoundingMode.HALF_UP).doubleValue() * LOG10_E;
     }
 
     /** Returns the scale of a result with about {@code weight} digits before the point. */

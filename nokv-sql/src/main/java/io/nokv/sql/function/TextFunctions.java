@@ -155,8 +155,8 @@ final class TextFunctions {
                         Computed.strict(name, v -> Texts.substring(v[0], whole(v[1]), whole(v[2])))).asTotal()
                         .asExtension());
             }
-            table.add("LEFT", part(type, Computed.strict("LEFT", v -> Texts.left(v[0], whole(v[1])))));
-            table.add("RIGHT", part(type, Computed.strict("RIGHT", v -> Texts.right(v[0], whole(v[1])))));
+            part(table, "LEFT", type, v -> Texts.left(v[0], whole(v[1])));
+            part(table, "RIGHT", type, v -> Texts.right(v[0], whole(v[1])));
         }
         table.alias("LENGTH", "CHAR_LENGTH", "CHARACTER_LENGTH");
         table.addTotal("OVERLAY", VARCHAR, List.of(VARCHAR, VARCHAR, INTEGER), Texts::overlay);
@@ -177,8 +177,9 @@ final class TextFunctions {
         }
     }
 
-    private static Signature part(Column.Type type, Resolution.Builder builder) {
-        return Signature.of(type, List.of(type, BIGINT), builder).asTotal();
+    private static void part(FunctionTable table, String name, Column.Type type, Computed.Body body) {
+        table.addTotal(name, type, List.of(type, INTEGER), body);
+        table.add(name, Signature.of(type, List.of(type, BIGINT), Computed.strict(name, body)).asTotal().asExtension());
     }
 
     private static void bytes(FunctionTable table) {

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlIntervalLiteral;
@@ -21,6 +23,7 @@ import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlNumericLiteral;
+import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlSnapshot;
 import org.apache.calcite.sql.fun.SqlCase;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -35,6 +38,8 @@ final class CallRewriter extends SqlShuttle {
     private static final Map<String, String> NAMES = Map.of("POSIX REGEX CASE SENSITIVE", "~",
             "POSIX REGEX CASE INSENSITIVE", "~*", "NEGATED POSIX REGEX CASE SENSITIVE", "!~",
             "NEGATED POSIX REGEX CASE INSENSITIVE", "!~*", "TRANSLATE3", "TRANSLATE", "!=", "<>");
+
+    private static final Set<String> OF_CONDITIONS = Set.of("BOOL_AND", "BOOL_OR", "EVERY");
 
     private final FunctionTable table;
 
@@ -66,7 +71,9 @@ final class CallRewriter extends SqlShuttle {
                     ? TypedCall.cast(operands.get(0), CastTarget.of(operands.get(1), table.dialect()), pos)
                     : call;
             case CASE -> choice((SqlCase) call);
- case AND, OR, NOT, IS_TRUE, IS_NOT_TRUE, IS_FALSE, IS_NOT_FALSE -> withConditions(call);
+            case FILTER -> call.getOperator().createCall(pos, operands.get(0), condition(operands.get(1)));
+            case SELECT -> withConditions((SqlSelect) call);
+            case AND, OR, NOT, IS_TRUE, IS_NOT_TRUE, IS_FALSE, IS_NOT_FALSE -> withConditions(call);
             case IN, NOT_IN -> operands.get(1) instanceof SqlNodeList list && !isRow(operands.get(0)) && !list.isEmpty()
                     ? typed(name, pos, Stream.concat(Stream.of(operands.get(0)), list.stream()).toList())
                     : call;
@@ -77,8 +84,11 @@ final class CallRewriter extends SqlShuttle {
             }, pos, List.of(operands.get(2), operands.get(1)));
             case SNAPSHOT ->
                 new SqlSnapshot(pos, operands.get(0), TypedCall.cast(operands.get(1), Column.Type.TIMESTAMP));
-            default ->
-                call.getOperator().equals(SqlStdOperatorTable.MINUS_DATE) ? difference(call) : function(name, call);
+            default -> OF_CONDITIONS.contains(name)
+                    ? withConditions(call)
+                    : call.getOperator().equals(SqlStdOperatorTable.MINUS_DATE)
+                            ? difference(call)
+                            : function(name, call);
         };
     }
 
@@ -106,14 +116,30 @@ final class CallRewriter extends SqlShuttle {
         return typed(name, call.getParserPosition(), call.getOperandList().stream().map(CallRewriter::plain).toList());
     }
 
-    /** Reads the string literals among the operands as Booleans. */
- private static SqlNode withConditions(SqlCall call) {
- return call.getOperandList().stream().noneMatch(SqlCharStringLiteral.class::isInstance) ? call
- : call.getOperator().createCall(call.getParserPosition(), call.getOperandList().stream()
- .map(operand -> operand instanceof SqlCharStringLiteral ? TypedCall.cast(operand, Column.Type.BOOLEAN) : operand).toList());
- }
+    private static SqlNode withConditions(SqlCall call) {
+        return call.getOperandList().stream().noneMatch(CallRewriter::isUntyped)
+                ? call
+                : call.getOperator().createCall(call.getParserPosition(),
+                        call.getOperandList().stream().map(CallRewriter::condition).toList());
+    }
 
- private static boolean isRow(@Nullable SqlNode operand) {
+    private static SqlNode withConditions(SqlSelect select) {
+        if (select.getWhere() != null) {
+            select.setWhere(condition(select.getWhere()));
+        }
+        return select;
+    }
+
+    /** Makes a Boolean of a string literal, a NULL or a parameter. */
+    private static SqlNode condition(SqlNode node) {
+        return isUntyped(node) ? TypedCall.cast(node, Column.Type.BOOLEAN) : node;
+    }
+
+    private static boolean isUntyped(SqlNode node) {
+        return TypedCall.isUntypedLiteral(node) || node instanceof SqlDynamicParam;
+    }
+
+    private static boolean isRow(@Nullable SqlNode operand) {
         return operand != null && operand.getKind() == SqlKind.ROW;
     }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexBuilder;
+import org.apache.calcite.rex.RexDynamicParam;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
@@ -169,7 +170,10 @@ public final class ComparisonRules {
                 throw SqlState.INVALID_ESCAPE.failure("ESCAPE takes one character, not '" + escape + "'");
             }
             if (escape != null && (escape.isEmpty() || (written != null && !written.contains(escape)))) {
-                return rex.makeCall(type, operator, List.of(values.get(0), pattern));
+                // Calcite fails on a pattern that becomes NULL.
+                boolean mayBecomeNull = pattern.getType().isNullable() && !(pattern instanceof RexDynamicParam);
+                return rex.makeCall(type, operator,
+                        List.of(values.get(0), mayBecomeNull ? opaque(rex, pattern) : pattern));
             }
             // Calcite merges runs of '%' without regard to an escape that is a wildcard or not yet known.
             boolean safe = escape != null && !"%_".contains(escape) && written != null && !written.contains("%%");

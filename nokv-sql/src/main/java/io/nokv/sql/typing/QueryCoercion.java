@@ -2,6 +2,7 @@ package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
 import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
@@ -44,7 +45,11 @@ final class QueryCoercion extends TypeCoercionImpl {
         }
         if (SqlTypeUtil.inCharFamily(a) != SqlTypeUtil.inCharFamily(b)) {
             RelDataType other = SqlTypeUtil.inCharFamily(a) ? b : a;
-            return SqlTypeUtil.isBinary(other) || other.getSqlTypeName() == SqlTypeName.OTHER ? other : null;
+            // Only a literal is a CHAR.
+            boolean literal = (SqlTypeUtil.inCharFamily(a) ? a : b).getSqlTypeName() == SqlTypeName.CHAR
+                    && other.getSqlTypeName() != SqlTypeName.NULL;
+            return (literal && Dialect.of(factory) == Dialect.POSTGRESQL) || SqlTypeUtil.isBinary(other)
+                    || other.getSqlTypeName() == SqlTypeName.OTHER ? other : null;
         }
         return a instanceof NamedType || b instanceof NamedType || SqlTypeUtil.isDecimal(a) || SqlTypeUtil.isDecimal(b)
                 ? factory.leastRestrictive(List.of(a, b))

@@ -1,12 +1,17 @@
 package io.nokv.sql.typing;
 
+import io.nokv.sql.expr.DataTypes;
+import java.util.List;
 import java.util.Objects;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlCharStringLiteral;
 import org.apache.calcite.sql.SqlDynamicParam;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlOperatorTable;
+import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorCatalogReader;
 import org.apache.calcite.sql.validate.SqlValidatorImpl;
@@ -39,9 +44,31 @@ public abstract class TypedValidator extends SqlValidatorImpl {
             deriveType(scope, node);
         } else {
             // Calcite gives the left side of IN the row type of the subquery.
- boolean column = node instanceof SqlDynamicParam && inferred.isStruct() && inferred.getFieldCount() == 1;
- super.inferUnknownTypes(column ? inferred.getFieldList().getFirst().getType() : inferred, scope, node);
+            boolean column = node instanceof SqlDynamicParam && inferred.isStruct() && inferred.getFieldCount() == 1;
+            super.inferUnknownTypes(column ? inferred.getFieldList().getFirst().getType() : inferred, scope, node);
         }
+    }
+
+    /** Gives the string literals in a column the type of its other values. */
+    @Override
+    protected void validateValues(SqlCall values, RelDataType target, SqlValidatorScope scope) {
+        List<SqlCall> rows = values.getOperandList().stream().filter(row -> row.getKind() == SqlKind.ROW)
+                .map(SqlCall.class::cast).toList();
+        int columns = rows.size() < 2 ? 0 : rows.stream().mapToInt(SqlCall::operandCount).min().orElse(0);
+        for (int i = 0; i < columns; i++) {
+            int column = i;
+            List<SqlCall> texts = rows.stream().filter(row -> row.operand(column) instanceof SqlCharStringLiteral)
+                    .toList();
+            if (!texts.isEmpty() && texts.size() < rows.size()) {
+                RelDataType common = new Resolver(typeFactory, false)
+                        .commonType(rows.stream().map(row -> operand(scope, row.operand(column))).toList());
+                if (common != null && !SqlTypeUtil.inCharFamily(common)) {
+                    texts.forEach(row -> row.setOperand(column,
+                            TypedCall.cast(row.operand(column), DataTypes.of(common).id())));
+                }
+            }
+        }
+        super.validateValues(values, target, scope);
     }
 
     /** Types an operand as far as that is possible without its call. */

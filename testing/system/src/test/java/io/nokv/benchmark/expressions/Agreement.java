@@ -48,7 +48,8 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
         List<List<String>> unmatched = new ArrayList<>(postgres.rows());
         for (List<String> row : nokv.rows()) {
             int match = IntStream.range(0, unmatched.size()).filter(other -> IntStream.range(0, row.size()).allMatch(
-                    i -> isSameValue(row.get(i), plain(nokv.types().get(i)), unmatched.get(other).get(i), plain(postgres.types().get(i)))))
+                    i -> isSameValue(row.get(i), plain(nokv.types().get(i)), unmatched.get(other).get(i),
+                            plain(postgres.types().get(i)))))
                     .findFirst().orElse(-1);
             if (match < 0) {
                 return false;

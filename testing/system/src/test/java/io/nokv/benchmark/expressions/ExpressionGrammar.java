@@ -60,7 +60,7 @@ final class ExpressionGrammar {
     final Map<String, List<List<Form>>> forms = new TreeMap<>();
 
     private final List<List<Form>> expressions;
- private final Map<String, List<String>> variables = new HashMap<>();
+    private final Map<String, List<String>> variables = new HashMap<>();
     private final Set<String> otherTypes = new HashSet<>();
 
     ExpressionGrammar(Dialect dialect) {
@@ -79,19 +79,21 @@ final class ExpressionGrammar {
         for (List<Form> line : lines) {
             line.stream().filter(this::isAvailable).collect(Collectors.groupingBy(Form::result))
                     .forEach((result, group) -> forms.computeIfAbsent(result, _ -> new ArrayList<>()).add(group));
- }
- expressions = lines.stream().map(line -> line.stream().filter(form -> isAvailable(form) && !form.result().equals(STATEMENT)).toList())
- .filter(line -> !line.isEmpty()).toList();
- }
+        }
+        expressions = lines.stream().map(
+                line -> line.stream().filter(form -> isAvailable(form) && !form.result().equals(STATEMENT)).toList())
+                .filter(line -> !line.isEmpty()).toList();
+    }
 
- /** Returns the forms of all types, one list for each line. */
- List<List<Form>> expressions() {
- return expressions;
- }
+    /** Returns the forms of all types, one list for each line. */
+    List<List<Form>> expressions() {
+        return expressions;
+    }
 
     private static Stream<String> lines(String file) {
         try (InputStream in = ExpressionGrammar.class.getResourceAsStream("/expressions/" + file + ".txt")) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().filter(line -> !line.isBlank() && !line.startsWith("#"));
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -124,7 +126,9 @@ final class ExpressionGrammar {
             Pattern use = Pattern.compile("\\b" + variable + "(?=\\b|_array)");
             if (use.matcher(line).find()) {
                 lines = lines.stream()
-                        .flatMap(each -> variables.get(variable).stream().map(type -> use.matcher(each).replaceAll(type))).toList();
+                        .flatMap(each -> variables.get(variable).stream()
+                                .map(type -> use.matcher(each).replaceAll(type)))
+                        .toList();
             }
         }
         return lines;

@@ -24,16 +24,19 @@ import java.util.function.Function;
 
 /** A session of NoKV's JDBC driver, whose results are converted to PostgreSQL's types and text. */
 final class JdbcClient implements AutoCloseable {
-    private static final Map<String, Function<String, Object>> CLASSES = Map.of("bool", Boolean::valueOf, "int4", Integer::valueOf, "int8",
+    private static final Map<String, Function<String, Object>> CLASSES = Map.of("bool", Boolean::valueOf, "int4",
+            Integer::valueOf, "int8",
             Long::valueOf, "numeric", BigDecimal::new, "float8", Double::valueOf, "text", text -> text, "bytea",
-            text -> parse(Column.Type.VARBINARY, text), "date", text -> LocalDate.ofEpochDay((Integer) parse(Column.Type.DATE, text)), "time",
+            text -> parse(Column.Type.VARBINARY, text), "date",
+            text -> LocalDate.ofEpochDay((Integer) parse(Column.Type.DATE, text)), "time",
             text -> LocalTime.ofNanoOfDay((Integer) parse(Column.Type.TIME, text) * 1_000_000L));
 
     private final Connection connection;
     private final ZoneId zone;
 
     JdbcClient(int port, Dialect dialect, String zone) throws SQLException {
-        this.connection = DriverManager.getConnection("jdbc:nokv://127.0.0.1:" + port + "?dialect=" + dialect.label() + "&timeZone=" + zone);
+        this.connection = DriverManager
+                .getConnection("jdbc:nokv://127.0.0.1:" + port + "?dialect=" + dialect.label() + "&timeZone=" + zone);
         this.zone = ZoneId.of(zone);
     }
 
@@ -54,7 +57,10 @@ final class JdbcClient implements AutoCloseable {
                 if (parameter.value() == null) {
                     statement.setNull(index, Types.NULL);
                 } else {
-                    statement.setObject(index, parameter.declared() ? CLASSES.get(parameter.type().name()).apply(parameter.value()) : parameter.value());
+                    statement.setObject(index,
+                            parameter.declared()
+                                    ? CLASSES.get(parameter.type().name()).apply(parameter.value())
+                                    : parameter.value());
                 }
             }
             try (ResultSet rows = statement.executeQuery()) {

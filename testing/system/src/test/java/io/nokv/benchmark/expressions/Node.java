@@ -52,15 +52,18 @@ sealed interface Node {
             String postgres = reference == null
                     ? fill(call, operands, Sql::postgres)
                     : POSITION.matcher(reference)
-                            .replaceAll(hole -> Matcher.quoteReplacement(operands.get(Integer.parseInt(hole.group(1)) - 1).postgres()));
-            return call.form().result().equals(ExpressionGrammar.STATEMENT) || (call.bare() && mayBeBare && reference == null)
-                    ? new Sql(nokv, postgres, parameters)
-                    : new Sql("(" + nokv + ")", "(" + postgres + ")", parameters);
+                            .replaceAll(hole -> Matcher
+                                    .quoteReplacement(operands.get(Integer.parseInt(hole.group(1)) - 1).postgres()));
+            return call.form().result().equals(ExpressionGrammar.STATEMENT)
+                    || (call.bare() && mayBeBare && reference == null)
+                            ? new Sql(nokv, postgres, parameters)
+                            : new Sql("(" + nokv + ")", "(" + postgres + ")", parameters);
         }
 
         private static String fill(Call call, List<Sql> operands, Function<Sql, String> side) {
             Iterator<Sql> next = operands.iterator();
-            return ExpressionGrammar.HOLE.matcher(call.form().template()).replaceAll(_ -> Matcher.quoteReplacement(side.apply(next.next())));
+            return ExpressionGrammar.HOLE.matcher(call.form().template())
+                    .replaceAll(_ -> Matcher.quoteReplacement(side.apply(next.next())));
         }
     }
 }

@@ -58,9 +58,11 @@ final class RandomExpressionsTest {
                 (16777216, 'a', 'FILE', 0, 420, 1, '2026-03-08 07:00:00Z'), (16777216, 'abc', 'FILE', 7, 1, 1, '2026-11-01 05:30:00.5Z'),
                 (16777216, 'B.log', 'FIFO', 0, 0, 2, '2025-01-31 00:00:00Z'), (16777216, '日本', 'FILE', 5000000000, 3, 2, '2024-02-29 12:00:00Z')""";
     /** Strong references, because a logger that is garbage-collected loses its level. */
-    private static final List<Logger> QUIET = Stream.of("org.apache.calcite", "io.zonky.test", "Iterator").map(Logger::getLogger).toList();
+    private static final List<Logger> QUIET = Stream.of("org.apache.calcite", "io.zonky.test", "Iterator")
+            .map(Logger::getLogger).toList();
 
-    private final Map<Dialect, ExpressionGrammar> grammars = Map.of(Dialect.NOKV, new ExpressionGrammar(Dialect.NOKV), Dialect.POSTGRESQL,
+    private final Map<Dialect, ExpressionGrammar> grammars = Map.of(Dialect.NOKV, new ExpressionGrammar(Dialect.NOKV),
+            Dialect.POSTGRESQL,
             new ExpressionGrammar(Dialect.POSTGRESQL));
     private final AtomicLong next = new AtomicLong(FIRST);
     private final Map<Sessions.Verdict, Long> withLiterals = new ConcurrentSkipListMap<>();
@@ -69,13 +71,15 @@ final class RandomExpressionsTest {
 
     @Test
     void everyFunctionAndOperatorIsGenerated() {
-        String vocabulary = (grammars.get(Dialect.NOKV).vocabulary() + " " + grammars.get(Dialect.POSTGRESQL).vocabulary()).toUpperCase(Locale.ROOT);
+        String vocabulary = (grammars.get(Dialect.NOKV).vocabulary() + " "
+                + grammars.get(Dialect.POSTGRESQL).vocabulary()).toUpperCase(Locale.ROOT);
         Set<String> missing = new TreeSet<>();
         grammars.keySet().forEach(dialect -> missing.addAll(Builtins.of(dialect).names()));
         Aggregates.all().forEach(aggregate -> missing.add(aggregate.getName()));
         // Internal names have a syntax of their own, and the version is not PostgreSQL's.
         missing.removeIf(name -> name.startsWith("NOKV_") || name.equals("VERSION") || Pattern
-                .compile("(?<=^|[ (])" + Pattern.quote(name.replace(" ASYMMETRIC", "")) + "(?=[ (]|$)").matcher(vocabulary).find());
+                .compile("(?<=^|[ (])" + Pattern.quote(name.replace(" ASYMMETRIC", "")) + "(?=[ (]|$)")
+                .matcher(vocabulary).find());
         assertEquals(Set.of(), missing, "add forms for these to src/test/resources/expressions");
     }
 
@@ -86,17 +90,21 @@ final class RandomExpressionsTest {
         ClassLoader.getSystemClassLoader().setPackageAssertionStatus("org.apache.calcite", false);
         QUIET.forEach(logger -> logger.setLevel(Level.SEVERE));
         try (StandaloneServer nokv = StandaloneServer.start(directory, NokvConfig.defaults().withPorts(null, 0, 0, 0));
-                PostgresServer postgres = PostgresServer.start(Path.of("target", "postgres-expressions-" + ProcessHandle.current().pid()),
+                PostgresServer postgres = PostgresServer.start(
+                        Path.of("target", "postgres-expressions-" + ProcessHandle.current().pid()),
                         Map.of("fsync", "off", "shared_buffers", "16MB", "jit", "off", "log_min_messages", "fatal"));
                 ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
-            Sessions.Ports ports = new Sessions.Ports(port(nokv.jdbcAddress()), port(nokv.postgresAddress()), postgres.port());
+            Sessions.Ports ports = new Sessions.Ports(port(nokv.jdbcAddress()), port(nokv.postgresAddress()),
+                    postgres.port());
             insertRows(ports);
-            for (Future<Void> thread : threads.invokeAll(Collections.<Callable<Void>>nCopies(THREADS, () -> compareAll(ports)))) {
+            for (Future<Void> thread : threads
+                    .invokeAll(Collections.<Callable<Void>>nCopies(THREADS, () -> compareAll(ports)))) {
                 thread.get();
             }
         }
         System.out.println(summary());
-        assertTrue(differences.isEmpty(), () -> differences.size() + " differences; the first is\n" + differences.iterator().next());
+        assertTrue(differences.isEmpty(),
+                () -> differences.size() + " differences; the first is\n" + differences.iterator().next());
         for (Map<Sessions.Verdict, Long> counts : List.of(withLiterals, withParameters)) {
             // A short run may meet a few rejections by chance.
             long rejected = counts.getOrDefault(Sessions.Verdict.REJECTED, 0L);
@@ -110,12 +118,17 @@ final class RandomExpressionsTest {
 
     private static void insertRows(Sessions.Ports ports) throws IOException {
         try (WireClient postgres = new WireClient(ports.postgres(), Map.of("user", "postgres"))) {
-            postgres.run("CREATE DATABASE expressions TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER builtin LOCALE 'C' BUILTIN_LOCALE 'C.UTF-8'", false);
+            postgres.run(
+                    "CREATE DATABASE expressions TEMPLATE template0 ENCODING 'UTF8' LOCALE_PROVIDER builtin LOCALE 'C' BUILTIN_LOCALE 'C.UTF-8'",
+                    false);
         }
-        try (WireClient postgres = new WireClient(ports.postgres(), Map.of("user", "postgres", "database", "expressions"));
+        try (WireClient postgres = new WireClient(ports.postgres(),
+                Map.of("user", "postgres", "database", "expressions"));
                 WireClient nokv = new WireClient(ports.wire(), Map.of("user", "test"))) {
-            postgres.run("CREATE TABLE entries (parent int8, name varchar, name_bytes bytea, type varchar, size int8, mode int4, uid int8,"
-                    + " mtime timestamptz)", false);
+            postgres.run(
+                    "CREATE TABLE entries (parent int8, name varchar, name_bytes bytea, type varchar, size int8, mode int4, uid int8,"
+                            + " mtime timestamptz)",
+                    false);
             postgres.run(ROWS, false);
             postgres.run("UPDATE entries SET name_bytes = convert_to(name, 'UTF8')", false);
             nokv.run(ROWS, false);
@@ -125,7 +138,8 @@ final class RandomExpressionsTest {
     private Void compareAll(Sessions.Ports ports) throws IOException, SQLException {
         Map<String, Sessions> sessions = new HashMap<>();
         try {
-            for (long index; (index = next.getAndIncrement()) < FIRST + STATEMENTS && differences.size() < MAX_DIFFERENCES;) {
+            for (long index; (index = next.getAndIncrement()) < FIRST + STATEMENTS
+                    && differences.size() < MAX_DIFFERENCES;) {
                 SplittableRandom random = new SplittableRandom(SEED * 1_000_000_007L + index);
                 Dialect dialect = random.nextBoolean() ? Dialect.NOKV : Dialect.POSTGRESQL;
                 String zone = ZONES.get(random.nextInt(ZONES.size()));
@@ -143,15 +157,18 @@ final class RandomExpressionsTest {
         return null;
     }
 
-    private void compare(Sessions sessions, ExpressionGrammar grammar, SplittableRandom random, String setting, long index) throws IOException {
+    private void compare(Sessions sessions, ExpressionGrammar grammar, SplittableRandom random, String setting,
+            long index) throws IOException {
         boolean overJdbc = random.nextInt(4) == 0;
         boolean binary = !overJdbc && random.nextInt(3) == 0;
         Node.Call statement = new StatementGenerator(grammar, random, random.nextBoolean(), overJdbc).statement();
         Sessions.Outcome outcome = sessions.compare(statement, overJdbc, binary);
         (outcome.sql().parameters().isEmpty() ? withLiterals : withParameters).merge(outcome.verdict(), 1L, Long::sum);
         if (SHOWN.contains(outcome.verdict().name())) {
-            String report = sessions.simplify(grammar, outcome, overJdbc, binary) + "\n  " + setting + (overJdbc ? ", JDBC" : binary ? ", binary" : "")
-                    + "; replay: ./nokv test RandomExpressionsTest --seed " + SEED + " -Dnokv.first=" + index + " -Dnokv.statements=1";
+            String report = sessions.simplify(grammar, outcome, overJdbc, binary) + "\n  " + setting
+                    + (overJdbc ? ", JDBC" : binary ? ", binary" : "")
+                    + "; replay: ./nokv test RandomExpressionsTest --seed " + SEED + " -Dnokv.first=" + index
+                    + " -Dnokv.statements=1";
             System.out.println(report);
             if (outcome.verdict() == Sessions.Verdict.WRONG || outcome.verdict() == Sessions.Verdict.INTERNAL) {
                 differences.add(report);
@@ -163,7 +180,9 @@ final class RandomExpressionsTest {
     }
 
     private String summary() {
-        long total = Stream.of(withLiterals, withParameters).flatMap(counts -> counts.values().stream()).mapToLong(Long::longValue).sum();
-        return "seed " + SEED + ": " + total + " statements; with literals " + withLiterals + ", with parameters " + withParameters;
+        long total = Stream.of(withLiterals, withParameters).flatMap(counts -> counts.values().stream())
+                .mapToLong(Long::longValue).sum();
+        return "seed " + SEED + ": " + total + " statements; with literals " + withLiterals + ", with parameters "
+                + withParameters;
     }
 }

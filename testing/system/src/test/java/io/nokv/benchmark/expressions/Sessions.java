@@ -28,9 +28,11 @@ final class Sessions implements AutoCloseable {
         @Override
         public String toString() {
             return verdict + " " + sql.nokv()
-                    + sql.parameters().stream().map(each -> " [" + (each.declared() ? each.type().sql() : "?") + " " + each.value() + "]")
+                    + sql.parameters().stream()
+                            .map(each -> " [" + (each.declared() ? each.type().sql() : "?") + " " + each.value() + "]")
                             .collect(Collectors.joining())
-                    + (sql.nokv().equals(sql.postgres()) ? "" : "\n  as " + sql.postgres()) + "\n  NoKV: " + nokv + "\n  PostgreSQL: " + postgres;
+                    + (sql.nokv().equals(sql.postgres()) ? "" : "\n  as " + sql.postgres()) + "\n  NoKV: " + nokv
+                    + "\n  PostgreSQL: " + postgres;
         }
     }
 
@@ -49,7 +51,8 @@ final class Sessions implements AutoCloseable {
     Sessions(Ports ports, Dialect dialect, String zone) throws IOException, SQLException {
         this.dialect = dialect;
         this.zone = ZoneId.of(zone);
-        postgres = new WireClient(ports.postgres(), Map.of("user", "postgres", "database", "expressions", "timezone", zone));
+        postgres = new WireClient(ports.postgres(),
+                Map.of("user", "postgres", "database", "expressions", "timezone", zone));
         wire = new WireClient(ports.wire(), Map.of("user", "test", "timezone", zone, Dialect.SETTING, dialect.label()));
         jdbc = new JdbcClient(ports.jdbc(), dialect, zone);
     }
@@ -68,7 +71,8 @@ final class Sessions implements AutoCloseable {
         }
         Result actual = overJdbc ? jdbc.run(sql) : wire.receive();
         Result expected = postgres.receive();
-        return new Outcome(statement, sql, actual, expected, judge(actual, expected, new Agreement(dialect, zone, overJdbc, binaryResults)));
+        return new Outcome(statement, sql, actual, expected,
+                judge(actual, expected, new Agreement(dialect, zone, overJdbc, binaryResults)));
     }
 
     private WireClient.Bound bind(Node.Parameter parameter, boolean overJdbc, boolean binary) throws IOException {
@@ -80,17 +84,21 @@ final class Sessions implements AutoCloseable {
         }
         String query = "SELECT '" + value.replace("'", "''") + "'::" + parameter.type().sql();
         if (!binaryForms.containsKey(query)) {
-            binaryForms.put(query, ByteBuffer.wrap(HexFormat.of().parseHex(postgres.run(query, true).rows().getFirst().getFirst())));
+            binaryForms.put(query,
+                    ByteBuffer.wrap(HexFormat.of().parseHex(postgres.run(query, true).rows().getFirst().getFirst())));
         }
         return new WireClient.Bound(oid, true, binaryForms.get(query));
     }
 
     private static Verdict judge(Result nokv, Result postgres, Agreement agreement) {
-        if (nokv.failed() && (nokv.state().startsWith("XX") || nokv.state().length() != 5 || nokv.state().equals("00000"))) {
+        if (nokv.failed()
+                && (nokv.state().startsWith("XX") || nokv.state().length() != 5 || nokv.state().equals("00000"))) {
             return Verdict.INTERNAL;
         }
         if (postgres.failed()) {
-            return !nokv.failed() && Set.of("22003", "22008", "22012").contains(postgres.state()) ? Verdict.UNCHECKED : Verdict.INVALID;
+            return !nokv.failed() && Set.of("22003", "22008", "22012").contains(postgres.state())
+                    ? Verdict.UNCHECKED
+                    : Verdict.INVALID;
         }
         if (nokv.failed()) {
             return Verdict.REJECTED;

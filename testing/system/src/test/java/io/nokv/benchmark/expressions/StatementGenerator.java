@@ -40,7 +40,9 @@ final class StatementGenerator {
     private Node.Call fill(ExpressionGrammar.Form form, int depth) {
         List<Node> operands = new ArrayList<>();
         for (String hole : form.holes()) {
-            operands.add(grammar.words.containsKey(hole) ? new Node.Text(pick(grammar.words.get(hole))) : expression(hole, depth));
+            operands.add(grammar.words.containsKey(hole)
+                    ? new Node.Text(pick(grammar.words.get(hole)))
+                    : expression(hole, depth));
         }
         return new Node.Call(form, operands, oneIn(3));
     }

@@ -115,7 +115,9 @@ final class WireClient implements AutoCloseable {
                 }
             }
         }
-        return error.isEmpty() ? new Result(types, parameters, rows, null, null) : Result.failure(error.get('C'), error.get('M'));
+        return error.isEmpty()
+                ? new Result(types, parameters, rows, null, null)
+                : Result.failure(error.get('C'), error.get('M'));
     }
 
     private static String readText(ByteBuffer body) {
