@@ -84,7 +84,7 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
             double a = number(nokv);
             double b = number(postgres);
             // Equal numbers of the same type must have the same text.
-            return a == b || (Double.isNaN(a) && Double.isNaN(b))
+            return (a == b || (Double.isNaN(a) && Double.isNaN(b)))
                     ? nokv.equals(postgres) || nokvType != postgresType || binary
                     : Math.abs(a - b) <= Math.abs(b) * (postgresType == FLOAT4 ? 1e-6 : 1e-13);
         }
