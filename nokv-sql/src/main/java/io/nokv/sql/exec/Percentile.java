@@ -45,7 +45,10 @@ public final class Percentile implements Accumulator {
             return values.get((int) Math.max(0, Math.ceil(fraction * values.size()) - 1));
         }
         double place = fraction * (values.size() - 1);
-        double low = ((Number) values.get((int) Math.floor(place))).doubleValue();
+        if (values.get((int) Math.floor(place)) instanceof Interval lower) {
+ return lower.plus(((Interval) values.get((int) Math.ceil(place))).plus(lower.negate()).times(place - Math.floor(place)));
+ }
+ double low = ((Number) values.get((int) Math.floor(place))).doubleValue();
         double high = ((Number) values.get((int) Math.ceil(place))).doubleValue();
         return low + (high - low) * (place - Math.floor(place));
     }

@@ -56,6 +56,15 @@ public final class DateTimes {
         throw outOfRange("date field value");
     }
 
+    /** Returns a TIME, or fails with 22008. */
+    public static int time(int hour, int minute, double second) {
+        double micros = Math.rint(second * Interval.SECOND) + minute * Interval.MINUTE + hour * Interval.HOUR;
+        if (hour < 0 || minute < 0 || minute > 59 || !(second >= 0 && second <= 60) || micros > Interval.DAY) {
+            throw outOfRange("time field value");
+        }
+        return (int) (micros / 1_000);
+    }
+
     public static long ofEpochSeconds(double seconds) {
         double micros = Math.rint((seconds - POSTGRES_EPOCH / 1_000.0) * Interval.SECOND);
         if (!(Math.abs(micros) < 0x1p63)) {

@@ -103,7 +103,7 @@ record ScalarType(Column.Type id, int oid, int size, Column.Type jdbcCarrier) im
         try {
             return StandardCharsets.UTF_8.newDecoder().decode(in.readSlice(in.readableBytes()).nioBuffer()).toString();
         } catch (CharacterCodingException e) {
-            throw new io.nokv.sql.api.SqlFailure("22021", SqlState.INVALID_TEXT.name(),
+            throw new SqlFailure("22021", SqlState.INVALID_TEXT.name(),
                     "invalid byte sequence for encoding \"UTF8\"", e);
         }
     }

@@ -7,10 +7,11 @@ import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.FunctionTable;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The function tables of the dialects. */
 public final class Builtins {
-    private static final Map<Dialect, FunctionTable> TABLES = new java.util.concurrent.ConcurrentHashMap<>();
+    private static final Map<Dialect, FunctionTable> TABLES = new ConcurrentHashMap<>();
 
     private Builtins() {}
 

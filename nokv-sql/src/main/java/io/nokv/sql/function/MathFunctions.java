@@ -44,7 +44,11 @@ final class MathFunctions {
                 v -> exact(v[0]).divide(Arithmetic.nonZero(exact(v[1])), 0, RoundingMode.DOWN));
         table.addTotal("SCALE", INTEGER, ONE_DECIMAL, v -> exact(v[0]).scale());
         table.addTotal("TRIM_SCALE", DECIMAL, ONE_DECIMAL, v -> Arithmetic.checked(exact(v[0]).stripTrailingZeros()));
-        powers(table);
+        for (Column.Type type : List.of(BIGINT, INTEGER)) {
+ table.addTotal("GCD", type, List.of(type, type), v -> DataTypes.of(type).parse(exact(v[0]).toBigInteger().gcd(exact(v[1]).toBigInteger()).toString(), ZoneOffset.UTC));
+ }
+ table.addTotal("WIDTH_BUCKET", INTEGER, List.of(DECIMAL, DECIMAL, DECIMAL, INTEGER), v -> bucket(exact(v[0]), exact(v[1]), exact(v[2]), (Integer) v[3]));
+ powers(table);
         table.addTotal("PI", DOUBLE, List.of(), _ -> Math.PI);
         table.addTotal("ATAN2", DOUBLE, List.of(DOUBLE, DOUBLE), v -> Math.atan2(real(v[0]), real(v[1])));
         table.addTotal("COT", DOUBLE, ONE_DOUBLE, v -> 1 / checked("COT", real(v[0]), Math.tan(real(v[0]))));
@@ -70,7 +74,16 @@ final class MathFunctions {
         }
     }
 
-    private static int scale(Object digits) {
+    /** Returns which of {@code count} equal parts of a range holds the value: 0 before the range, and {@code count + 1} after it. */
+ private static Object bucket(BigDecimal value, BigDecimal from, BigDecimal to, int count) {
+ if (count <= 0 || from.compareTo(to) == 0) {
+ throw SqlState.INVALID_PARAMETER.failure("width_bucket needs a positive count and two different bounds");
+ }
+ BigDecimal part = value.subtract(from).multiply(BigDecimal.valueOf(count)).divide(to.subtract(from), 0, RoundingMode.FLOOR);
+ return Arithmetic.bounded(part.max(BigDecimal.ONE.negate()).min(BigDecimal.valueOf(count)).longValue() + 1, 0, Integer.MAX_VALUE, "INTEGER");
+ }
+
+ private static int scale(Object digits) {
         return Math.clamp(NumberOperators.whole(digits), -MAX_SCALE, MAX_SCALE);
     }
 

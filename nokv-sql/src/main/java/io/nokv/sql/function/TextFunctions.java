@@ -28,6 +28,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -135,7 +136,7 @@ final class TextFunctions {
         table.addTotal("INITCAP", VARCHAR, ONE, v -> initCap(text(v[0])));
     }
 
-    private static String map(String text, java.util.function.IntUnaryOperator letter) {
+    private static String map(String text, IntUnaryOperator letter) {
         StringBuilder out = new StringBuilder(text.length());
         text.codePoints().map(letter).forEach(out::appendCodePoint);
         return out.toString();

@@ -37,7 +37,7 @@ final class Percentiles {
 
     private static RelDataType type(SqlOperatorBinding binding) {
         RelDataType value = binding.getOperandType(1);
-        if (!binding.getOperator().getName().startsWith(NAMES.getFirst())) {
+        if (!binding.getOperator().getName().startsWith(NAMES.getFirst()) || NamedType.idOf(value) == Column.Type.INTERVAL) {
             return binding.getTypeFactory().createTypeWithNullability(value, true);
         }
         if (!SqlTypeUtil.isNumeric(value)) {

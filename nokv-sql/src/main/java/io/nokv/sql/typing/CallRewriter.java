@@ -113,8 +113,30 @@ final class CallRewriter extends SqlShuttle {
         if (table.find(name) == null || comparesRows || (identifier != null && !identifier.isSimple())) {
             return call;
         }
-        return typed(name, call.getParserPosition(), call.getOperandList().stream().map(CallRewriter::plain).toList());
-    }
+        return typed(name, call.getParserPosition(), positional(name, call).stream().map(CallRewriter::plain).toList());
+ }
+
+ /** Puts the arguments that are given by name in their places. */
+ private List<SqlNode> positional(String name, SqlCall call) {
+ if (call.getOperandList().stream().noneMatch(operand -> operand.getKind() == SqlKind.ARGUMENT_ASSIGNMENT)) {
+ return call.getOperandList();
+ }
+ List<String> names = table.parameterNames(name);
+ SqlNode[] values = new SqlNode[names.size()];
+ for (int i = 0; i < call.operandCount(); i++) {
+ SqlNode value = call.operand(i);
+ int position = i;
+ if (value instanceof SqlCall named && named.getKind() == SqlKind.ARGUMENT_ASSIGNMENT) {
+ position = names.indexOf(named.<SqlIdentifier>operand(1).getSimple());
+ value = named.operand(0);
+ }
+ if (position < 0 || position >= values.length || values[position] != null) {
+ throw SqlState.UNDEFINED_FUNCTION.failure("argument " + (i + 1) + " of " + name.toLowerCase(Locale.ROOT) + " has an unknown or repeated name; the names are " + names);
+ }
+ values[position] = value;
+ }
+ return Arrays.stream(values).map(value -> value == null ? SqlLiteral.createExactNumeric("0", call.getParserPosition()) : value).toList();
+ }
 
     private static SqlNode withConditions(SqlCall call) {
         return call.getOperandList().stream().noneMatch(CallRewriter::isUntyped)

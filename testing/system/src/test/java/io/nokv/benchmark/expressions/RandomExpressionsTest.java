@@ -112,7 +112,7 @@ final class RandomExpressionsTest {
         }
     }
 
-    private static int port(String address) {
+    static int port(String address) {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 

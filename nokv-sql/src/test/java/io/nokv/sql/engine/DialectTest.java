@@ -1,0 +1,114 @@
+package io.nokv.sql.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.fsmeta.exec.TestStore;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Numbers and intervals in both dialects. The two sessions share one plan cache. */
+final class DialectTest {
+    private static SqlUnderTest sql;
+    private static SqlSession postgres;
+
+    @BeforeAll
+    static void open() {
+        sql = SqlUnderTest.open(TestStore.MEMORY);
+        postgres = sql.openSession();
+        postgres.setSettings(Map.of(Dialect.SETTING, "postgresql"));
+        sql.update("""
+                INSERT INTO entries (parent, name, size, uid, mtime) VALUES (INODE_OF('/'), 'a', 1, 1, '2026-04-03 00:00:00'),
+                    (INODE_OF('/'), 'b', 2, 1, '2026-03-27 00:00:00'), (INODE_OF('/'), 'c', 7, 2, '2025-01-03 00:00:00')""");
+    }
+
+    @AfterAll
+    static void close() {
+        postgres.close();
+        sql.close();
+    }
+
+    /** Returns the column types and the rows in PostgreSQL's text, or the SQLSTATE. */
+    private static String run(SqlSession session, String query, Object... parameters) {
+        try {
+            List<Column.Type> types = session.prepare("SELECT " + query).columns().stream().map(Column::type).toList();
+            return types.stream().distinct().map(Column.Type::name).collect(Collectors.joining(",")) + " "
+                    + sql.rows(session, "SELECT " + query, parameters).stream()
+                            .flatMap(row -> IntStream.range(0, row.size()).mapToObj(i -> DataTypes.of(types.get(i)).format(row.get(i), ZoneOffset.UTC)))
+                            .collect(Collectors.joining(","));
+        } catch (SqlFailure e) {
+            return e.sqlState();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            1.55::numeric, CAST('0.87' AS DECIMAL), 1.50 * 1.0, coalesce(1, 2.50); DECIMAL 1.55,0.87,1.500,1
+            round(avg(size)::numeric, 2) FROM entries; DECIMAL 3.33
+            round(100 * sum(size) FILTER (WHERE uid = 1) / 7, 1), round(sum(size) / count(*), 2), round(sum(size) / 1024, 4) FROM entries; DECIMAL 42.9,3.33,0.0098
+            round(coalesce(s, 0) / 4, 1) FROM (SELECT sum(size) AS s FROM READDIRPLUS('/')) t; DECIMAL 2.5
+            x FROM (VALUES (1), (2.50), ('3.0')) t (x); DECIMAL 1,2.50,3.0
+            round(2.5::float8), round(3.5::float8); DOUBLE 2,4
+            name FROM entries WHERE age(TIMESTAMP '2026-04-08 00:00:00', mtime) > '30 days'; VARCHAR c
+            name FROM entries ORDER BY age(TIMESTAMP '2026-04-08 00:00:00', mtime) DESC; VARCHAR c,b,a
+            count(*) FROM entries WHERE mtime < TIMESTAMP '2026-04-08 00:00:00' - '30 days'::interval; BIGINT 1
+            count(*) FROM entries WHERE TIMESTAMP '2026-04-08 00:00:00' - mtime > INTERVAL '6 months'; BIGINT 1
+            count(DISTINCT x) FROM (VALUES (INTERVAL '1 mon'), ('30 days'), ('720 hours')) t (x); BIGINT 1
+            INTERVAL '1 mon 2 days 03:00' * 1.5, 'P1Y2DT3S'::interval; INTERVAL 1 mon 18 days 04:30:00,1 year 2 days 00:00:03
+            count(*) FROM (SELECT DATE '2026-01-01' UNION SELECT TIMESTAMP '2026-01-01 00:00:00') t; BIGINT 1
+            '1 fortnight'::interval; 22007
+            INTERVAL '2147483647 days' + INTERVAL '1 day'; 22008
+            mtime + INTERVAL '1000000 years' FROM entries; 22008
+            123.4::numeric(3, 1); 22003
+            mtime + 1 FROM entries; 42883
+            """)
+    void bothDialectsGivePostgresResult(String query, String expected) {
+        assertEquals(expected, run(sql.session, query));
+        assertEquals(expected, run(postgres, query));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            'a%' LIKE 'a\\%'; BOOLEAN f; BOOLEAN t
+            avg(size) FROM entries; DOUBLE 3.3333333333333335; DECIMAL 3.3333333333333333
+            sum(size), 2 * sum(size) FROM entries; BIGINT 10,20; DECIMAL 10,20
+            sum(9223372036854775807) FROM entries; 22003; DECIMAL 27670116110564327421
+            floor(7); BIGINT 7; DOUBLE 7
+            1e3, sqrt(2.0); DOUBLE 1000,1.4142135623730951; DECIMAL 1000,1.414213562373095
+            1e20::float8::text, 5::float8::text; VARCHAR 1.0E20,5.0; VARCHAR 1e+20,5
+            EXTRACT(second FROM TIME '10:00:01.5'); BIGINT 1; DECIMAL 1.500000
+            16777217::real; DOUBLE 16777217; REAL 1.6777216e+07
+            1::smallint; INTEGER 1; SMALLINT 1
+            INTERVAL '1 day', INTERVAL '1' YEAR, max(mtime) - min(mtime) FROM entries; BIGINT 86400000,12,39312000000; INTERVAL 1 day,1 year,455 days
+            age(TIMESTAMP '2026-04-08', TIMESTAMP '2025-01-03'); VARCHAR 1 year 3 mons 5 days; INTERVAL 1 year 3 mons 5 days
+            DATE '2026-01-31' + INTERVAL '1' MONTH; DATE 2026-02-28; LOCAL_TIMESTAMP 2026-02-28 00:00:00
+            DATE '2026-01-31' + INTERVAL '1' HOUR; 22023; LOCAL_TIMESTAMP 2026-01-31 01:00:00
+            '2026-01-01 00:00:00.6Z'::timestamptz(0)::text; VARCHAR 2026-01-01 00:00:00.6; VARCHAR 2026-01-01 00:00:01+00
+            TIMESTAMPTZ '2026-01-01 00:00:00Z' AT TIME ZONE 'Asia/Tokyo'; TIMESTAMP 2026-01-01 09:00:00+00; LOCAL_TIMESTAMP 2026-01-01 09:00:00
+            'a'::char(3) || 'b', upper('ß'), concat(true); VARCHAR a  b,SS,true; VARCHAR ab,ß,t
+            1 UNION ALL SELECT '2'; VARCHAR 1,2; INTEGER 1,2
+            current_setting('nokv.dialect'); VARCHAR nokv; VARCHAR postgresql
+            """)
+    void theSettingSelectsPostgresResult(String query, String byDefault, String asPostgres) {
+        assertEquals(byDefault, run(sql.session, query));
+        assertEquals(asPostgres, run(postgres, query));
+    }
+
+    @Test
+    void aParameterCanBeAnInterval() {
+        assertEquals("VARCHAR c", run(sql.session, "name FROM entries WHERE mtime + ? < '2026-01-01'", "6 months"));
+        assertEquals("INTERVAL 1 day 02:00:00", run(sql.session, "?::interval", "1 day 2 hours"));
+    }
+
+    @Test
+    void aLocalTimestampIsWrittenInTheSessionsZone() {
+        try (SqlSession tokyo = sql.openSession()) {
+            tokyo.setSettings(Map.of(Dialect.SETTING, "postgresql"));
+            tokyo.setZone(ZoneId.of("Asia/Tokyo"));
+            sql.update(tokyo, "UPDATE entries SET atime = TIMESTAMP '2026-01-01 09:00:00' WHERE name = 'a'");
+        }
+        assertEquals("TIMESTAMP 2026-01-01 00:00:00+00", run(postgres, "atime FROM entries WHERE name = 'a'"));
+    }
+}
