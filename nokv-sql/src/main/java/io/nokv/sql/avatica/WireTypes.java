@@ -75,8 +75,8 @@ final class WireTypes {
         int size = w.displaySize > 0 ? w.displaySize : Math.min(columnSize(c), 65_535);
         int precision = switch (c.type()) {
             case TIMESTAMP, LOCAL_TIMESTAMP, TIME -> c.precision();
- // 0 says that a DECIMAL has no fixed scale.
- case DECIMAL -> c.precision();
+            // 0 says that a DECIMAL has no fixed scale.
+            case DECIMAL -> c.precision();
             default -> columnSize(c);
         };
         // Tools let people edit what is not read-only.

@@ -3,6 +3,7 @@ package io.nokv.sql.exec;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Accumulators.Accumulator;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.type.Interval;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -46,9 +47,10 @@ public final class Percentile implements Accumulator {
         }
         double place = fraction * (values.size() - 1);
         if (values.get((int) Math.floor(place)) instanceof Interval lower) {
- return lower.plus(((Interval) values.get((int) Math.ceil(place))).plus(lower.negate()).times(place - Math.floor(place)));
- }
- double low = ((Number) values.get((int) Math.floor(place))).doubleValue();
+            return lower.plus(((Interval) values.get((int) Math.ceil(place))).plus(lower.negate())
+                    .times(place - Math.floor(place)));
+        }
+        double low = ((Number) values.get((int) Math.floor(place))).doubleValue();
         double high = ((Number) values.get((int) Math.ceil(place))).doubleValue();
         return low + (high - low) * (place - Math.floor(place));
     }

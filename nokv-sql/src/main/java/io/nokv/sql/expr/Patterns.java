@@ -37,7 +37,7 @@ public final class Patterns {
                     .failure("a regular expression has at most " + MAX_PATTERN_CHARS + " characters");
         }
         // PostgreSQL takes the longest match, unless a quantifier is not greedy.
- int options = Pattern.DOTALL | (pattern.matches("(?s).*[*+?}]\\?.*") ? 0 : Pattern.LONGEST_MATCH);
+        int options = Pattern.DOTALL | (pattern.matches("(?s).*[*+?}]\\?.*") ? 0 : Pattern.LONGEST_MATCH);
         for (char flag : flags.toCharArray()) {
             options = switch (flag) {
                 case 'i' -> options | Pattern.CASE_INSENSITIVE;

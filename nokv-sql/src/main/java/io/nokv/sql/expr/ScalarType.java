@@ -3,6 +3,7 @@ package io.nokv.sql.expr;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.type.DataType;
 import java.nio.charset.CharacterCodingException;

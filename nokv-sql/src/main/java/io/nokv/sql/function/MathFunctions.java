@@ -1,5 +1,6 @@
 package io.nokv.sql.function;
 
+import static io.nokv.sql.api.Column.Type.BIGINT;
 import static io.nokv.sql.api.Column.Type.DECIMAL;
 import static io.nokv.sql.api.Column.Type.DOUBLE;
 import static io.nokv.sql.api.Column.Type.INTEGER;
@@ -8,6 +9,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Arithmetic;
+import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.Computed;
@@ -15,6 +17,7 @@ import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Signature;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
@@ -45,10 +48,12 @@ final class MathFunctions {
         table.addTotal("SCALE", INTEGER, ONE_DECIMAL, v -> exact(v[0]).scale());
         table.addTotal("TRIM_SCALE", DECIMAL, ONE_DECIMAL, v -> Arithmetic.checked(exact(v[0]).stripTrailingZeros()));
         for (Column.Type type : List.of(BIGINT, INTEGER)) {
- table.addTotal("GCD", type, List.of(type, type), v -> DataTypes.of(type).parse(exact(v[0]).toBigInteger().gcd(exact(v[1]).toBigInteger()).toString(), ZoneOffset.UTC));
- }
- table.addTotal("WIDTH_BUCKET", INTEGER, List.of(DECIMAL, DECIMAL, DECIMAL, INTEGER), v -> bucket(exact(v[0]), exact(v[1]), exact(v[2]), (Integer) v[3]));
- powers(table);
+            table.addTotal("GCD", type, List.of(type, type), v -> DataTypes.of(type)
+                    .parse(exact(v[0]).toBigInteger().gcd(exact(v[1]).toBigInteger()).toString(), ZoneOffset.UTC));
+        }
+        table.addTotal("WIDTH_BUCKET", INTEGER, List.of(DECIMAL, DECIMAL, DECIMAL, INTEGER),
+                v -> bucket(exact(v[0]), exact(v[1]), exact(v[2]), (Integer) v[3]));
+        powers(table);
         table.addTotal("PI", DOUBLE, List.of(), _ -> Math.PI);
         table.addTotal("ATAN2", DOUBLE, List.of(DOUBLE, DOUBLE), v -> Math.atan2(real(v[0]), real(v[1])));
         table.addTotal("COT", DOUBLE, ONE_DOUBLE, v -> 1 / checked("COT", real(v[0]), Math.tan(real(v[0]))));
@@ -75,15 +80,17 @@ final class MathFunctions {
     }
 
     /** Returns which of {@code count} equal parts of a range holds the value: 0 before the range, and {@code count + 1} after it. */
- private static Object bucket(BigDecimal value, BigDecimal from, BigDecimal to, int count) {
- if (count <= 0 || from.compareTo(to) == 0) {
- throw SqlState.INVALID_PARAMETER.failure("width_bucket needs a positive count and two different bounds");
- }
- BigDecimal part = value.subtract(from).multiply(BigDecimal.valueOf(count)).divide(to.subtract(from), 0, RoundingMode.FLOOR);
- return Arithmetic.bounded(part.max(BigDecimal.ONE.negate()).min(BigDecimal.valueOf(count)).longValue() + 1, 0, Integer.MAX_VALUE, "INTEGER");
- }
+    private static Object bucket(BigDecimal value, BigDecimal from, BigDecimal to, int count) {
+        if (count <= 0 || from.compareTo(to) == 0) {
+            throw SqlState.INVALID_PARAMETER.failure("width_bucket needs a positive count and two different bounds");
+        }
+        BigDecimal part = value.subtract(from).multiply(BigDecimal.valueOf(count)).divide(to.subtract(from), 0,
+                RoundingMode.FLOOR);
+        return Arithmetic.bounded(part.max(BigDecimal.ONE.negate()).min(BigDecimal.valueOf(count)).longValue() + 1, 0,
+                Integer.MAX_VALUE, "INTEGER");
+    }
 
- private static int scale(Object digits) {
+    private static int scale(Object digits) {
         return Math.clamp(NumberOperators.whole(digits), -MAX_SCALE, MAX_SCALE);
     }
 

@@ -25,6 +25,7 @@ import io.nokv.sql.type.TimeField;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
 import io.nokv.sql.typing.Signature;
+import io.nokv.sql.typing.TypedCall;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.ZoneId;
@@ -132,8 +133,10 @@ final class TimeFunctions {
             add(table, "NOKV_LOCAL_IN", TIMESTAMP, List.of(LOCAL_TIMESTAMP, VARCHAR),
                     (v, _) -> LocalTimes.ofWall((Long) v[0], zone(v[1])));
             table.alias("NOKV_LOCAL_IN", "NOKV_INSTANT_OF");
- add(table, "TIMEZONE", LOCAL_TIMESTAMP, List.of(VARCHAR, TIMESTAMP), (v, _) -> LocalTimes.wall((Long) v[1], zone(v[0])));
- add(table, "TIMEZONE", TIMESTAMP, List.of(VARCHAR, LOCAL_TIMESTAMP), (v, _) -> LocalTimes.ofWall((Long) v[1], zone(v[0])));
+            add(table, "TIMEZONE", LOCAL_TIMESTAMP, List.of(VARCHAR, TIMESTAMP),
+                    (v, _) -> LocalTimes.wall((Long) v[1], zone(v[0])));
+            add(table, "TIMEZONE", TIMESTAMP, List.of(VARCHAR, LOCAL_TIMESTAMP),
+                    (v, _) -> LocalTimes.ofWall((Long) v[1], zone(v[0])));
         }
     }
 
@@ -159,15 +162,23 @@ final class TimeFunctions {
                 (v, _) -> DateTimes.ofEpochSeconds(MathFunctions.real(v[0])));
         add(table, "MAKE_DATE", DATE, List.of(INTEGER, INTEGER, INTEGER),
                 (v, _) -> DateTimes.date((Integer) v[0], (Integer) v[1], (Integer) v[2]));
-        add(table, "MAKE_TIME", TIME, List.of(INTEGER, INTEGER, DOUBLE), (v, _) -> DateTimes.time((Integer) v[0], (Integer) v[1], MathFunctions.real(v[2])));
+        add(table, "MAKE_TIME", TIME, List.of(INTEGER, INTEGER, DOUBLE),
+                (v, _) -> DateTimes.time((Integer) v[0], (Integer) v[1], MathFunctions.real(v[2])));
         List<Column.Type> fields = List.of(INTEGER, INTEGER, INTEGER, INTEGER, INTEGER, DOUBLE);
-        TimeOperators.ZonedBody timestamp = (v, zone) -> LocalTimes.ofWall(DateTimes.checked(DateTimes.date((Integer) v[0], (Integer) v[1], (Integer) v[2]) * DateTimes.DAY_MILLIS
-                + DateTimes.time((Integer) v[3], (Integer) v[4], MathFunctions.real(v[5]))), zone);
+        TimeOperators.ZonedBody timestamp = (v,
+                zone) -> LocalTimes.ofWall(
+                        DateTimes.checked(
+                                DateTimes.date((Integer) v[0], (Integer) v[1], (Integer) v[2]) * DateTimes.DAY_MILLIS
+                                        + DateTimes.time((Integer) v[3], (Integer) v[4], MathFunctions.real(v[5]))),
+                        zone);
         add(table, "MAKE_TIMESTAMP", TimeOperators.timestamps(table).getLast(), fields, timestamp);
         add(table, "MAKE_TIMESTAMPTZ", TIMESTAMP, fields, timestamp);
-        add(table, "TO_TIMESTAMP", TIMESTAMP, List.of(VARCHAR, VARCHAR), (v, zone) -> LocalTimes.ofWall(DateTimes.checked(TimeParser.parse((String) v[0], (String) v[1])), zone));
-        add(table, "TO_DATE", DATE, List.of(VARCHAR, VARCHAR), (v, _) -> ofMillis(DATE, TimeParser.parse((String) v[0], (String) v[1])));
-        table.add("DATE", (resolver, operands) -> operands.size() == 1 ? TypedCall.castRule(DATE).resolve(resolver, operands) : null);
+        add(table, "TO_TIMESTAMP", TIMESTAMP, List.of(VARCHAR, VARCHAR), (v, zone) -> LocalTimes
+                .ofWall(DateTimes.checked(TimeParser.parse((String) v[0], (String) v[1])), zone));
+        add(table, "TO_DATE", DATE, List.of(VARCHAR, VARCHAR),
+                (v, _) -> ofMillis(DATE, TimeParser.parse((String) v[0], (String) v[1])));
+        table.add("DATE", (resolver,
+                operands) -> operands.size() == 1 ? TypedCall.castRule(DATE).resolve(resolver, operands) : null);
         table.nameParameters("MAKE_INTERVAL", "years", "months", "weeks", "days", "hours", "mins", "secs");
         List<TimeField> units = List.of(TimeField.YEAR, TimeField.MONTH, TimeField.WEEK, TimeField.DAY, TimeField.HOUR,
                 TimeField.MINUTE, TimeField.SECOND);

@@ -1,11 +1,21 @@
 package io.nokv.sql.function;
 
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.Casts;
+import io.nokv.sql.expr.DateTimes;
 import java.time.Month;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The parser of TO_DATE and TO_TIMESTAMP, for the numeric patterns, month names and AM or PM. */
 final class TimeParser {
     /** A pattern precedes those that it starts with. */
-    private static final List<String> PATTERNS = List.of("YYYY", "MONTH", "MON", "MM", "DD", "HH24", "HH12", "HH", "MI", "SS", "MS", "US", "AM", "PM");
+    private static final List<String> PATTERNS = List.of("YYYY", "MONTH", "MON", "MM", "DD", "HH24", "HH12", "HH", "MI",
+            "SS", "MS", "US", "AM", "PM");
 
     private final String text;
     private final Map<String, Integer> fields = new HashMap<>();
@@ -28,8 +38,9 @@ final class TimeParser {
                 parser.at += end - i - 1;
                 i = end + 1;
             } else if (Character.isLetterOrDigit(format.charAt(i))) {
-                throw SqlState.NOT_SUPPORTED.failure("the pattern at '" + Casts.shorten(format.substring(i)) + "' is not supported; use " + PATTERNS
-                        + ", and put other letters in double quotes");
+                throw SqlState.NOT_SUPPORTED.failure(
+                        "the pattern at '" + Casts.shorten(format.substring(i)) + "' is not supported; use " + PATTERNS
+                                + ", and put other letters in double quotes");
             } else {
                 parser.at += Character.isLetterOrDigit(text.charAt(parser.at)) ? 0 : 1;
                 i++;
@@ -39,7 +50,8 @@ final class TimeParser {
     }
 
     private static @Nullable String patternAt(String format, int index) {
-        return PATTERNS.stream().filter(pattern -> format.regionMatches(true, index, pattern, 0, pattern.length())).findFirst().orElse(null);
+        return PATTERNS.stream().filter(pattern -> format.regionMatches(true, index, pattern, 0, pattern.length()))
+                .findFirst().orElse(null);
     }
 
     /** Reads one field. A number has the pattern's width if another pattern follows directly. */
@@ -73,7 +85,8 @@ final class TimeParser {
             default -> 2;
         };
         int start = at;
-        while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9' && !(fixedWidth && at - start == width)) {
+        while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9'
+                && !(fixedWidth && at - start == width)) {
             at++;
         }
         if (at == start || at - start > (pattern.equals("YYYY") ? 6 : width) || (fixedWidth && at - start < width)) {
@@ -103,7 +116,8 @@ final class TimeParser {
             }
             hour = hour % 12 + 12 * fields.getOrDefault("PM", 0);
         }
-        int day = DateTimes.date(fields.getOrDefault("YYYY", -1), fields.getOrDefault("MM", 1), fields.getOrDefault("DD", 1));
+        int day = DateTimes.date(fields.getOrDefault("YYYY", -1), fields.getOrDefault("MM", 1),
+                fields.getOrDefault("DD", 1));
         int minute = fields.getOrDefault("MI", 0);
         int second = fields.getOrDefault("SS", 0);
         if (hour > 23 || minute > 59 || second > 59) {

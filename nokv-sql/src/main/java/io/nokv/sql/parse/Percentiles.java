@@ -1,6 +1,8 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.type.NamedType;
 import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.SqlAggFunction;
@@ -37,7 +39,8 @@ final class Percentiles {
 
     private static RelDataType type(SqlOperatorBinding binding) {
         RelDataType value = binding.getOperandType(1);
-        if (!binding.getOperator().getName().startsWith(NAMES.getFirst()) || NamedType.idOf(value) == Column.Type.INTERVAL) {
+        if (!binding.getOperator().getName().startsWith(NAMES.getFirst())
+                || NamedType.idOf(value) == Column.Type.INTERVAL) {
             return binding.getTypeFactory().createTypeWithNullability(value, true);
         }
         if (!SqlTypeUtil.isNumeric(value)) {

@@ -1,10 +1,12 @@
 package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.TimeField;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -114,29 +116,32 @@ final class CallRewriter extends SqlShuttle {
             return call;
         }
         return typed(name, call.getParserPosition(), positional(name, call).stream().map(CallRewriter::plain).toList());
- }
+    }
 
- /** Puts the arguments that are given by name in their places. */
- private List<SqlNode> positional(String name, SqlCall call) {
- if (call.getOperandList().stream().noneMatch(operand -> operand.getKind() == SqlKind.ARGUMENT_ASSIGNMENT)) {
- return call.getOperandList();
- }
- List<String> names = table.parameterNames(name);
- SqlNode[] values = new SqlNode[names.size()];
- for (int i = 0; i < call.operandCount(); i++) {
- SqlNode value = call.operand(i);
- int position = i;
- if (value instanceof SqlCall named && named.getKind() == SqlKind.ARGUMENT_ASSIGNMENT) {
- position = names.indexOf(named.<SqlIdentifier>operand(1).getSimple());
- value = named.operand(0);
- }
- if (position < 0 || position >= values.length || values[position] != null) {
- throw SqlState.UNDEFINED_FUNCTION.failure("argument " + (i + 1) + " of " + name.toLowerCase(Locale.ROOT) + " has an unknown or repeated name; the names are " + names);
- }
- values[position] = value;
- }
- return Arrays.stream(values).map(value -> value == null ? SqlLiteral.createExactNumeric("0", call.getParserPosition()) : value).toList();
- }
+    /** Puts the arguments that are given by name in their places. */
+    private List<SqlNode> positional(String name, SqlCall call) {
+        if (call.getOperandList().stream().noneMatch(operand -> operand.getKind() == SqlKind.ARGUMENT_ASSIGNMENT)) {
+            return call.getOperandList();
+        }
+        List<String> names = table.parameterNames(name);
+        SqlNode[] values = new SqlNode[names.size()];
+        for (int i = 0; i < call.operandCount(); i++) {
+            SqlNode value = call.operand(i);
+            int position = i;
+            if (value instanceof SqlCall named && named.getKind() == SqlKind.ARGUMENT_ASSIGNMENT) {
+                position = names.indexOf(named.<SqlIdentifier>operand(1).getSimple());
+                value = named.operand(0);
+            }
+            if (position < 0 || position >= values.length || values[position] != null) {
+                throw SqlState.UNDEFINED_FUNCTION.failure("argument " + (i + 1) + " of " + name.toLowerCase(Locale.ROOT)
+                        + " has an unknown or repeated name; the names are " + names);
+            }
+            values[position] = value;
+        }
+        return Arrays.stream(values)
+                .map(value -> value == null ? SqlLiteral.createExactNumeric("0", call.getParserPosition()) : value)
+                .toList();
+    }
 
     private static SqlNode withConditions(SqlCall call) {
         return call.getOperandList().stream().noneMatch(CallRewriter::isUntyped)

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class FunctionTable {
     private final Dialect dialect;
     private final Map<String, Overloads> byName = new HashMap<>();
- private final Map<String, List<String>> parameterNames = new HashMap<>();
+    private final Map<String, List<String>> parameterNames = new HashMap<>();
 
     /** Creates a table with the comparisons and the conditional expressions, which apply to all types. */
     public FunctionTable(Dialect dialect) {
@@ -54,15 +54,15 @@ public final class FunctionTable {
     }
 
     /** Lets a function take its arguments by name. An omitted argument is 0. */
- public void nameParameters(String name, String... parameters) {
- parameterNames.put(name, List.of(parameters));
- }
+    public void nameParameters(String name, String... parameters) {
+        parameterNames.put(name, List.of(parameters));
+    }
 
- List<String> parameterNames(String name) {
- return parameterNames.getOrDefault(name, List.of());
- }
+    List<String> parameterNames(String name) {
+        return parameterNames.getOrDefault(name, List.of());
+    }
 
- private Overloads overloads(String name) {
+    private Overloads overloads(String name) {
         return byName.computeIfAbsent(name.toUpperCase(Locale.ROOT), key -> new Overloads(isSymbol(key)));
     }
 

@@ -51,11 +51,11 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
     }
 
     /** Returns the rule of a cast to a type without a length or precision. */
- public static Rule castRule(Column.Type type) {
- return CastTarget.of(type);
- }
+    public static Rule castRule(Column.Type type) {
+        return CastTarget.of(type);
+    }
 
- /** Returns a cast to a type without a length or precision. */
+    /** Returns a cast to a type without a length or precision. */
     public static SqlCall cast(SqlNode value, Column.Type type) {
         return cast(value, CastTarget.of(type), value.getParserPosition());
     }

@@ -3,6 +3,17 @@ package io.nokv.sql.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.type.Dialect;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -16,12 +27,13 @@ final class DialectTest {
 
     @BeforeAll
     static void open() {
-        sql = SqlUnderTest.open(TestStore.MEMORY);
+        sql = SqlUnderTest.open(TestStore.REFERENCE);
         postgres = sql.openSession();
         postgres.setSettings(Map.of(Dialect.SETTING, "postgresql"));
-        sql.update("""
-                INSERT INTO entries (parent, name, size, uid, mtime) VALUES (INODE_OF('/'), 'a', 1, 1, '2026-04-03 00:00:00'),
-                    (INODE_OF('/'), 'b', 2, 1, '2026-03-27 00:00:00'), (INODE_OF('/'), 'c', 7, 2, '2025-01-03 00:00:00')""");
+        sql.update(
+                """
+                        INSERT INTO entries (parent, name, size, uid, mtime) VALUES (INODE_OF('/'), 'a', 1, 1, '2026-04-03 00:00:00'),
+                            (INODE_OF('/'), 'b', 2, 1, '2026-03-27 00:00:00'), (INODE_OF('/'), 'c', 7, 2, '2025-01-03 00:00:00')""");
     }
 
     @AfterAll
@@ -36,7 +48,8 @@ final class DialectTest {
             List<Column.Type> types = session.prepare("SELECT " + query).columns().stream().map(Column::type).toList();
             return types.stream().distinct().map(Column.Type::name).collect(Collectors.joining(",")) + " "
                     + sql.rows(session, "SELECT " + query, parameters).stream()
-                            .flatMap(row -> IntStream.range(0, row.size()).mapToObj(i -> DataTypes.of(types.get(i)).format(row.get(i), ZoneOffset.UTC)))
+                            .flatMap(row -> IntStream.range(0, row.size())
+                                    .mapToObj(i -> DataTypes.of(types.get(i)).format(row.get(i), ZoneOffset.UTC)))
                             .collect(Collectors.joining(","));
         } catch (SqlFailure e) {
             return e.sqlState();

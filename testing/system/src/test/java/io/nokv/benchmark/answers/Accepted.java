@@ -8,7 +8,7 @@ import java.util.List;
  */
 final class Accepted {
     private static final List<String> REFUSED = List.of("Window expressions are not permitted in the HAVING clause",
-            "a correlated subquery of this shape is not supported", "the escape character must precede",
+            "a correlated subquery of this shape is not supported",
             "with a column twice is not supported");
 
     private Accepted() {}

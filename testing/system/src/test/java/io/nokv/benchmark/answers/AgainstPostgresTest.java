@@ -31,8 +31,6 @@ import org.junit.jupiter.api.Test;
 final class AgainstPostgresTest {
     private static final long STATEMENTS = Long.getLong("nokv.statements", Tier.size(250, 2000));
     private static final long SEED = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", System.nanoTime()));
-    /** Expressions over literals. */
-    private static final long VALUES = Long.getLong("nokv.values", Tier.size(150, 600));
     private static final long FIRST = Long.getLong("nokv.first", 0);
     /** Statements over the same rows. */
     private static final int BLOCK = 1000;
@@ -91,42 +89,6 @@ final class AgainstPostgresTest {
         System.out.println(summary());
         assertTrue(differences.isEmpty(), () -> differences.size() + " differences" + String.join("\n", differences));
         assertTrue(failed.sum() * 10 <= compared.sum(), () -> failed + " of " + compared + " statements fail on both");
-    }
-
-    /** Where PostgreSQL has an answer, ours is the same or an error, in every zone. */
-    @Test
-    void sameValues() throws SQLException {
-        int blocks = Values.ZONES.size();
-        for (int i = 0; i < blocks; i++) {
-            TimeZone.setDefault(TimeZone.getTimeZone(Values.ZONES.get(i)));
-            try (Connection nokv = DriverManager.getConnection("jdbc:nokv:mem:values");
-                    Connection postgres = server.connect(Map.of())) {
-                Comparison comparison = Comparison.of(nokv, postgres);
-                for (long n = i; n < VALUES; n += blocks) {
-                    compareValues(comparison, new Values(new Dice(SEED * 0x9E3779B97F4A7C15L + n)).statement());
-                }
-            } finally {
-                TimeZone.setDefault(TimeZone.getTimeZone("UTC"));
-            }
-        }
-        assertTrue(differences.isEmpty(), () -> "replay: ./nokv test AgainstPostgresTest#sameValues --seed " + SEED
-                + String.join("\n", differences));
-        assertTrue(failed.sum() * 50 <= compared.sum(), () -> failed + " of " + compared + " values are refused");
-    }
-
-    private void compareValues(Comparison comparison, Tree statement) {
-        Comparison.Difference answers = comparison.ask(statement);
-        if (answers.postgres().failed()) {
-            return;
-        }
-        compared.increment();
-        if (answers.nokv().failed()) {
-            failed.increment();
-        } else if (!answers.nokv().agrees(answers.postgres())) {
-            Comparison.Difference smallest = comparison.smallest(answers);
-            differences.add(String.join("\n", "", TimeZone.getDefault().getID() + ": " + smallest.statement().sql(),
-                    "NoKV: " + smallest.nokv(), "PostgreSQL: " + smallest.postgres()));
-        }
     }
 
     private String summary() {

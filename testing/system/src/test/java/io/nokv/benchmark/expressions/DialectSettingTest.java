@@ -8,8 +8,17 @@ import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Tier;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -27,11 +36,14 @@ final class DialectSettingTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        server = StandaloneServer.start(directory.resolve("data"), config(directory, "postgresql").withPorts(null, 0, 0, 0));
+        server = StandaloneServer.start(directory.resolve("data"),
+                config(directory, "postgresql").withPorts(null, 0, 0, 0));
     }
 
     private static NokvConfig config(Path directory, String dialect) throws IOException {
-        return ConfigFile.find(Files.writeString(directory.resolve("nokv.json"), "{\"jdbc\": {\"dialect\": \"" + dialect + "\"}}"), directory);
+        return ConfigFile.find(
+                Files.writeString(directory.resolve("nokv.json"), "{\"jdbc\": {\"dialect\": \"" + dialect + "\"}}"),
+                directory);
     }
 
     @AfterAll
