@@ -92,7 +92,7 @@ public final class Arithmetic {
         });
     }
 
-    static long toLong(BigDecimal value) {
+    public static long toLong(BigDecimal value) {
         try {
             return value.longValueExact();
         } catch (ArithmeticException _) {

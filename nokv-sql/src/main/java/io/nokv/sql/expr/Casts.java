@@ -7,6 +7,7 @@ import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.NamedType;
+import java.lang.ref.WeakReference;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -17,6 +18,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rex.RexDynamicParam;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.type.SqlTypeName;
@@ -58,7 +60,7 @@ public final class Casts {
         Cast cast = of(operand.getType(), to, dialect);
         boolean zoned = usesZone(operand.getType(), to);
         if (!(operand instanceof RexLiteral literal)) {
-            return apply(cast, value, zoned);
+            return apply(operand instanceof RexDynamicParam ? new CachingCast(cast) : cast, value, zoned);
         }
         Object constant = ExprCompiler.value(literal);
         if (constant == null) {
@@ -66,6 +68,29 @@ public final class Casts {
         }
         Zoned converted = new Zoned(zone -> cast.of(constant, zone));
         return zoned ? converted : (_, _) -> converted.in(ZoneOffset.UTC);
+    }
+
+    /** A cast that keeps its last result, so that a parameter is not converted again for each row. */
+    private static final class CachingCast implements Cast {
+        private record Entry(Object value, ZoneId zone, Object result) {}
+
+        private final Cast cast;
+        /** Weak, because the plan outlives the execution. Threads may overwrite each other's entries. */
+        private volatile WeakReference<Entry> last = new WeakReference<>(null);
+
+        CachingCast(Cast cast) {
+            this.cast = cast;
+        }
+
+        @Override
+        public Object of(Object value, ZoneId zone) {
+            Entry entry = last.get();
+            if (entry == null || entry.value != value || !entry.zone.equals(zone)) {
+                entry = new Entry(value, zone, cast.of(value, zone));
+                last = new WeakReference<>(entry);
+            }
+            return entry.result;
+        }
     }
 
     /** Returns the expression for the text that CONCAT makes of a value. */

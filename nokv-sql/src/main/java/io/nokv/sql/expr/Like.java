@@ -6,6 +6,8 @@ import io.nokv.sql.error.SqlState;
 public final class Like {
     private static final int ANY_RUN = -1;
     private static final int ANY_ONE = -2;
+    /** An escape character at the end. As in PostgreSQL, it is an error only for a text that reaches it. */
+    private static final int DANGLING_ESCAPE = -3;
     /** A power of two. */
     private static final int STEPS_PER_TICK = 4096;
 
@@ -33,7 +35,7 @@ public final class Like {
         return pattern.length > 1 && pattern[0] == ANY_RUN ? rest.toString() : null;
     }
 
-    /** @param escape null or empty: none. 22025 when it is not one character, or ends the pattern. */
+    /** @param escape null or empty: none. 22025 when it is not one character. */
     public static Like of(String pattern, String escape, boolean ignoreCase) {
         boolean escapes = escape != null && !escape.isEmpty();
         if (escapes && escape.codePointCount(0, escape.length()) != 1) {
@@ -47,11 +49,7 @@ public final class Like {
             int c = points[i];
             if (c == mark) {
                 i++;
-                if (i == points.length) {
-                    throw SqlState.INVALID_ESCAPE.failure(
-                            "LIKE pattern must not end with its escape character: '" + pattern + "'");
-                }
-                out[size++] = fold(points[i], ignoreCase);
+                out[size++] = i == points.length ? DANGLING_ESCAPE : fold(points[i], ignoreCase);
             } else if (c == '%') {
                 if (size == 0 || out[size - 1] != ANY_RUN) {
                     out[size++] = ANY_RUN;
@@ -113,6 +111,8 @@ public final class Like {
             } else if (p < pattern.length && (pattern[p] == ANY_ONE || pattern[p] == fold(c, ignoreCase))) {
                 p++;
                 t += width;
+            } else if (p < pattern.length && pattern[p] == DANGLING_ESCAPE) {
+                throw SqlState.INVALID_ESCAPE.failure("LIKE pattern must not end with its escape character");
             } else if (resumePattern >= 0) {
                 p = resumePattern;
                 resumeText += Character.charCount(text.codePointAt(resumeText));

@@ -91,7 +91,11 @@ public final class Aggregates {
         if (NamedType.idOf(operand) == INTERVAL) {
             return operand;
         }
-        return NamedType.of(types,
-                Dialect.of(types) == Dialect.NOKV || SqlTypeUtil.isApproximateNumeric(operand) ? DOUBLE : DECIMAL);
+        if (SqlTypeUtil.isApproximateNumeric(operand)) {
+            return NamedType.of(types, DOUBLE);
+        }
+        return Dialect.of(types) == Dialect.NOKV
+                ? NamedType.of(types, DOUBLE, NamedType.Variant.DECIMAL_DOUBLE)
+                : NamedType.of(types, DECIMAL);
     }
 }

@@ -14,6 +14,9 @@ import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
+import io.nokv.sql.typing.Operand;
+import io.nokv.sql.typing.Resolution;
+import io.nokv.sql.typing.Rule;
 import io.nokv.sql.typing.Signature;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -21,6 +24,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
+import org.apache.calcite.sql.SqlNumericLiteral;
 
 /** The mathematical functions. */
 final class MathFunctions {
@@ -37,10 +41,17 @@ final class MathFunctions {
         rounding(table, "TRUNC", x -> x < 0 ? Math.ceil(x) : Math.floor(x), RoundingMode.DOWN);
         rounding(table, "FLOOR", Math::floor, RoundingMode.FLOOR);
         rounding(table, "CEIL", Math::ceil, RoundingMode.CEILING);
+        Signature ofAverage = Signature.of(DOUBLE, ONE_DOUBLE,
+                Computed.strict("ROUND_HALF_UP", v -> round(real(v[0]), 0, RoundingMode.HALF_UP))).asTotal();
+        table.add("ROUND",
+                (resolver, operands) -> operands.size() == 1 && Operand.areDecimalDoubles(operands)
+                        ? ofAverage.resolve(resolver, operands)
+                        : null);
         table.alias("TRUNC", "TRUNCATE");
         table.alias("CEIL", "CEILING");
         table.add("SIGN", NumberOperators.keepingWhole(1, false,
-                Computed.strict("SIGN", v -> (long) Long.signum(NumberOperators.whole(v[0])))));
+                NumberOperators.compiled("SIGN", (type, value) -> Computed.strict(List.of(value),
+                        (v, _) -> Arithmetic.fit(type, Long.signum(NumberOperators.whole(v[0])))))));
         table.addTotal("SIGN", DOUBLE, ONE_DOUBLE, v -> real(v[0]) > 0 ? 1.0 : real(v[0]) < 0 ? -1.0 : 0.0);
         table.addTotal("SIGN", DECIMAL, ONE_DECIMAL, v -> BigDecimal.valueOf(exact(v[0]).signum()));
         table.addTotal("DIV", DECIMAL, TWO_DECIMALS,
@@ -72,11 +83,22 @@ final class MathFunctions {
             table.addTotal(name, DECIMAL, List.of(DECIMAL, INTEGER),
                     v -> Arithmetic.checked(exact(v[0]).setScale(scale(v[1]), mode)));
             table.add(name, Signature.of(DOUBLE, List.of(DOUBLE, INTEGER), Computed.strict(name,
-                    v -> Double.isFinite(real(v[0]))
-                            ? BigDecimal.valueOf(real(v[0])).setScale(scale(v[1]), mode).doubleValue()
-                            : real(v[0])))
+                    v -> round(real(v[0]), scale(v[1]), mode)))
                     .asTotal().asExtension());
+            Rule whole = NumberOperators.keepingWhole(2, false,
+                    Resolution.Builder.of(new Computed(name, false, (call, operands) -> Computed.strict(operands,
+                            (v, _) -> Arithmetic.fit(call.getType(),
+                                    Arithmetic.toLong(exact(v[0]).setScale(scale(v[1]), mode)))))));
+            table.add(name, (resolver,
+                    operands) -> operands.size() == 2 && operands.getLast().node() instanceof SqlNumericLiteral digits
+                            && digits.getValueAs(BigDecimal.class).signum() <= 0
+                                    ? whole.resolve(resolver, operands)
+                                    : null);
         }
+    }
+
+    private static double round(double value, int scale, RoundingMode mode) {
+        return Double.isFinite(value) ? BigDecimal.valueOf(value).setScale(scale, mode).doubleValue() : value;
     }
 
     /** Returns which of {@code count} equal parts of a range holds the value: 0 before the range, and {@code count + 1} after it. */

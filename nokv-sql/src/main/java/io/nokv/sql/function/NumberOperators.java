@@ -51,7 +51,7 @@ final class NumberOperators {
         bitwise(table);
     }
 
-    private static Resolution.Builder compiled(String name, BiFunction<RelDataType, Expr, Expr> function) {
+    static Resolution.Builder compiled(String name, BiFunction<RelDataType, Expr, Expr> function) {
         return Resolution.Builder
                 .of(new Computed(name, false, (call, operands) -> function.apply(call.getType(), operands.getFirst())));
     }
@@ -66,7 +66,10 @@ final class NumberOperators {
         for (Column.Type type : INTEGERS) {
             table.add(name, Signature.of(type, List.of(type, type), Resolution.Builder.of(operator)).asTotal());
         }
-        Signature doubles = Signature.of(DOUBLE, List.of(DOUBLE, DOUBLE), fractional).asTotal();
+        Signature doubles = Signature.of(DOUBLE, List.of(DOUBLE, DOUBLE), fractional).asTotal()
+                .returning((resolver, operands) -> Operand.areDecimalDoubles(operands)
+                        ? NamedType.of(resolver.types(), DOUBLE, NamedType.Variant.DECIMAL_DOUBLE)
+                        : resolver.type(DOUBLE));
         table.add(name, operator.getKind() == SqlKind.MOD ? doubles.asExtension() : doubles);
         if (operator.getKind() != SqlKind.MOD && table.dialect() == Dialect.POSTGRESQL) {
             table.add(name, Signature.of(REAL, List.of(REAL, REAL), fractional).asTotal());
@@ -79,7 +82,7 @@ final class NumberOperators {
     }
 
     /**
-     * Returns the rule by which {@link Dialect#NOKV} keeps a whole result a BIGINT, where PostgreSQL's has a type with fractions.
+     * Returns the rule by which {@link Dialect#NOKV} keeps a whole result an integer, where PostgreSQL's has a type with fractions.
      *
      * @param onlySums whether the rule applies only if an operand is such a result already
      */
@@ -90,7 +93,8 @@ final class NumberOperators {
                     || (onlySums && operands.stream().noneMatch(each -> each.variant() == NamedType.Variant.EXACT))) {
                 return null;
             }
-            RelDataType exact = NamedType.of(resolver.types(), BIGINT, NamedType.Variant.EXACT);
+            RelDataType exact = NamedType.of(resolver.types(),
+                    !onlySums && operands.getFirst().id() == INTEGER ? INTEGER : BIGINT, NamedType.Variant.EXACT);
             return new Resolution(Collections.nCopies(arity, exact),
                     resolver.nullable(exact, Operand.anyNullable(operands)), builder);
         };

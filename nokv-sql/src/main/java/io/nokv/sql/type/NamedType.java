@@ -22,8 +22,10 @@ public final class NamedType extends AbstractSqlType {
     /** A variation that keeps a result of {@link Dialect#NOKV} in the type that it had in earlier releases. */
     public enum Variant {
         PLAIN,
-        /** A BIGINT that PostgreSQL has as a NUMERIC, such as a sum. Its quotients have fractions. */
+        /** An integer that PostgreSQL has as a NUMERIC, such as a sum. Its quotients have fractions. */
         EXACT,
+        /** A DOUBLE that PostgreSQL has as a NUMERIC, such as an average. ROUND takes its halves away from zero. */
+        DECIMAL_DOUBLE,
         /** An INTERVAL without months that is returned as its milliseconds. */
         MILLIS,
         /** An INTERVAL that is returned as its months. */
@@ -65,8 +67,9 @@ public final class NamedType extends AbstractSqlType {
             return types.createArrayType(types.createTypeWithNullability(of(types, element), true), -1);
         }
         return switch (id) {
-            case BOOLEAN, INTEGER, BIGINT, DOUBLE, VARCHAR, VARBINARY, DATE, NULL -> types.createSqlType(baseOf(id));
-            case TIMESTAMP, TIME -> types.createSqlType(baseOf(id), 3);
+            case BOOLEAN, INTEGER, BIGINT, DOUBLE, VARCHAR, VARBINARY, DATE, TIME, NULL ->
+                types.createSqlType(baseOf(id));
+            case TIMESTAMP -> types.createSqlType(baseOf(id), 3);
             case SMALLINT -> Dialect.of(types) == Dialect.NOKV
                     ? types.createSqlType(SqlTypeName.SMALLINT)
                     : of(types, id, Variant.PLAIN);
@@ -145,6 +148,7 @@ public final class NamedType extends AbstractSqlType {
     public int getPrecision() {
         return switch (typeName) {
             case SMALLINT -> 5;
+            case INTEGER -> 10;
             case BIGINT -> 19;
             case DOUBLE -> 15;
             default -> PRECISION_NOT_SPECIFIED;
@@ -153,7 +157,7 @@ public final class NamedType extends AbstractSqlType {
 
     @Override
     public int getScale() {
-        return typeName == SqlTypeName.SMALLINT || typeName == SqlTypeName.BIGINT ? 0 : SCALE_NOT_SPECIFIED;
+        return SqlTypeName.INT_TYPES.contains(typeName) ? 0 : SCALE_NOT_SPECIFIED;
     }
 
     @Override

@@ -73,6 +73,7 @@ final class CallRewriter extends SqlShuttle {
                     ? TypedCall.cast(operands.get(0), CastTarget.of(operands.get(1), table.dialect()), pos)
                     : call;
             case CASE -> choice((SqlCase) call);
+            case OVERLAPS -> call.getOperator().createCall(pos, operands.stream().map(this::withEnd).toList());
             case FILTER -> call.getOperator().createCall(pos, operands.get(0), condition(operands.get(1)));
             case SELECT -> withConditions((SqlSelect) call);
             case AND, OR, NOT, IS_TRUE, IS_NOT_TRUE, IS_FALSE, IS_NOT_FALSE -> withConditions(call);
@@ -164,6 +165,16 @@ final class CallRewriter extends SqlShuttle {
 
     private static boolean isUntyped(SqlNode node) {
         return TypedCall.isUntypedLiteral(node) || node instanceof SqlDynamicParam;
+    }
+
+    /** Replaces the length of a period with its end. */
+    private SqlNode withEnd(SqlNode period) {
+        if (period instanceof SqlCall row && isRow(row) && row.operandCount() == 2
+                && TypedCall.isCastTo(row.operand(1), Column.Type.INTERVAL)) {
+            return row.getOperator().createCall(row.getParserPosition(), row.operand(0),
+                    typed("+", row.getParserPosition(), row.getOperandList()));
+        }
+        return period;
     }
 
     private static boolean isRow(@Nullable SqlNode operand) {

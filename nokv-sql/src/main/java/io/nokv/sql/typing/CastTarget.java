@@ -15,6 +15,7 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
@@ -105,6 +106,13 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
     @Override
     public @Nullable Resolution resolve(Resolver resolver, List<Operand> operands) {
         Operand operand = operands.getFirst();
+        if (Coercions.isNumber(id)
+                && (operand.variant() == NamedType.Variant.MILLIS || operand.variant() == NamedType.Variant.MONTHS)) {
+            // The text of such an interval is its number.
+            return resolve(resolver,
+                    List.of(new Operand(resolver.nullable(resolver.type(Column.Type.VARCHAR), operand.isNullable()),
+                            operand.node())));
+        }
         boolean counted = !fields.isEmpty() && Coercions.isNumber(operand.id());
         if (!counted && !Coercions.isExplicit(operand.id(), Coercions.baseOf(id))) {
             return null;
@@ -113,6 +121,12 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
         RelDataType plain = padded ? result : NamedType.of(resolver.types(), id);
         RelDataType source = operand.isUnknown() && operand.text() == null ? plain : resolver.typeOf(operand);
         Dialect dialect = resolver.dialect();
+        String text = operand.text();
+        if (!fields.isEmpty() && text != null) {
+            String canonical = parse(text).toString();
+            return new Resolution(List.of(source), result,
+                    (rex, type, _) -> Coercions.cast(rex, rex.makeLiteral(canonical), type));
+        }
         if (!fields.isEmpty() && (counted || SqlTypeUtil.inCharFamily(source))) {
             return new Resolution(List.of(source), result, Computed.strict(toString(),
                     values -> counted ? units((Number) values[0]) : parse((String) values[0])));
@@ -134,6 +148,11 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
         }
         if (id == Column.Type.INTERVAL && resolver.dialect() == Dialect.NOKV) {
             return NamedType.of(types, id, variant(operand));
+        }
+        // The precision tells JDBC how many digits to print.
+        if (id == Column.Type.TIME
+                && (precision > 0 || (precision < 0 && Objects.toString(operand.text(), "").contains(".")))) {
+            return types.createSqlType(SqlTypeName.TIME, 3);
         }
         if (id == Column.Type.DECIMAL && precision > 0 && scale >= 0 && scale <= precision) {
             return types.createSqlType(SqlTypeName.DECIMAL, precision, scale);
@@ -197,7 +216,9 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
             case TIMESTAMP, LOCAL_TIMESTAMP -> rounds
                     ? value -> round((Long) value - DateTimes.POSTGRES_EPOCH, 3 - precision) + DateTimes.POSTGRES_EPOCH
                     : null;
-            case TIME -> rounds ? value -> (int) round((Integer) value, 3 - precision) : null;
+            case TIME -> rounds
+                    ? value -> (int) round((Integer) value, 3 - precision)
+                    : precision == 0 ? value -> (Integer) value / 1_000 * 1_000 : null;
             default -> null;
         };
     }

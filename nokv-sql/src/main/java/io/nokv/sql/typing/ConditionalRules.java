@@ -1,8 +1,13 @@
 package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.expr.Casts;
+import io.nokv.sql.type.Dialect;
+import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexNode;
@@ -29,7 +34,7 @@ final class ConditionalRules {
         int count = operands.size();
         List<Operand> results = IntStream.range(0, count).filter(i -> isResult(i, count)).mapToObj(operands::get)
                 .toList();
-        RelDataType common = resolver.commonType(results);
+        RelDataType common = resultType(resolver, results);
         if (common == null || IntStream.range(0, count)
                 .anyMatch(
                         i -> !isResult(i, count) && !Coercions.isImplicit(operands.get(i).id(), Column.Type.BOOLEAN))) {
@@ -43,6 +48,21 @@ final class ConditionalRules {
                         .toList()));
     }
 
+    /** Returns the common type. It is text in {@link Dialect#NOKV} if a string literal is not a value of the others' type. */
+    private static @Nullable RelDataType resultType(Resolver resolver, List<Operand> results) {
+        RelDataType common = resolver.commonType(results);
+        if (common == null || resolver.dialect() != Dialect.NOKV) {
+            return common;
+        }
+        try {
+            results.stream().map(Operand::text).filter(Objects::nonNull).forEach(text -> Casts
+                    .of(resolver.type(Column.Type.VARCHAR), common, Dialect.NOKV).of(text, ZoneOffset.UTC));
+            return common;
+        } catch (SqlFailure _) {
+            return resolver.type(Column.Type.VARCHAR);
+        }
+    }
+
     private static boolean isResult(int operand, int count) {
         return operand % 2 == 1 || operand == count - 1;
     }
@@ -50,7 +70,7 @@ final class ConditionalRules {
     /** Returns the rule of a function that selects one of its operands and ignores NULLs. */
     private static Rule ofCommonType(SqlOperator operator) {
         return (resolver, operands) -> {
-            RelDataType common = operands.isEmpty() ? null : resolver.commonType(operands);
+            RelDataType common = operands.isEmpty() ? null : resultType(resolver, operands);
             if (common == null) {
                 return null;
             }

@@ -7,6 +7,7 @@ import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.SqlCharStringLiteral;
 import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNumericLiteral;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,9 @@ public record Operand(@Nullable RelDataType type, SqlNode node) {
     }
 
     public NamedType.Variant variant() {
+        if (node instanceof SqlNumericLiteral number && !number.isExact()) {
+            return NamedType.Variant.DECIMAL_DOUBLE;
+        }
         return type == null ? NamedType.Variant.PLAIN : NamedType.variantOf(type);
     }
 
@@ -45,6 +49,13 @@ public record Operand(@Nullable RelDataType type, SqlNode node) {
     /** Returns the value of a string literal, or null for any other operand. */
     public @Nullable String text() {
         return node instanceof SqlCharStringLiteral literal ? literal.getValueAs(String.class) : null;
+    }
+
+    /** Returns whether the operands make a DOUBLE in {@link Dialect#NOKV} and a NUMERIC in PostgreSQL. */
+    public static boolean areDecimalDoubles(List<Operand> operands) {
+        return operands.stream().anyMatch(operand -> operand.variant() == NamedType.Variant.DECIMAL_DOUBLE)
+                && operands.stream().allMatch(operand -> operand.variant() == NamedType.Variant.DECIMAL_DOUBLE
+                        || Coercions.isImplicit(operand.id(), Column.Type.DECIMAL));
     }
 
     public static boolean anyNullable(List<Operand> operands) {

@@ -58,6 +58,10 @@ final class QueryCoercion extends TypeCoercionImpl {
 
     @Override
     protected boolean coerceOperandType(@Nullable SqlValidatorScope scope, SqlCall call, int index, RelDataType type) {
+        if (SqlTypeUtil.isDecimal(type) && !(type instanceof NamedType)) {
+            // Calcite would give a text half of the maximum digits as its scale.
+            return coerceOperandType(scope, call, index, NamedType.of(factory, Column.Type.DECIMAL));
+        }
         if (!(type instanceof NamedType) || scope == null) {
             return super.coerceOperandType(scope, call, index, type);
         }

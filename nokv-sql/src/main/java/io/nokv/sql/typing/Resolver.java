@@ -41,6 +41,9 @@ public record Resolver(RelDataTypeFactory types, boolean lenient) {
         if (known.isEmpty()) {
             return type(Column.Type.VARCHAR);
         }
+        if (Operand.areDecimalDoubles(operands)) {
+            return NamedType.of(types, Column.Type.DOUBLE, NamedType.Variant.DECIMAL_DOUBLE);
+        }
         RelDataType first = nullable(typeOf(known.getFirst()), false);
         boolean same = known.stream().allMatch(operand -> nullable(typeOf(operand), false).equals(first));
         if (same && operands.stream().allMatch(operand -> !operand.isUnknown() || isNull(operand))) {

@@ -50,6 +50,11 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
         return new TypedCall(CAST + target, target).createCall(pos, value);
     }
 
+    static boolean isCastTo(SqlNode node, Column.Type type) {
+        return node instanceof SqlCall call && call.getOperator() instanceof TypedCall typed
+                && typed.rule instanceof CastTarget target && target.id() == type;
+    }
+
     /** Returns the rule of a cast to a type without a length or precision. */
     public static Rule castRule(Column.Type type) {
         return CastTarget.of(type);

@@ -64,6 +64,7 @@ final class DialectTest {
             round(coalesce(s, 0) / 4, 1) FROM (SELECT sum(size) AS s FROM READDIRPLUS('/')) t; DECIMAL 2.5
             x FROM (VALUES (1), (2.50), ('3.0')) t (x); DECIMAL 1,2.50,3.0
             round(2.5::float8), round(3.5::float8); DOUBLE 2,4
+            'a' LIKE 'b!' ESCAPE '!', 'a' LIKE '!a' ESCAPE '!', upper('a') LIKE NULL IS NULL; BOOLEAN f,t,t
             name FROM entries WHERE age(TIMESTAMP '2026-04-08 00:00:00', mtime) > '30 days'; VARCHAR c
             name FROM entries ORDER BY age(TIMESTAMP '2026-04-08 00:00:00', mtime) DESC; VARCHAR c,b,a
             count(*) FROM entries WHERE mtime < TIMESTAMP '2026-04-08 00:00:00' - '30 days'::interval; BIGINT 1
@@ -88,7 +89,11 @@ final class DialectTest {
             avg(size) FROM entries; DOUBLE 3.3333333333333335; DECIMAL 3.3333333333333333
             sum(size), 2 * sum(size) FROM entries; BIGINT 10,20; DECIMAL 10,20
             sum(9223372036854775807) FROM entries; 22003; DECIMAL 27670116110564327421
-            floor(7); BIGINT 7; DOUBLE 7
+            floor(7); INTEGER 7; DOUBLE 7
+            round(1250::bigint, -2); BIGINT 1300; DECIMAL 1300
+            round(avg(size) + 1), round(2.5e0) FROM entries WHERE uid = 1; DOUBLE 3,3; DECIMAL 3,3
+            coalesce(max(size), 'none') FROM entries; VARCHAR 7; 22P02
+            CAST(INTERVAL '2' SECOND AS INTEGER); INTEGER 2000; 42804
             1e3, sqrt(2.0); DOUBLE 1000,1.4142135623730951; DECIMAL 1000,1.414213562373095
             1e20::float8::text, 5::float8::text; VARCHAR 1.0E20,5.0; VARCHAR 1e+20,5
             EXTRACT(second FROM TIME '10:00:01.5'); BIGINT 1; DECIMAL 1.500000
