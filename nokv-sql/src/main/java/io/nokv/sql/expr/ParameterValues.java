@@ -70,6 +70,7 @@ public final class ParameterValues {
             case SMALLINT -> DataTypes.of(type).parse(whole(value, type).toString(), zone);
             case OID -> whole(value, type);
             case REAL -> Casts.toReal(real(value));
+            case LOCAL_TIMESTAMP -> value instanceof Long ? value : DataTypes.of(type).parse(text(value, zone), zone);
             case TEXT, NAME, CHAR -> text(value, zone);
             default -> value instanceof Datum datum && datum.type().id() == type
                     ? value
@@ -116,6 +117,7 @@ public final class ParameterValues {
         return switch (value) {
             case String s -> Casts.parseDouble(s);
             case Float f -> f.doubleValue();
+            case Double d -> d;
             default -> number(value, Column.Type.DOUBLE).doubleValue();
         };
     }

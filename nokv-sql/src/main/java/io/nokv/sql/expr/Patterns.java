@@ -67,7 +67,7 @@ public final class Patterns {
         boolean all = flags.indexOf('g') >= 0;
         StringBuilder out = new StringBuilder();
         int copied = 0;
-        while (matcher.find()) {
+        while (findNext(matcher, text)) {
             out.append(text, copied, matcher.start());
             append(out, matcher, replacement);
             copied = matcher.end();
@@ -79,6 +79,16 @@ public final class Patterns {
             }
         }
         return out.append(text, copied, text.length()).toString();
+    }
+
+    /** Skips the empty match that RE2/J finds between the halves of a surrogate pair. */
+    private static boolean findNext(Matcher matcher, String text) {
+        while (matcher.find()) {
+            if (matcher.start() == text.length() || !Character.isLowSurrogate(text.charAt(matcher.start()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static void append(StringBuilder out, Matcher matcher, String replacement) {
@@ -107,7 +117,7 @@ public final class Patterns {
     public static int count(Cache cache, String text, String pattern) {
         Matcher matcher = cache.get(pattern, "").matcher(text);
         int count = 0;
-        while (matcher.find()) {
+        while (findNext(matcher, text)) {
             count++;
         }
         return count;

@@ -41,7 +41,8 @@ final class CallRewriter extends SqlShuttle {
             "POSIX REGEX CASE INSENSITIVE", "~*", "NEGATED POSIX REGEX CASE SENSITIVE", "!~",
             "NEGATED POSIX REGEX CASE INSENSITIVE", "!~*", "TRANSLATE3", "TRANSLATE", "!=", "<>");
 
-    private static final Set<String> OF_CONDITIONS = Set.of("BOOL_AND", "BOOL_OR", "EVERY");
+    private static final Set<String> OF_CONDITIONS = Set.of("IS UNKNOWN", "IS NOT UNKNOWN", "BOOL_AND", "BOOL_OR",
+            "EVERY");
 
     private final FunctionTable table;
 
@@ -74,7 +75,8 @@ final class CallRewriter extends SqlShuttle {
                     : call;
             case CASE -> choice((SqlCase) call);
             case OVERLAPS -> call.getOperator().createCall(pos, operands.stream().map(this::withEnd).toList());
-            case FILTER -> call.getOperator().createCall(pos, operands.get(0), condition(operands.get(1)));
+            case FILTER -> call.getOperator().createCall(pos, guarded(operands.get(0), condition(operands.get(1))),
+                    condition(operands.get(1)));
             case SELECT -> withConditions((SqlSelect) call);
             case AND, OR, NOT, IS_TRUE, IS_NOT_TRUE, IS_FALSE, IS_NOT_FALSE -> withConditions(call);
             case IN, NOT_IN -> operands.get(1) instanceof SqlNodeList list && !isRow(operands.get(0)) && !list.isEmpty()
@@ -165,6 +167,24 @@ final class CallRewriter extends SqlShuttle {
 
     private static boolean isUntyped(SqlNode node) {
         return TypedCall.isUntypedLiteral(node) || node instanceof SqlDynamicParam;
+    }
+
+    /** Keeps an aggregate's argument from being computed for the rows that its FILTER rejects, where it might fail. */
+    private SqlNode guarded(SqlNode aggregate, SqlNode filter) {
+        if (!(aggregate instanceof SqlCall call) || call.operandCount() != 1
+                || !(call.operand(0) instanceof SqlCall argument)
+                || !(argument.getOperator() instanceof TypedCall) || hasSubquery(filter)) {
+            return aggregate;
+        }
+        SqlParserPos pos = argument.getParserPosition();
+        return call.getOperator().createCall(call.getFunctionQuantifier(), call.getParserPosition(),
+                typed("CASE", pos, List.of(filter, argument, SqlLiteral.createNull(pos))));
+    }
+
+    private static boolean hasSubquery(@Nullable SqlNode node) {
+        return node instanceof SqlCall call
+                ? call.isA(SqlKind.QUERY) || call.getOperandList().stream().anyMatch(CallRewriter::hasSubquery)
+                : node instanceof SqlNodeList list && list.stream().anyMatch(CallRewriter::hasSubquery);
     }
 
     /** Replaces the length of a period with its end. */

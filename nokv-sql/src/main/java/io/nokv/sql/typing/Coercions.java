@@ -1,6 +1,7 @@
 package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.expr.Arithmetic;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.ExprCompiler;
@@ -17,6 +18,7 @@ import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
+import org.jspecify.annotations.Nullable;
 
 /** The conversions between types: which are implicit, which are allowed at all, and their expressions. */
 public final class Coercions {
@@ -129,7 +131,7 @@ public final class Coercions {
         }
         Casts.Cast cast = Casts.of(from, target, Dialect.of(types));
         if (value instanceof RexLiteral literal && !Casts.usesZone(from, target)) {
-            RexNode converted = Literals.of(rex, cast.of(ExprCompiler.value(literal), ZoneOffset.UTC), target);
+            RexNode converted = fold(rex, literal, cast, target);
             if (converted != null) {
                 return converted;
             }
@@ -140,6 +142,18 @@ public final class Coercions {
         return rex.makeCall(target, new Computed("CAST", false, (call, operands) -> Casts
                 .compile(call.getOperands().getFirst(), operands.getFirst(), target, Dialect.of(types))),
                 List.of(value));
+    }
+
+    /** Converts a literal now. Only an untyped string fails here; any other fails if it is evaluated, which a CASE may prevent. */
+    private static @Nullable RexNode fold(RexBuilder rex, RexLiteral literal, Casts.Cast cast, RelDataType target) {
+        try {
+            return Literals.of(rex, cast.of(ExprCompiler.value(literal), ZoneOffset.UTC), target);
+        } catch (SqlFailure e) {
+            if (literal.getType().getSqlTypeName() == SqlTypeName.CHAR) {
+                throw e;
+            }
+            return null;
+        }
     }
 
     /** Calcite removes and merges its own casts by rules that hold only for these. */

@@ -72,6 +72,8 @@ final class DialectTest {
             count(DISTINCT x) FROM (VALUES (INTERVAL '1 mon'), ('30 days'), ('720 hours')) t (x); BIGINT 1
             INTERVAL '1 mon 2 days 03:00' * 1.5, 'P1Y2DT3S'::interval; INTERVAL 1 mon 18 days 04:30:00,1 year 2 days 00:00:03
             count(*) FROM (SELECT DATE '2026-01-01' UNION SELECT TIMESTAMP '2026-01-01 00:00:00') t; BIGINT 1
+            sum(14 / (size - 1)) FILTER (WHERE size > 1) > 0, min(CASE WHEN size < 0 THEN 'x'::text::int END) IS NULL FROM entries; BOOLEAN t,t
+            regexp_substr('ab', 'a|ab'), regexp_replace(chr(128512), '', '-', 'g'); VARCHAR ab,-😀-
             '1 fortnight'::interval; 22007
             INTERVAL '2147483647 days' + INTERVAL '1 day'; 22008
             mtime + INTERVAL '1000000 years' FROM entries; 22008

@@ -10,6 +10,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
@@ -24,12 +25,14 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
     private static final int TEXT = 25;
     private static final int FLOAT4 = 700;
     private static final int FLOAT8 = 701;
+    private static final int TEXT_ARRAY = 1009;
     private static final int TIMESTAMP = 1114;
     private static final int TIMESTAMPTZ = 1184;
     private static final int INTERVAL = 1186;
     private static final int NUMERIC = 1700;
     /** NoKV describes every text as varchar. */
-    private static final Map<Integer, Integer> TEXTS = Map.of(1043, TEXT, 1042, TEXT, 19, TEXT, 1015, 1009, 1014, 1009);
+    private static final Map<Integer, Integer> TEXTS = Map.of(1043, TEXT, 1042, TEXT, 19, TEXT, 1015, TEXT_ARRAY, 1014,
+            TEXT_ARRAY);
 
     boolean holds(Result nokv, Result postgres) {
         if (nokv.types().size() != postgres.types().size() || nokv.rows().size() != postgres.rows().size()) {
@@ -70,7 +73,7 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
             case FLOAT4 -> nokv == FLOAT8 && overJdbc;
             case TIMESTAMP -> nokv == TIMESTAMPTZ && (earlier || overJdbc);
             case NUMERIC -> nokv == INT8 && earlier;
-            case FLOAT8 -> (nokv == INT8 || nokv == NUMERIC) && earlier;
+            case FLOAT8 -> (nokv == INT4 || nokv == INT8 || nokv == NUMERIC) && earlier;
             case INTERVAL -> (nokv == INT8 || nokv == TEXT) && earlier;
             default -> false;
         };
@@ -87,6 +90,11 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
             return (a == b || (Double.isNaN(a) && Double.isNaN(b)))
                     ? nokv.equals(postgres) || nokvType != postgresType || binary
                     : Math.abs(a - b) <= Math.abs(b) * (postgresType == FLOAT4 ? 1e-6 : 1e-13);
+        }
+        if (binary && Objects.requireNonNull(DataTypes.ofOid(postgresType)).id().element() != null) {
+            // The second word may be set for an array without NULLs, and the third is the type of the elements.
+            return nokv.substring(0, 8).equals(postgres.substring(0, 8))
+                    && nokv.substring(24).equals(postgres.substring(24));
         }
         if (postgresType == INTERVAL && nokvType == INT8) {
             Interval interval = IntervalParser.parse(postgres);

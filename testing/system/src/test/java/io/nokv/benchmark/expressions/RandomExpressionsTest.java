@@ -77,9 +77,12 @@ final class RandomExpressionsTest {
         grammars.keySet().forEach(dialect -> missing.addAll(Builtins.of(dialect).names()));
         Aggregates.all().forEach(aggregate -> missing.add(aggregate.getName()));
         // Internal names have a syntax of their own, and the version is not PostgreSQL's.
-        missing.removeIf(name -> name.startsWith("NOKV_") || name.equals("VERSION") || Pattern
-                .compile("(?<=^|[ (])" + Pattern.quote(name.replace(" ASYMMETRIC", "")) + "(?=[ (]|$)")
-                .matcher(vocabulary).find());
+        missing.removeIf(name -> name.startsWith("NOKV_") || name.startsWith("_PG_") || name.equals("VERSION")
+                || Pattern
+                        .compile(
+                                "(?<=^|[ (])" + Pattern.quote(name.replaceFirst(" (ASYMMETRIC|SET|KEY|VALUE|N|X)$", ""))
+                                        + "(?=[ (]|$)")
+                        .matcher(vocabulary).find());
         assertEquals(Set.of(), missing, "add forms for these to src/test/resources/expressions");
     }
 

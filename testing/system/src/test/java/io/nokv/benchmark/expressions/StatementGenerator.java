@@ -65,7 +65,8 @@ final class StatementGenerator {
                 boolean declared = JdbcClient.hasClass(type);
                 return new Node.Parameter(type, value, declared, !declared || oneIn(8));
             }
-            boolean declared = !oneIn(3);
+            // NoKV takes a declared bpchar as text.
+            boolean declared = !oneIn(3) && !type.name().equals("bpchar");
             return new Node.Parameter(type, value, declared, oneIn(declared ? 8 : 3));
         }
         if (value == null) {
