@@ -7,6 +7,7 @@ import io.nokv.sql.type.NamedType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
@@ -74,11 +75,20 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
     public RelDataType deriveType(SqlValidator validator, SqlValidatorScope scope, SqlCall call) {
         TypedValidator typed = (TypedValidator) validator;
         List<Operand> operands = call.getOperandList().stream().map(node -> typed.operand(scope, node)).toList();
-        Resolution resolution = resolve(validator.getTypeFactory(), call, operands);
+        RelDataTypeFactory types = validator.getTypeFactory();
+        Resolution resolution = resolve(types, call, operands);
         for (int i = 0; i < operands.size(); i++) {
             if (call.operand(i) instanceof SqlDynamicParam parameter) {
+                RelDataType wanted = resolution.operands().get(i);
+                // The text of a value is that of its declared type, whatever the client sent.
+                boolean printed = SqlTypeUtil.inCharFamily(wanted) && !operands.get(i).isUnknown()
+                        && operands.get(i).id() != Column.Type.VARCHAR;
                 typed.setValidatedNodeType(parameter,
-                        validator.getTypeFactory().createTypeWithNullability(resolution.operands().get(i), true));
+                        types.createTypeWithNullability(
+                                printed && rule.resolve(new Resolver(types, false), operands) != null
+                                        ? Objects.requireNonNull(operands.get(i).type())
+                                        : wanted,
+                                true));
             }
         }
         return resolution.result();

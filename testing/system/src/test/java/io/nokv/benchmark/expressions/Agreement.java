@@ -72,7 +72,7 @@ record Agreement(Dialect dialect, ZoneId zone, boolean overJdbc, boolean binary)
             case INT2 -> nokv == INT4 && (earlier || overJdbc);
             case FLOAT4 -> nokv == FLOAT8 && overJdbc;
             case TIMESTAMP -> nokv == TIMESTAMPTZ && (earlier || overJdbc);
-            case NUMERIC -> nokv == INT8 && earlier;
+            case NUMERIC -> (nokv == INT4 || nokv == INT8) && earlier;
             case FLOAT8 -> (nokv == INT4 || nokv == INT8 || nokv == NUMERIC) && earlier;
             case INTERVAL -> (nokv == INT8 || nokv == TEXT) && earlier;
             default -> false;
