@@ -4,6 +4,8 @@ import io.nokv.sql.error.SqlState;
 import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -20,7 +22,9 @@ public final class ValueText {
     private ValueText() {}
 
     static String ofFloat(float value) {
-        return Float.isFinite(value) && value != 0 ? ofDigits(Float.toString(value), 6) : ofDouble(value);
+        return Float.isFinite(value) && value != 0
+                ? ofDigits(shortest(Float.toString(value), value, Math.ulp(value)), 6)
+                : ofDouble(value);
     }
 
     public static String ofDouble(double value) {
@@ -33,12 +37,24 @@ public final class ValueText {
         if (value == Math.rint(value) && Math.abs(value) < MANY) {
             return value == 0 && 1 / value < 0 ? "-0" : Long.toString((long) value);
         }
-        return ofDigits(Double.toString(value), 15);
+        return ofDigits(shortest(Double.toString(value), value, Math.ulp(value)), 15);
+    }
+
+    /** Returns Java's shortest digits, unless they lie exactly between two floating-point numbers. PostgreSQL then prints more. */
+    private static BigDecimal shortest(String digits, double value, double gap) {
+        BigDecimal shortest = new BigDecimal(digits).stripTrailingZeros();
+        if (gap > 1) {
+            BigDecimal exact = new BigDecimal(value);
+            for (int precision = shortest.precision() + 1; shortest.subtract(exact).abs()
+                    .compareTo(new BigDecimal(gap / 2)) >= 0; precision++) {
+                shortest = exact.round(new MathContext(precision, RoundingMode.HALF_EVEN)).stripTrailingZeros();
+            }
+        }
+        return shortest;
     }
 
     /** Formats a number, with an exponent if it has more than {@code maxDigits} digits before the point. */
-    private static String ofDigits(String number, int maxDigits) {
-        BigDecimal shortest = new BigDecimal(number).stripTrailingZeros();
+    private static String ofDigits(BigDecimal shortest, int maxDigits) {
         BigInteger digits = shortest.unscaledValue().abs();
         int exponent = digits.toString().length() - 1 - shortest.scale();
         if (exponent >= -4 && exponent < maxDigits) {

@@ -4,16 +4,19 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.type.NamedType;
 import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.fun.SqlLibraryOperators;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for CASE, COALESCE, NULLIF, GREATEST and LEAST. */
@@ -34,7 +37,9 @@ final class ConditionalRules {
         int count = operands.size();
         List<Operand> results = IntStream.range(0, count).filter(i -> isResult(i, count)).mapToObj(operands::get)
                 .toList();
-        RelDataType common = resultType(resolver, results);
+        // PostgreSQL considers ELSE first.
+        RelDataType common = resultType(resolver,
+                Stream.concat(Stream.of(results.getLast()), results.stream()).toList());
         if (common == null || IntStream.range(0, count)
                 .anyMatch(
                         i -> !isResult(i, count) && !Coercions.isImplicit(operands.get(i).id(), Column.Type.BOOLEAN))) {
@@ -51,6 +56,10 @@ final class ConditionalRules {
     /** Returns the common type. It is text in {@link Dialect#NOKV} if a string literal is not a value of the others' type. */
     private static @Nullable RelDataType resultType(Resolver resolver, List<Operand> results) {
         RelDataType common = resolver.commonType(results);
+        Operand first = results.stream().filter(result -> !result.isUnknown()).findFirst().orElse(results.getFirst());
+        if (common != null && SqlTypeUtil.inCharFamily(common) && first.variant() == NamedType.Variant.PADDED) {
+            return resolver.nullable(resolver.typeOf(first), false);
+        }
         if (common == null || resolver.dialect() != Dialect.NOKV) {
             return common;
         }

@@ -74,6 +74,7 @@ final class DialectTest {
             count(*) FROM (SELECT DATE '2026-01-01' UNION SELECT TIMESTAMP '2026-01-01 00:00:00') t; BIGINT 1
             sum(14 / (size - 1)) FILTER (WHERE size > 1) > 0, min(CASE WHEN size < 0 THEN 'x'::text::int END) IS NULL FROM entries; BOOLEAN t,t
             regexp_substr('ab', 'a|ab'), regexp_replace(chr(128512), '', '-', 'g'); VARCHAR ab,-😀-
+            6.5857217831129104e16::float8; DOUBLE 6.5857217831129104e+16
             '1 fortnight'::interval; 22007
             INTERVAL '2147483647 days' + INTERVAL '1 day'; 22008
             mtime + INTERVAL '1000000 years' FROM entries; 22008

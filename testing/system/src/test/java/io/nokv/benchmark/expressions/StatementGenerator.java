@@ -59,6 +59,8 @@ final class StatementGenerator {
     }
 
     private Node constant(ExpressionGrammar.SqlType type) {
+        // As a text, the value of a bytea would sort like an escaped name.
+        boolean typed = type.name().equals("bytea");
         String value = oneIn(20) ? null : pick(type.values());
         if (withParameters && !oneIn(3)) {
             if (overJdbc) {
@@ -67,13 +69,13 @@ final class StatementGenerator {
             }
             // NoKV takes a declared bpchar as text.
             boolean declared = !oneIn(3) && !type.name().equals("bpchar");
-            return new Node.Parameter(type, value, declared, oneIn(declared ? 8 : 3));
+            return new Node.Parameter(type, value, declared, (typed && !declared) || oneIn(declared ? 8 : 3));
         }
         if (value == null) {
             return new Node.Text(oneIn(4) ? "NULL" : "NULL::" + type.sql());
         }
         String quoted = "'" + value.replace("'", "''") + "'";
-        if (type.name().equals("text") ? !oneIn(4) : oneIn(12)) {
+        if (type.name().equals("text") ? !oneIn(4) : !typed && oneIn(12)) {
             return new Node.Text(quoted);
         }
         boolean plain = switch (type.name()) {
