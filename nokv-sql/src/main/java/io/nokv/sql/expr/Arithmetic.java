@@ -133,6 +133,9 @@ public final class Arithmetic {
             throw SqlState.NUMERIC_OUT_OF_RANGE
                     .failure("a NUMERIC has at most " + MAX_WHOLE_DIGITS + " digits before the point");
         }
+        if (value.precision() - (long) value.scale() < -MAX_SCALE) {
+            return BigDecimal.valueOf(0, MAX_SCALE);
+        }
         return value.setScale(Math.clamp(value.scale(), 0, MAX_SCALE), RoundingMode.HALF_UP);
     }
 

@@ -55,7 +55,8 @@ public final class ParameterValues {
             case INTEGER -> value instanceof Integer ? value : (Object) integer(value);
             case BIGINT -> value instanceof Long ? value : (Object) whole(value, type);
             case DOUBLE -> value instanceof Double ? value : (Object) real(value);
-            case DECIMAL -> value instanceof String s ? Casts.parseDecimal(s, "DECIMAL") : number(value, type);
+            case DECIMAL ->
+                value instanceof String s ? Casts.parseDecimal(s, "DECIMAL") : Arithmetic.checked(number(value, type));
             case BOOLEAN -> value instanceof Boolean ? value : bool(value);
             case VARCHAR -> text(value, zone);
             case VARBINARY -> switch (value) {

@@ -105,11 +105,16 @@ final class ConditionalRules {
         boolean widened = first.isUnknown() || (Coercions.isNumber(first.id()) && first.id() != Column.Type.REAL
                 && !second.isUnknown() && !second.isWhole() && first.id() != second.id()
                 && Coercions.isImplicit(first.id(), second.id()));
-        RelDataType result = !widened
-                ? resolver.typeOf(first)
-                : first.isUnknown()
-                        ? compared.getFirst()
-                        : resolver.type(second.id() == Column.Type.DECIMAL ? Column.Type.DECIMAL : Column.Type.DOUBLE);
+        boolean trimmed = first.variant() == NamedType.Variant.PADDED && !second.isUnknown()
+                && second.variant() != NamedType.Variant.PADDED;
+        RelDataType result = trimmed
+                ? compared.getFirst()
+                : !widened
+                        ? resolver.typeOf(first)
+                        : first.isUnknown()
+                                ? compared.getFirst()
+                                : resolver.type(
+                                        second.id() == Column.Type.DECIMAL ? Column.Type.DECIMAL : Column.Type.DOUBLE);
         return new Resolution(List.of(result, compared.getLast()), resolver.nullable(result, true),
                 (rex, type, values) -> {
                     RexNode equal = rex.makeCall(SqlStdOperatorTable.EQUALS, ComparisonRules.comparable(rex,
