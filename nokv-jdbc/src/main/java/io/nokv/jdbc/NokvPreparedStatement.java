@@ -19,11 +19,13 @@ import java.sql.SQLXML;
 import java.sql.Time;
 import java.sql.Timestamp;
 import java.sql.Types;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.Period;
 import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.util.Calendar;
@@ -206,6 +208,8 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
             set(index, ColumnMetaData.Rep.JAVA_SQL_TIMESTAMP, instant.toEpochMilli());
         } else if (x instanceof LocalDateTime || x instanceof LocalDate || x instanceof LocalTime) {
             setLocal(index, (Temporal) x);
+        } else if (x instanceof Duration || x instanceof Period) {
+            setString(index, x.toString());
         } else if (x instanceof Date d) {
             setDate(index, d);
         } else if (x instanceof Time t) {

@@ -9,11 +9,13 @@ import java.sql.SQLException;
 import java.sql.Time;
 import java.sql.Timestamp;
 import java.sql.Types;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.Period;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.Calendar;
@@ -288,6 +290,11 @@ final class NokvResultSet extends LabeledResultSet {
     private Object convert(int column, Class<?> type) throws SQLException {
         if (type == String.class) {
             return getString(column);
+        } else if (type == Duration.class || type == Period.class) {
+            String text = getString(column);
+            return text == null
+                    ? null
+                    : type == Duration.class ? IntervalText.toDuration(text) : IntervalText.toPeriod(text);
         } else if (type == Long.class) {
             return getLong(column);
         } else if (type == Integer.class) {

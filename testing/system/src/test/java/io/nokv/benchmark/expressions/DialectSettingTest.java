@@ -16,6 +16,8 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Period;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -82,6 +84,24 @@ final class DialectSettingTest {
         assertEquals("BIGINT " + AS_NOKV, overJdbc(ours, "nokv"));
         assertEquals("BIGINT " + AS_NOKV, overJdbc(stock, "nokv"));
         assertEquals("22023", assertThrows(SQLException.class, () -> overJdbc(ours, "oracle")).getSQLState());
+    }
+
+    @Test
+    void ourDriverConvertsIntervalsToJavaTime() throws SQLException {
+        Duration duration = Duration.ofMillis(-129_600_500);
+        Period period = Period.of(1, 2, -3);
+        try (Connection connection = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress());
+                PreparedStatement statement = connection.prepareStatement("SELECT ?::interval, ?::interval")) {
+            statement.setObject(1, duration);
+            statement.setObject(2, period);
+            try (ResultSet rows = statement.executeQuery()) {
+                rows.next();
+                assertEquals(duration, rows.getObject(1, Duration.class));
+                assertEquals(period, rows.getObject(2, Period.class));
+                assertEquals("22005",
+                        assertThrows(SQLException.class, () -> rows.getObject(2, Duration.class)).getSQLState());
+            }
+        }
     }
 
     private static String overJdbc(String url, String dialect) throws SQLException {
