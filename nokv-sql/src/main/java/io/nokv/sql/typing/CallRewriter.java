@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlCharStringLiteral;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -74,6 +75,8 @@ final class CallRewriter extends SqlShuttle {
                     ? TypedCall.cast(operands.get(0), CastTarget.of(operands.get(1), table.dialect()), pos)
                     : call;
             case CASE -> choice((SqlCase) call);
+            case BETWEEN ->
+                operands.get(0) instanceof SqlCharStringLiteral ? between(name, call) : function(name, call);
             case OVERLAPS -> call.getOperator().createCall(pos, operands.stream().map(this::withEnd).toList());
             case FILTER -> call.getOperator().createCall(pos, guarded(operands.get(0), condition(operands.get(1))),
                     condition(operands.get(1)));
@@ -185,6 +188,27 @@ final class CallRewriter extends SqlShuttle {
         return node instanceof SqlCall call
                 ? call.isA(SqlKind.QUERY) || call.getOperandList().stream().anyMatch(CallRewriter::hasSubquery)
                 : node instanceof SqlNodeList list && list.stream().anyMatch(CallRewriter::hasSubquery);
+    }
+
+    /** Compares a string literal with each bound in that bound's type. */
+    private SqlNode between(String name, SqlCall call) {
+        SqlParserPos pos = call.getParserPosition();
+        if (name.endsWith(" SYMMETRIC") && hasSubquery(call)) {
+            // A subquery cannot appear twice in the tree.
+            return function(name, call);
+        }
+        SqlNode within = within(call, 1, 2);
+        if (name.endsWith(" SYMMETRIC")) {
+            within = SqlStdOperatorTable.OR.createCall(pos, within, within(call, 2, 1));
+        }
+        return name.startsWith("NOT") ? SqlStdOperatorTable.NOT.createCall(pos, within) : within;
+    }
+
+    private SqlNode within(SqlCall between, int low, int high) {
+        SqlParserPos pos = between.getParserPosition();
+        return SqlStdOperatorTable.AND.createCall(pos,
+                typed(">=", pos, List.of(between.operand(0), between.operand(low))),
+                typed("<=", pos, List.of(between.operand(0), between.operand(high))));
     }
 
     /** Replaces the length of a period with its end. */

@@ -75,6 +75,7 @@ final class DialectTest {
             sum(14 / (size - 1)) FILTER (WHERE size > 1) > 0, min(CASE WHEN size < 0 THEN 'x'::text::int END) IS NULL FROM entries; BOOLEAN t,t
             regexp_substr('ab', 'a|ab'), regexp_replace(chr(128512), '', '-', 'g'); VARCHAR ab,-😀-
             6.5857217831129104e16::float8; DOUBLE 6.5857217831129104e+16
+            '10' BETWEEN '9' AND 11, '10' BETWEEN SYMMETRIC 11 AND 9; BOOLEAN f,t
             '1 fortnight'::interval; 22007
             INTERVAL '2147483647 days' + INTERVAL '1 day'; 22008
             mtime + INTERVAL '1000000 years' FROM entries; 22008
