@@ -92,6 +92,12 @@ public final class SqlErrors {
                     return SqlState.NOT_SUPPORTED.failure("the character set " + unknown.getCharsetName()
                             + " is not supported", unknown);
                 }
+                case AssertionError unchecked when String.valueOf(unchecked.getMessage())
+                        .endsWith("is not a group expr") -> {
+                    // The validator does not check every kind of subquery.
+                    return SqlState.GROUPING_ERROR
+                            .failure("a subquery uses a column of the outer query that is not grouped", unchecked);
+                }
                 case CalciteException calcite -> {
                     return SqlState.SYNTAX_ERROR.failure(firstLine(calcite.getMessage()), calcite);
                 }

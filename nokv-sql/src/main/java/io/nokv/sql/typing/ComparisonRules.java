@@ -8,6 +8,7 @@ import io.nokv.sql.type.NamedType;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexBuilder;
@@ -45,9 +46,9 @@ public final class ComparisonRules {
             table.add("IS " + not + "DISTINCT FROM", comparing(true, false,
                     (rex, _, values) -> RelOptUtil.isDistinctFrom(rex, values.get(0), values.get(1), negated)));
             table.add(not + "IN", comparing(false, true, negated(negated, ComparisonRules::in)));
-            table.add(not + "BETWEEN ASYMMETRIC", comparing(false, false,
+            table.add(not + "BETWEEN ASYMMETRIC", ranging(
                     negated(negated, (rex, _, values) -> between(rex, values.get(0), values.get(1), values.get(2)))));
-            table.add(not + "BETWEEN SYMMETRIC", comparing(false, false,
+            table.add(not + "BETWEEN SYMMETRIC", ranging(
                     negated(negated, (rex, _, values) -> rex.makeCall(SqlStdOperatorTable.OR,
                             between(rex, values.get(0), values.get(1), values.get(2)),
                             between(rex, values.get(0), values.get(2), values.get(1))))));
@@ -75,6 +76,23 @@ public final class ComparisonRules {
                     : new Resolution(types, resolver.nullable(resolver.type(Column.Type.BOOLEAN),
                             !neverNull && Operand.anyNullable(operands)),
                             (rex, type, values) -> builder.build(rex, type, comparable(rex, values)));
+        };
+    }
+
+    /** Returns the rule of BETWEEN. A parameter takes the type of the first comparison that it is part of. */
+    private static Rule ranging(Resolution.Builder builder) {
+        Rule rule = comparing(false, false, builder);
+        return (resolver, operands) -> {
+            Resolution all = rule.resolve(resolver, operands);
+            Operand pivot = operands.get(operands.getFirst().isUnknown() ? 1 : 0);
+            if (all == null || pivot.isUnknown()) {
+                return all;
+            }
+            return new Resolution(IntStream.range(0, operands.size())
+                    .mapToObj(i -> operands.get(i).isUnknown() && operands.get(i).node() instanceof SqlDynamicParam
+                            ? resolver.type(pivot.id())
+                            : all.operands().get(i))
+                    .toList(), all.result(), all.builder());
         };
     }
 
@@ -112,7 +130,10 @@ public final class ComparisonRules {
         return values.stream().map(value -> {
             if (padded && (value instanceof RexLiteral
                     || NamedType.variantOf(value.getType()) == NamedType.Variant.PADDED)) {
-                return TRIM_PADDING.build(rex, value.getType(), List.of(value));
+                return TRIM_PADDING.build(rex,
+                        rex.getTypeFactory().createTypeWithNullability(
+                                NamedType.of(rex.getTypeFactory(), Column.Type.VARCHAR), value.getType().isNullable()),
+                        List.of(value));
             }
             String text = text(value);
             return text != null && text.chars().anyMatch(c -> c == '\\' || c >= Character.MIN_SURROGATE)

@@ -80,13 +80,14 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
         for (int i = 0; i < operands.size(); i++) {
             if (call.operand(i) instanceof SqlDynamicParam parameter) {
                 RelDataType wanted = resolution.operands().get(i);
-                // The text of a value is that of its declared type, whatever the client sent.
-                boolean printed = SqlTypeUtil.inCharFamily(wanted) && !operands.get(i).isUnknown()
-                        && operands.get(i).id() != Column.Type.VARCHAR;
+                // A value is read as its declared type and then converted. An integer needs no such step to become another number.
+                Operand operand = operands.get(i);
+                boolean converted = !operand.isUnknown() && operand.id() != new Operand(wanted, parameter).id()
+                        && !(operand.isWhole() && SqlTypeUtil.isNumeric(wanted));
                 typed.setValidatedNodeType(parameter,
                         types.createTypeWithNullability(
-                                printed && rule.resolve(new Resolver(types, false), operands) != null
-                                        ? Objects.requireNonNull(operands.get(i).type())
+                                converted && rule.resolve(new Resolver(types, false), operands) != null
+                                        ? Objects.requireNonNull(operand.type())
                                         : wanted,
                                 true));
             }

@@ -10,6 +10,7 @@ import org.apache.calcite.sql.SqlCharStringLiteral;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNumericLiteral;
 import org.apache.calcite.sql.SqlOperatorTable;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.sql.validate.SqlValidator;
@@ -49,7 +50,7 @@ public abstract class TypedValidator extends SqlValidatorImpl {
         }
     }
 
-    /** Gives the string literals in a column the type of its other values. */
+    /** Casts the string literals and inexact numbers in a column to the type of all its values. Calcite would mix their classes. */
     @Override
     protected void validateValues(SqlCall values, RelDataType target, SqlValidatorScope scope) {
         List<SqlCall> rows = values.getOperandList().stream().filter(row -> row.getKind() == SqlKind.ROW)
@@ -57,7 +58,9 @@ public abstract class TypedValidator extends SqlValidatorImpl {
         int columns = rows.size() < 2 ? 0 : rows.stream().mapToInt(SqlCall::operandCount).min().orElse(0);
         for (int i = 0; i < columns; i++) {
             int column = i;
-            List<SqlCall> texts = rows.stream().filter(row -> row.operand(column) instanceof SqlCharStringLiteral)
+            List<SqlCall> texts = rows.stream()
+                    .filter(row -> row.operand(column) instanceof SqlCharStringLiteral
+                            || (row.operand(column) instanceof SqlNumericLiteral number && !number.isExact()))
                     .toList();
             if (!texts.isEmpty() && texts.size() < rows.size()) {
                 RelDataType common = new Resolver(typeFactory, false)
