@@ -28,6 +28,8 @@ import java.util.stream.Collectors;
  * fence and a safe point in each region, and committed over several regions by {@linkplain PartRecord parts}. Every step can be repeated after a crash.
  */
 final class Upgrade {
+    private static final System.Logger LOG = System.getLogger(Upgrade.class.getName());
+
     /** What a region has of that release. The parts lack their keys. */
     private record Legacy(Timestamp fence, Timestamp safePoint, List<PartRecord> parts) {}
 
@@ -65,6 +67,10 @@ final class Upgrade {
         if (root.region().range().to() != null) {
             List<Legacy> all = regions.forAll(patience, (route, own) -> read.once(route, true, own));
             List<PartRecord> committed = PartRecord.committed(all.stream().flatMap(old -> old.parts.stream()).toList());
+            LOG.log(System.Logger.Level.INFO,
+                    "upgrading {0} regions of release 0.2.0; {1} of {2} transactions over regions were complete",
+                    all.size(), committed.size(),
+                    all.stream().flatMap(old -> old.parts.stream()).map(PartRecord::txn).distinct().count());
             // No record goes before all of its transaction say that it is committed.
             regions.forAll(patience, (route, own) -> decide.once(route, committed, own));
             regions.forAll(patience, (route, own) -> forget.once(route, true, own));

@@ -11,7 +11,8 @@ import java.util.Set;
 
 /** The tables, which the first server makes. */
 final class Schema {
-    private static final int FORMAT = 1;
+    /** Format 1 has the same tables. Its rows are converted after this number is stored, which keeps earlier releases out. */
+    private static final int FORMAT = 2;
     /** What a server is told when another one makes the same at the same time: unique violation, duplicate schema, table, object. */
     private static final Set<String> MADE_MEANWHILE = Set.of("23505", "42P06", "42P07", "42710");
     private static final int MOST_ATTEMPTS = 10;
@@ -73,6 +74,9 @@ final class Schema {
                 for (String table : TABLES) {
                     statement.execute(takesOrder ? table : table.replace(" ASC", ""));
                 }
+            }
+            if (has(statement, "SELECT 1 FROM nokv.store WHERE format = 1")) {
+                statement.execute("UPDATE nokv.store SET format = " + FORMAT + " WHERE format = 1");
             }
             try (ResultSet found = statement.executeQuery("SELECT format FROM nokv.store")) {
                 found.next();

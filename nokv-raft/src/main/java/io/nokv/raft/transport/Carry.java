@@ -11,7 +11,7 @@ import io.nokv.proto.raft.v1.Welcome;
 /** The call of the service definition, and its words. */
 final class Carry {
     /** What this program speaks. */
-    static final int PROTOCOL = 1;
+    static final int PROTOCOL = 2;
 
     /** Beside a refusal: the name of a {@link Refusal}. */
     static final Metadata.Key<String> REFUSAL = Metadata.Key.of("nokv-refusal", Metadata.ASCII_STRING_MARSHALLER);

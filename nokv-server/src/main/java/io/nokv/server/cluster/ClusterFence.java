@@ -41,6 +41,13 @@ final class ClusterFence {
     boolean accepts(String address, Node node) {
         String own = clusterId.get();
         String other = node.getClusterId();
+        if (Releases.isOlder(node)) {
+            if (!Releases.UPGRADE.equals(foreign.put(address, Releases.UPGRADE))) {
+                LOG.log(System.Logger.Level.ERROR,
+                        "the node at " + address + " " + Releases.UPGRADE + ". They exchange no data");
+            }
+            return false;
+        }
         if (!ClusterIds.differ(own, other)) {
             foreign.remove(address);
             return true;

@@ -21,6 +21,7 @@ import io.nokv.kv.cluster.KvNode;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.members.MemberKeeper;
+import io.nokv.kv.members.MemberList;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.kv.replica.WriteApplier;
 import io.nokv.lsm.Engine;
@@ -77,6 +78,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -179,7 +181,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         StoppedNode.requireNoRecovery(ports.vfs());
         NodeStart start = new NodeStart(directory.toString(), config, ports);
         NodeIdentity identity = start.identity(kind, !RaftStore.regionsIn(engine).isEmpty());
-        if (kind == DataDirectory.Kind.ONE_MACHINE) {
+        Releases.requireNoOlder(nodes, knownAddresses(identity));
+        if (!engine.isEndedByFullDevice() || kind == DataDirectory.Kind.ONE_MACHINE) {
             DataDirectory.turnIntoNode(ports.vfs());
         }
         config = config.withCluster(config.cluster().with(identity.address(), null));
@@ -246,6 +249,15 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 }
             }
         });
+    }
+
+    /** Where other members may be, before this node has heard from any. */
+    private List<String> knownAddresses(NodeIdentity identity) {
+        Map<Long, String> members = new TreeMap<>(identity.members());
+        MemberList.read(engine).present().forEach(member -> members.put(member.id(), member.address()));
+        config.cluster().members().forEach((id, address) -> members.put((long) id, address));
+        members.remove(identity.node());
+        return Stream.concat(members.values().stream(), config.cluster().join().stream()).toList();
     }
 
     private synchronized void listenForNodes() {
@@ -609,7 +621,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         ReplicaServer reads = replica;
         RegionStatus status = regions == null ? null : regions.status(NodeRegions.FIRST);
         File disk = directory.toFile();
-        Node.Builder node = Node.newBuilder().setHostsRegions(true).setKnowsIndexes(true).setChecksRights(true)
+        Node.Builder node = Node.newBuilder().setProtocol(Releases.PROTOCOL).setHostsRegions(true).setKnowsIndexes(true)
+                .setChecksRights(true)
                 .setMergesRegions(true)
                 .setMergesWithLearners(true).setDiskFreeBytes(disk.getUsableSpace())
                 .setDiskSizeBytes(disk.getTotalSpace()).setId(membership.id())

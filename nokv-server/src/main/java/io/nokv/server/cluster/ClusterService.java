@@ -191,6 +191,11 @@ final class ClusterService extends ClusterNodeImplBase {
     @Override
     public void join(JoinRequest request, StreamObserver<JoinResponse> out) {
         answer(out, () -> lead(request.getPassedOn(), false, (keeper, _) -> {
+            if (!request.getDirectoryId().isEmpty() && request.getProtocol() < Releases.PROTOCOL) {
+                throw Status.FAILED_PRECONDITION
+                        .withDescription("it runs release 0.2.0 or earlier, and the cluster a later one; upgrade it")
+                        .asRuntimeException();
+            }
             MemberAnswer answer = keeper.join(request.getDirectoryId(), request.getAddress(), request.getId(),
                     request.getGateway()
                             ? Member.State.GATEWAY

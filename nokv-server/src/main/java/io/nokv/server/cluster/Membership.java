@@ -166,7 +166,8 @@ final class Membership implements StoreAddresses, AutoCloseable {
         for (int round = 0; !closed; round++) {
             Map<Long, Node> answers = nodes.askAll(others);
             answers.entrySet()
-                    .removeIf(answer -> answer.getValue() == null || answer.getValue().getId() != answer.getKey());
+                    .removeIf(answer -> answer.getValue() == null || Releases.isOlder(answer.getValue())
+                            || answer.getValue().getId() != answer.getKey());
             foundersRespond = answers.size() == others.size();
             if (foundersRespond && found(answers)) {
                 return true;
@@ -203,8 +204,7 @@ final class Membership implements StoreAddresses, AutoCloseable {
     private boolean found(Map<Long, Node> others) {
         SortedMap<Long, String> directories = new TreeMap<>(Map.of(id(), identity.directory()));
         others.forEach((id, node) -> directories.put(id, node.getDirectoryId()));
-        // A founder of an earlier release names no directory. The first leader draws the id then.
-        String cluster = directories.containsValue("") ? "" : ClusterIds.ofFounders(directories);
+        String cluster = ClusterIds.ofFounders(directories);
         if (others.values().stream()
                 .anyMatch(node -> !node.getClusterId().isEmpty() && !node.getClusterId().equals(cluster))) {
             return false;
@@ -265,7 +265,8 @@ final class Membership implements StoreAddresses, AutoCloseable {
 
     /** Asks until a leader has answered. Null when this node is no member, or this is closed. */
     private JoinResponse introduction(Supplier<List<String>> addresses) {
-        JoinRequest request = JoinRequest.newBuilder().setDirectoryId(identity.directory())
+        JoinRequest request = JoinRequest.newBuilder().setProtocol(Releases.PROTOCOL)
+                .setDirectoryId(identity.directory())
                 .setAddress(identity.address()).setId(id()).setGateway(configured.isGateway()).build();
         String told = "";
         while (!closed) {
@@ -324,13 +325,15 @@ final class Membership implements StoreAddresses, AutoCloseable {
                 .setToldBy(id());
         addresses.forEach((id, address) -> {
             Node answer = answers.get(id);
-            boolean isHere = answer != null && answer.getId() == id
+            boolean isHere = answer != null && !Releases.isOlder(answer) && answer.getId() == id
                     && !ClusterIds.differ(clusterId(), answer.getClusterId());
             Member known = members.get(id);
             var member = all.addMembersBuilder().setId(id).setAddress(address).setRole(role(id, known, status, regions))
-                    .setNote(isHere && answer.getJdbcAddress().isEmpty() && notes.apply(id).isEmpty()
-                            ? "is a dedicated store and answers no clients"
-                            : notes.apply(id))
+                    .setNote(Releases.isOlder(answer)
+                            ? Releases.UPGRADE
+                            : isHere && answer.getJdbcAddress().isEmpty() && notes.apply(id).isEmpty()
+                                    ? "is a dedicated store and answers no clients"
+                                    : notes.apply(id))
                     .setDrained(known != null && known.state() == Member.State.DRAINED);
             if (isHere && status != null) {
                 member.setEntriesBehind(Math.max(0, status.committed() - answer.getAppliedIndex()));

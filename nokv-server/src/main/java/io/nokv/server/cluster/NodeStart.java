@@ -8,7 +8,6 @@ import io.nokv.base.port.Ports;
 import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.JoinResponse;
 import io.nokv.proto.cluster.v1.Member;
-import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
@@ -105,7 +104,8 @@ final class NodeStart {
     /** Asks the cluster to take {@code identity} in. */
     NodeIdentity join(NodeIdentity identity, Nodes nodes) {
         requireReachable(identity.address());
-        JoinRequest request = JoinRequest.newBuilder().setDirectoryId(identity.directory())
+        JoinRequest request = JoinRequest.newBuilder().setProtocol(Releases.PROTOCOL)
+                .setDirectoryId(identity.directory())
                 .setAddress(identity.address()).setId(cluster.node()).setSpare(cluster.spare())
                 .setGateway(cluster.isGateway()).build();
         long end = ports.clock().monotonicNanos() + JOIN_PATIENCE_NANOS;
@@ -115,7 +115,6 @@ final class NodeStart {
             for (String seed : cluster.join()) {
                 try {
                     JoinResponse answer = nodes.at(seed, ClusterService.CALL_MILLIS).join(request);
-                    requireUnderstood(answer);
                     NodeIdentity joined = joined(identity, answer);
                     joined.write(ports.vfs());
                     return joined;
@@ -135,17 +134,6 @@ final class NodeStart {
                         + " takes this node in: " + last.getStatus().getDescription(), last);
             }
             ports.scheduler().pause(RETRY_NANOS);
-        }
-    }
-
-    /** A leader of an earlier version would have a gateway vote. */
-    private void requireUnderstood(JoinResponse answer) {
-        if (cluster.isGateway() && answer.getMembersList().stream().noneMatch(member -> member.getId() == answer.getId()
-                && member.getRole() == MemberRole.MEMBER_ROLE_GATEWAY)) {
-            throw NokvException
-                    .invalid("the cluster has a leader of a version that knows no gateways: upgrade all nodes, then"
-                            + " take node " + answer.getId() + " out (nokv cluster remove " + answer.getId()
-                            + ") and start it again with an empty data directory");
         }
     }
 

@@ -189,6 +189,15 @@ public final class Nodes implements AutoCloseable {
         return askAll(addresses, node -> node.getNode(GetNodeRequest.getDefaultInstance()));
     }
 
+    /** The same by address, for a node that is starting and should not wait long. */
+    Map<String, Node> askAllBriefly(Collection<String> addresses) {
+        Map<String, String> all = new TreeMap<>();
+        addresses.forEach(address -> all.put(address, address));
+        return askAll(all,
+                node -> node.withDeadlineAfter(ANSWER_MILLIS / 2, TimeUnit.MILLISECONDS)
+                        .getNode(GetNodeRequest.getDefaultInstance()));
+    }
+
     /** The same with another question. */
     <I extends Comparable<I>, A> Map<I, A> askAll(Map<I, String> addresses,
             Function<ClusterNodeBlockingStub, A> question) {

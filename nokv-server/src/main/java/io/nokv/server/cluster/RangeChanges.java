@@ -11,17 +11,12 @@ import io.nokv.fsmeta.runtime.MountRegions;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.MergeRegionRequest;
-import io.nokv.proto.cluster.v1.Node;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
-import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionRefusal;
 import io.nokv.raft.store.TopologyOutcome;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** Splits and merges regions: the node that leads the region does it, whoever is asked. A StatusRuntimeException says why it did not happen. */
@@ -52,7 +47,6 @@ final class RangeChanges {
             }
             List<byte[]> cuts = MountRegions.cuts(region.range(), number);
             if (!cuts.isEmpty()) {
-                requireNewNodes();
                 require(regions.leaderships().cut(region.id(), cuts),
                         "the region of mount " + mount, "cut");
             }
@@ -78,7 +72,7 @@ final class RangeChanges {
                         .mergeRegion(MergeRegionRequest.newBuilder().setRegionId(id).setPassedOn(true).build())
                         .getRegionId();
             }
-            requireMergeable(region);
+            requireMergeable();
             long target = regions.all().stream().filter(one -> Arrays.equals(one.range().to(), region.range().from()))
                     .findFirst()
                     .orElseThrow(() -> new NokvException(FailureCode.OVERLOADED,
@@ -148,33 +142,13 @@ final class RangeChanges {
     }
 
     /** The region refuses everything until each of its replicas has heard of the merge. */
-    private void requireMergeable(RegionDescriptor region) {
-        requireNewNodes();
+    private void requireMergeable() {
         for (Member member : host.members().getMembersList()) {
             if (member.getRole() == MemberRole.MEMBER_ROLE_LEARNER
                     || member.getRole() == MemberRole.MEMBER_ROLE_CHANGING) {
                 throw new NokvException(FailureCode.OVERLOADED,
                         "node " + member.getId() + " is joining or leaving; ask again when that is over");
             }
-        }
-        if (region.peers().stream().anyMatch(peer -> peer.role() != Peer.Role.VOTER)) {
-            requireNodes(Node::getMergesWithLearners, "merges regions only while every node votes");
-        }
-    }
-
-    /** An older version would stop at the first row of a second region, or leave the change log behind. */
-    private void requireNewNodes() {
-        requireNodes(Node::getMergesRegions, "cannot move the change log between regions");
-    }
-
-    private void requireNodes(Predicate<Node> isNewer, String older) {
-        Map<Long, String> addresses = new TreeMap<>();
-        for (Member member : host.members().getMembersList()) {
-            addresses.put(member.getId(), member.getAddress());
-        }
-        String problem = OlderNodes.problem(nodes, addresses, isNewer, older);
-        if (problem != null) {
-            throw refusal(problem);
         }
     }
 

@@ -30,13 +30,12 @@ public final class DataDirectory {
     /** Is there while a backup is being restored into the directory. */
     private static final String FILLING = "nokv.restoring";
 
-    private static final String FORMAT = "nokv 2\n";
-
-    /** Its rows are read as they are; programs that know no other layout would not understand what is written now. */
-    private static final String EARLIER_FORMAT = "nokv 1\n";
-
+    private static final String FORMAT = "nokv 3\n";
     /** Of a node of a cluster. */
-    private static final String NODE_FORMAT = "nokv 2 node\n";
+    private static final String NODE_FORMAT = "nokv 3 node\n";
+    /** Rows of the earlier layouts are read as they are, or converted; programs that know only those would not understand what is written now. */
+    private static final List<String> FORMATS = List.of(FORMAT, "nokv 2\n", "nokv 1\n");
+    private static final List<String> NODE_FORMATS = List.of(NODE_FORMAT, "nokv 2 node\n");
 
     private DataDirectory() {}
 
@@ -154,12 +153,12 @@ public final class DataDirectory {
      * @return whether it is new
      */
     static boolean mark(Vfs vfs, String shown) {
-        return mark(vfs, shown, FORMAT, EARLIER_FORMAT);
+        return mark(vfs, shown, FORMAT);
     }
 
     /** As {@link #mark}, of a node of a cluster. */
     public static boolean markNode(Vfs vfs, String shown) {
-        return mark(vfs, shown, NODE_FORMAT, NODE_FORMAT);
+        return mark(vfs, shown, NODE_FORMAT);
     }
 
     /** What the mark of a directory that was just opened says. */
@@ -169,11 +168,19 @@ public final class DataDirectory {
 
     /** Whether a directory with this mark is that of a node of a cluster. UNSUPPORTED_VERSION for a mark that is not known. */
     static boolean isOfNode(String layout) {
-        if (!layout.equals(layout(true)) && !layout.equals(layout(false))) {
+        if (!isKnown(layout + "\n")) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
                     "the backup is of a data directory with a layout that this program does not know: " + layout);
         }
-        return layout.equals(layout(true));
+        return NODE_FORMATS.contains(layout + "\n");
+    }
+
+    private static boolean isKnown(String format) {
+        return FORMATS.contains(format) || NODE_FORMATS.contains(format);
+    }
+
+    private static String format(Vfs vfs) {
+        return new String(VfsIo.readAll(vfs, FORMAT_FILE), StandardCharsets.UTF_8);
     }
 
     /**
@@ -204,7 +211,7 @@ public final class DataDirectory {
     /** Whether the root of {@code vfs} is marked as that of a node of a cluster. */
     static boolean isNode(Vfs vfs) {
         return vfs.exists(FORMAT_FILE)
-                && Arrays.equals(VfsIo.readAll(vfs, FORMAT_FILE), NODE_FORMAT.getBytes(StandardCharsets.UTF_8));
+                && NODE_FORMATS.contains(format(vfs));
     }
 
     /** What the mark of a data directory says, if this program does not know it; null when it does, or there is none. */
@@ -213,7 +220,7 @@ public final class DataDirectory {
             return null;
         }
         String format = new String(VfsIo.readAll(new RealVfs(directory), FORMAT_FILE), StandardCharsets.UTF_8);
-        return List.of(FORMAT, EARLIER_FORMAT, NODE_FORMAT).contains(format) ? null : format.strip();
+        return isKnown(format) ? null : format.strip();
     }
 
     /** Whether a process has the database in {@code directory} open. Keeps others out for a moment. */
@@ -249,22 +256,24 @@ public final class DataDirectory {
         return isNode(new RealVfs(directory)) ? Kind.NODE : Kind.ONE_MACHINE;
     }
 
-    /** The database of one machine is that of a node from now on. To be called while the engine is open, which keeps other processes out. */
+    /** The directory is that of a node, in the present layout, from now on. To be called while the engine is open, which keeps other processes out. */
     public static void turnIntoNode(Vfs vfs) {
-        VfsIo.replace(vfs, "", FORMAT_FILE, NODE_FORMAT.getBytes(StandardCharsets.UTF_8));
+        if (!format(vfs).equals(NODE_FORMAT)) {
+            VfsIo.replace(vfs, "", FORMAT_FILE, NODE_FORMAT.getBytes(StandardCharsets.UTF_8));
+        }
     }
 
-    private static boolean mark(Vfs vfs, String shown, String wanted, String earlier) {
+    private static boolean mark(Vfs vfs, String shown, String wanted) {
         if (vfs.exists(FORMAT_FILE)) {
             String format = new String(VfsIo.readAll(vfs, FORMAT_FILE), StandardCharsets.UTF_8);
-            boolean ofNode = format.equals(NODE_FORMAT);
-            if (ofNode != wanted.equals(NODE_FORMAT)) {
+            boolean ofNode = NODE_FORMATS.contains(format);
+            if (isKnown(format) && ofNode != wanted.equals(NODE_FORMAT)) {
                 throw NokvException.invalid("the data directory " + shown + (ofNode
                         ? " belongs to a node of a cluster; start the node with its configuration, or reach the cluster with a"
                                 + " URL or --addr"
                         : " holds the database of one machine, and this server is configured as a node of a cluster"));
             }
-            if (!format.equals(wanted) && !format.equals(earlier)) {
+            if (!isKnown(format)) {
                 throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "the data directory " + shown
                         + " has a layout that this program does not know: " + format.strip());
             }

@@ -6,7 +6,7 @@
  *
  * <pre>
  *   nokv-data/           mode 0700; never a symlink, never writable by everybody
- *     nokv.format        "nokv 2": that this is a data directory, and its layout
+ *     nokv.format        "nokv 3": that this is a data directory, and its layout
  *     engine/            the store: log, tables, manifest, and the lock against a second process
  * </pre>
  *
