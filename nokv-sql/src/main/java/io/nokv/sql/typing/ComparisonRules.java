@@ -2,7 +2,10 @@ package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.expr.Literals;
 import io.nokv.sql.expr.Texts;
+import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
 import java.util.ArrayList;
@@ -12,6 +15,7 @@ import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexBuilder;
+import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexDynamicParam;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
@@ -22,6 +26,7 @@ import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.fun.SqlLibraryOperators;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.jspecify.annotations.Nullable;
 
@@ -138,8 +143,28 @@ public final class ComparisonRules {
             String text = text(value);
             return text != null && text.chars().anyMatch(c -> c == '\\' || c >= Character.MIN_SURROGATE)
                     ? opaque(rex, value)
-                    : value;
+                    : aligned(rex, value, values);
         }).toList();
+    }
+
+    /**
+    * Gives a literal the type of the nullable operand that it is compared with, or hides it if that would change its value. Calcite fails if
+    * it simplifies the operand to NULL and the types differ.
+    */
+    private static RexNode aligned(RexBuilder rex, RexNode value, List<RexNode> values) {
+        RexNode other = values.stream().filter(each -> !(each instanceof RexLiteral)).findFirst().orElse(value);
+        if (!(value instanceof RexLiteral literal) || literal.isNull() || !other.getType().isNullable()
+                || SqlTypeUtil.equalSansNullability(value.getType(), other.getType())) {
+            return value;
+        }
+        RelDataType type = rex.getTypeFactory().createTypeWithNullability(other.getType(), false);
+        boolean fits = !SqlTypeUtil.isNumeric(type)
+                || (SqlTypeUtil.isIntType(value.getType()) && type.getSqlTypeName() == SqlTypeName.BIGINT)
+                || NamedType.idOf(value.getType()) == NamedType.idOf(type);
+        return fits && Literals.of(rex, ExprCompiler.value(literal), type) instanceof RexLiteral same
+                && Values.same(ExprCompiler.value(same), ExprCompiler.value(literal))
+                        ? same
+                        : other instanceof RexCall ? opaque(rex, value) : value;
     }
 
     private static @Nullable String text(RexNode value) {
