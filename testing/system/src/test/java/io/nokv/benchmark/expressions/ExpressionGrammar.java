@@ -39,7 +39,7 @@ final class ExpressionGrammar {
     static final String STATEMENT = "statement";
     static final Pattern HOLE = Pattern.compile("\\{([a-z]\\w*)}");
 
-    private static final List<String> FILES = List.of("numbers", "text", "times", "statements");
+    private static final List<String> FILES = List.of("numbers", "text", "times", "statements", "composites");
     private static final List<String> VARIABLES = List.of("T", "U", "V");
 
     record SqlType(String name, int oid, List<String> values) {
@@ -123,7 +123,7 @@ final class ExpressionGrammar {
     private List<String> expand(String line) {
         List<String> lines = List.of(line);
         for (String variable : VARIABLES) {
-            Pattern use = Pattern.compile("\\b" + variable + "(?=\\b|_array)");
+            Pattern use = Pattern.compile("(?<![A-Za-z0-9])" + variable + "(?![A-Za-z0-9\"])");
             if (use.matcher(line).find()) {
                 lines = lines.stream()
                         .flatMap(each -> variables.get(variable).stream()
