@@ -35,6 +35,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         super(sources, txn, null);
         this.txn = txn;
         this.changes = changeSets.begin(txn);
+        changes.usage.setInteractive();
     }
 
     @Override

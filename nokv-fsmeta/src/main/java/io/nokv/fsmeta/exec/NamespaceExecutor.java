@@ -67,7 +67,6 @@ import io.nokv.fsmeta.exec.snapshot.TouchedInodes;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison;
 import io.nokv.fsmeta.exec.snapshot.TreeDifferences;
 import io.nokv.fsmeta.exec.snapshot.TreeSide;
-import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -98,7 +97,6 @@ public final class NamespaceExecutor implements LocalNamespace {
     private final FileLocks locks;
     private final XattrIndexes indexes;
     private final UsageCheck usageCheck;
-    private final BackgroundRounds quotaCounts;
     private volatile Supplier<DatabaseCopy> copies;
     private volatile boolean closed;
 
@@ -111,7 +109,6 @@ public final class NamespaceExecutor implements LocalNamespace {
         this.locks = parts.newFileLocks();
         this.indexes = parts.newXattrIndexes();
         this.usageCheck = parts.newUsageCheck();
-        this.quotaCounts = new BackgroundRounds(parts.ports.scheduler(), "quota-counts", this::finishCounting);
     }
 
     /** Opens the namespace that is in the store: takes the holds of its snapshots and finishes interrupted quota counts. */
@@ -149,9 +146,7 @@ public final class NamespaceExecutor implements LocalNamespace {
             parts.restores.keepAll();
         }
         LegacyConversion.run(parts.runner, parts.attempts, parts.mounts);
-        if (finishCounting() != BackgroundRounds.NEVER) {
-            quotaCounts.wake();
-        }
+        parts.quotas.resume();
         parts.led.start(options.trashMillis() != Long.MAX_VALUE || parts.runner.isDistributed());
         parts.restores.awaitAtStartup();
     }
@@ -172,21 +167,6 @@ public final class NamespaceExecutor implements LocalNamespace {
     /** Returns the number that a mount has in keys, or 0 if no call has used the mount yet. */
     public long cachedMountNumber(String mount) {
         return parts.mounts.cachedNumber(mount);
-    }
-
-    /** Finishes interrupted quota counts. Returns the delay until a retry, which is needed if the store is full or unavailable. */
-    private long finishCounting() {
-        try {
-            return call(() -> {
-                parts.quotas.finishCounting();
-                return BackgroundRounds.NEVER;
-            });
-        } catch (NamespaceException e) {
-            if (!e.reason().retryable() && !closed) {
-                throw e;
-            }
-            return BackgroundRounds.RETRY_NANOS;
-        }
     }
 
     /** From now on a transaction may have steps in mounts that {@code others} have. */
@@ -503,15 +483,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public Quota setQuota(String mount, long scope, long limitBytes, long limitInodes) {
-        try {
-            return change(() -> parts.quotas.set(mount, scope, limitBytes, limitInodes));
-        } catch (NamespaceException e) {
-            if (e.reason().retryable() || e.reason() == Reason.IO_ERROR) {
-                // The quota may be stored but not counted, and it is not enforced until it is.
-                quotaCounts.wake();
-            }
-            throw e;
-        }
+        return change(() -> parts.quotas.set(mount, scope, limitBytes, limitInodes));
     }
 
     @Override
@@ -708,7 +680,6 @@ public final class NamespaceExecutor implements LocalNamespace {
     public void close() {
         if (!closed) {
             closed = true;
-            quotaCounts.close();
             parts.asynchronous.await();
             parts.lockWaits.close();
             sessions.close();
@@ -718,9 +689,6 @@ public final class NamespaceExecutor implements LocalNamespace {
                 parts.users.close();
             }
             feed.close();
-            if (!parts.runner.isReadOnly()) {
-                parts.usage.writeDown();
-            }
         }
     }
 }

@@ -14,7 +14,9 @@ import io.nokv.fsmeta.exec.mount.MountNames;
 import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.Quotas;
-import io.nokv.fsmeta.exec.quota.UsageLedger;
+import io.nokv.fsmeta.exec.quota.UsageCommits;
+import io.nokv.fsmeta.exec.quota.UsageConversion;
+import io.nokv.fsmeta.exec.quota.UsageReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PathHints;
 import io.nokv.fsmeta.exec.read.ReadViews;
@@ -51,7 +53,7 @@ final class NamespaceParts {
     final LedMounts led;
     final JobLeases leases;
     final InodeNumbers numbers;
-    final UsageLedger usage;
+    final UsageReads usage;
     final Quotas quotas;
     final Snapshots snapshots;
     final EarlierAnswers earlierAnswers;
@@ -70,16 +72,17 @@ final class NamespaceParts {
     NamespaceParts(TxnRunner runner, Ports ports, ExecutorOptions options, @Nullable MountNames names) {
         this.runner = runner;
         this.ports = ports;
-        long openedAt = runner.readVersion();
-        asyncLeader = runner.isDistributed() ? AsynchronousChanges.ALWAYS_DURABLE : openedAt;
+        asyncLeader = runner.isDistributed() ? AsynchronousChanges.ALWAYS_DURABLE : runner.readVersion();
         attempts = new Attempts(runner, ports, options, counters);
         MountSettings settings = new MountSettings(runner);
-        usage = new UsageLedger(runner, ports, openedAt, attempts);
-        mounts = new Mounts(runner, ports, names, counters, attempts, settings, usage::commitQuotas);
+        usage = new UsageReads(runner);
+        UsageConversion conversion = new UsageConversion(runner, ports.scheduler(), attempts, usage);
+        UsageCommits usageCommits = new UsageCommits(runner, ports.scheduler(), attempts, counters, usage, conversion);
+        mounts = new Mounts(runner, ports, names, counters, attempts, settings);
         led = new LedMounts(runner, ports.scheduler(), mounts);
         leases = new JobLeases(runner, ports, attempts);
         numbers = new InodeNumbers(runner, ports.scheduler(), attempts, options);
-        quotas = new Quotas(runner, options, counters, mounts, usage);
+        quotas = new Quotas(runner, options, counters, attempts, mounts, led, usage, conversion);
         snapshots = new Snapshots(runner, ports, attempts, mounts);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = names == null ? new UserTable(runner, ports, attempts, mounts) : null;
@@ -88,12 +91,13 @@ final class NamespaceParts {
         asynchronous = new AsynchronousChanges(ports.scheduler());
         feed = new ChangeFeed(runner, ports, options.watchEvents(), options.watchBytes());
         viewSources = new ViewSources(mounts, quotas, snapshots, trash, new PathHints(runner.isDistributed()));
-        changeSets = new ChangeSets(runner, ports, options, counters, settings, mounts, numbers, usage, quotas, trash,
+        changeSets = new ChangeSets(runner, ports, options, counters, settings, mounts, numbers, usageCommits, quotas,
+                trash,
                 lockWaits, led, this::isRestoring);
         transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null));
         reclaimer = new Reclaimer(runner, ports, options, attempts, mounts, led, leases, changeSets, this::isRestoring);
-        restores = new RestoreJobs(runner, ports, mounts, led, leases, usage, changeSets, reclaimer, transactions);
+        restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
     }
 
     private boolean isRestoring(NamespaceReads reads) {
@@ -122,7 +126,7 @@ final class NamespaceParts {
 
     SubtreeRestore newSubtreeRestore(SubtreeRestore.Trees trees, RestoreRequest request, int atOnce,
             LongConsumer progress) {
-        return new SubtreeRestore(runner, ports, mounts, usage, changeSets, restores, transactions, trees, request,
+        return new SubtreeRestore(runner, ports, mounts, changeSets, restores, transactions, trees, request,
                 atOnce, progress);
     }
 

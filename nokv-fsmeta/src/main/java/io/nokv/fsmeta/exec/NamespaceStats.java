@@ -25,9 +25,10 @@ public record NamespaceStats(Executor executor, WatchStats watch, Quota quota, M
      * @param cacheHitsTotal changes that found the quotas of their mount in memory
      * @param fenceUpdatesTotal limits set
      * @param usageMutationsTotal changes of the usage of a mount or quota scope
+     * @param allowanceRefillsTotal transactions that were run to create a usage counter or to raise its allowance
      */
     public record Quota(long checksTotal, long rejectsTotal, long cacheHitsTotal, long cacheMissesTotal,
-            long fenceUpdatesTotal, long usageMutationsTotal) {}
+            long fenceUpdatesTotal, long usageMutationsTotal, long allowanceRefillsTotal) {}
 
     /**
      * Group {@code nokv_fsmeta_mount}.
@@ -43,7 +44,7 @@ public record NamespaceStats(Executor executor, WatchStats watch, Quota quota, M
                         c.answersRemembered.sum()),
                 watch,
                 new Quota(c.quotaChecks.sum(), c.quotaRejects.sum(), c.quotaCacheHits.sum(), c.quotaCacheMisses.sum(),
-                        c.fenceUpdates.sum(), c.usageMutations.sum()),
+                        c.fenceUpdates.sum(), c.usageMutations.sum(), c.allowanceRefills.sum()),
                 new Mount(c.mountCacheHits.sum(), c.mountCacheMisses.sum(), c.mountRejects.sum()));
     }
 }

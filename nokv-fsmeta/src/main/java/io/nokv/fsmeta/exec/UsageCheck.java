@@ -1,18 +1,20 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.base.codec.CounterRecord.Delta;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.UsageReport.Difference;
 import io.nokv.fsmeta.exec.change.Effects;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.mount.Mounts;
-import io.nokv.fsmeta.exec.quota.MountUsage;
 import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.exec.quota.QuotaScopes;
-import io.nokv.fsmeta.exec.quota.UsageLedger;
+import io.nokv.fsmeta.exec.quota.ScopeCounters;
+import io.nokv.fsmeta.exec.quota.UsageReads;
 import io.nokv.fsmeta.exec.read.MountScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.request.Transactions;
@@ -23,6 +25,7 @@ import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.Usage;
+import io.nokv.fsmeta.record.UsageCounter;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner.Retention;
 import io.nokv.fsmeta.txn.View;
@@ -33,51 +36,40 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 
 /**
- * Counts what every directory of a mount has at one version, and compares it with the directory's own counters and with the sums that are kept of
- * quota scopes. Counters change by deltas, so what one of them was wrong by at that version it still is, whatever has happened since: a repair adds
- * that much. Thread-safe.
+ * Counts every directory of a mount at one version, and compares the result with the directory's state row and with the usage counters. Both change
+ * only by deltas, so an error found at that version is still the same later, and a repair adds it. Each correction advances a number in the mount's
+ * first counter, so that two repairs on any nodes never add the same difference. Thread-safe.
  */
 final class UsageCheck {
     private final TxnRunner runner;
     private final Ports ports;
     private final Mounts mounts;
-    private final UsageLedger usageLedger;
+    private final UsageReads usage;
     private final Transactions transactions;
-    /** A difference may be added once only. */
-    private final AtomicBoolean repairing = new AtomicBoolean();
 
-    UsageCheck(TxnRunner runner, Ports ports, Mounts mounts, UsageLedger usageLedger, Transactions transactions) {
+    UsageCheck(TxnRunner runner, Ports ports, Mounts mounts, UsageReads usage, Transactions transactions) {
         this.runner = runner;
         this.ports = ports;
         this.mounts = mounts;
-        this.usageLedger = usageLedger;
+        this.usage = usage;
         this.transactions = transactions;
     }
 
     /** @param progress is told all along how many directories were counted; what it throws ends the check */
     UsageReport run(String mount, boolean repair, LongConsumer progress) {
-        if (repair && !repairing.compareAndSet(false, true)) {
-            throw new NamespaceException(Reason.OVERLOADED, "usage is being repaired already");
-        }
-        try {
-            View view = runner.latest();
-            try (Retention _ = runner.retain(view.version(), "check of the usage of " + mount)) {
-                return check(mount, runner.viewAt(view.version()), repair, progress);
-            }
-        } finally {
-            if (repair) {
-                repairing.set(false);
-            }
+        View view = runner.latest();
+        try (Retention _ = runner.retain(view.version(), "check of the usage of " + mount)) {
+            return check(mount, runner.viewAt(view.version()), repair, progress);
         }
     }
 
     /**
-     * @param kept what is kept of a scope
+     * @param kept the sum of the counters of a scope
      * @param summed what its directories say, or of an owner the inodes
      */
     private record Sums(Usage kept, Usage summed) {}
@@ -87,12 +79,10 @@ final class UsageCheck {
         QuotaConfig quotas = QuotaConfig.load(view, reads.mount, 0);
         Set<Long> scopes = new TreeSet<>(quotas.quotas.keySet());
         scopes.add(Namespace.ROOT_INODE);
-        MountUsage usage = usageLedger.of(reads.mount, mount);
+        Map<Long, Usage> kept = usage.of(view, reads.mount, mount, quotas, scopes);
         Map<Long, Sums> sums = new TreeMap<>();
-        for (long scope : scopes) {
-            Usage kept = usage.at(scope, view);
-            sums.put(scope, new Sums(kept, usage.recount(scope, view, repair)));
-        }
+        usage.count(view, reads.mount, mount, scopes)
+                .forEach((scope, summed) -> sums.put(scope, new Sums(kept.get(scope), summed)));
         List<Difference> ofDirectories = new ArrayList<>();
         long directories = directories(reads, ofDirectories, progress);
         Map<Long, Usage> wrong = new HashMap<>();
@@ -112,8 +102,15 @@ final class UsageCheck {
         });
         found.addAll(ofDirectories);
         if (repair) {
-            // Brings the sums to what was counted as well.
-            ofDirectories.forEach(difference -> correct(mount, difference));
+            List<Consumer<MountChanges>> corrections = new ArrayList<>();
+            sums.forEach((scope, sum) -> {
+                if (!sum.summed.equals(sum.kept)) {
+                    corrections.add(m -> correctScope(m, scope, sum.summed.minus(sum.kept), view.version()));
+                }
+            });
+            // Each of these corrects the scopes around its directory, too.
+            ofDirectories.forEach(difference -> corrections.add(m -> correctDirectory(m, difference)));
+            commit(reads, corrections);
         }
         return new UsageReport(directories, found.size(),
                 List.copyOf(found.subList(0, Math.min(found.size(), UsageReport.MOST))));
@@ -176,14 +173,46 @@ final class UsageCheck {
         return homes;
     }
 
-    private void correct(String mount, Difference difference) {
-        transactions.run(changes -> {
-            MountChanges m = changes.on(mount);
-            if (m.reads.directory(difference.scope()) != null) {
-                Usage more = more(difference);
-                new Effects(m).correct(difference.scope(), more.bytes(), more.inodes()).write();
-            }
-            return null;
-        });
+    private void commit(NamespaceReads checked, List<Consumer<MountChanges>> corrections) {
+        byte[] key = Keys.usageCounter(checked.mount, Keys.MOUNT_GROUP, Namespace.ROOT_INODE);
+        long seen = repairs(checked.view, key);
+        for (Consumer<MountChanges> correction : corrections) {
+            long expected = seen++;
+            transactions.run(changes -> {
+                MountChanges m = changes.on(checked.mountName);
+                if (repairs(m.txn, key) != expected) {
+                    throw new NamespaceException(Reason.OVERLOADED,
+                            "another call is repairing the usage of mount " + checked.mountName + "; try again later");
+                }
+                correction.accept(m);
+                m.txn.add(key, List.of(Delta.addBounded(UsageCounter.REPAIRS, 1, expected + 1, expected + 1)));
+                return null;
+            });
+        }
+    }
+
+    private static long repairs(View view, byte[] key) {
+        byte[] row = view.get(key);
+        return row == null ? 0 : NamespaceReads.decoded(key, row, UsageCounter::decode).repairs();
+    }
+
+    private static void correctScope(MountChanges m, long scope, Usage by, long checkedAt) {
+        ScopeCounters counters = ScopeCounters.read(m.txn, m.mount, scope);
+        boolean isMount = scope == Namespace.ROOT_INODE;
+        // A quota that was removed and set again has been counted anew.
+        if (!isMount && m.txn.versionOf(Keys.quota(m.mount, scope)) > checkedAt) {
+            throw new NamespaceException(Reason.CONFLICT, "the quota " + QuotaScope.describe(scope)
+                    + " was changed during the repair; run the repair again");
+        }
+        if (counters != null && (isMount || m.quotas().quotas.containsKey(scope))) {
+            counters.correct(m.txn, by);
+        }
+    }
+
+    private static void correctDirectory(MountChanges m, Difference difference) {
+        if (m.reads.directory(difference.scope()) != null) {
+            Usage more = more(difference);
+            new Effects(m).correct(difference.scope(), more.bytes(), more.inodes()).write();
+        }
     }
 }

@@ -66,6 +66,9 @@ final class GroupCheck {
                     }
                 }
                 case RowKey.Directory _ -> state = DirectoryState.decode(value);
+                case RowKey.Counter c -> mount.counters.counter(c, value);
+                case RowKey.CounterList _,RowKey.Reservation _ ->
+                    mount.finding(Kind.STRAY_ROW, directory, null, Bytes.show(raw) + " belongs to group 0");
                 case RowKey.Usage u -> {
                     Usage.decode(value);
                     if (!mount.isScope(u.scope())) {

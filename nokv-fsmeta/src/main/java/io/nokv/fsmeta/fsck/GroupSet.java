@@ -1,13 +1,14 @@
 package io.nokv.fsmeta.fsck;
 
 import java.util.BitSet;
-import java.util.TreeMap;
+import java.util.HashMap;
+import java.util.Map;
 
-/** A set of group numbers, a bit each. */
+/** A set of group numbers, a bit each. Pages are small, because a cluster spreads its groups in short runs. */
 final class GroupSet {
-    private static final int PAGE_BITS = 20;
+    private static final int PAGE_BITS = 10;
 
-    private final TreeMap<Long, BitSet> pages = new TreeMap<>();
+    private final Map<Long, BitSet> pages = new HashMap<>();
 
     boolean contains(long group) {
         BitSet page = pages.get(group >>> PAGE_BITS);

@@ -48,6 +48,7 @@ final class MountCheck {
     private final MountRecord record;
     private final long groupFence;
     final IndexCheck indexes;
+    final CounterCheck counters = new CounterCheck(this);
     private final OpenFileCheck openFiles = new OpenFileCheck(this);
     private final TreeMap<Long, QuotaRecord> quotas = new TreeMap<>();
     private final TreeMap<Long, Sum> scopes = new TreeMap<>();
@@ -132,6 +133,8 @@ final class MountCheck {
             case RowKey.Directory d -> Inodes.group(d.directory());
             case RowKey.Usage u -> Inodes.group(u.scope());
             case RowKey.Grant g -> Inodes.group(g.scope());
+            case RowKey.Counter c -> c.group();
+            case RowKey.CounterList _,RowKey.Reservation _ -> Keys.MOUNT_GROUP;
             case RowKey.Reserved r -> r.group();
             case RowKey.Request r -> r.group();
             case RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.IndexBuild _,RowKey.IndexEntry _ ->
@@ -175,6 +178,9 @@ final class MountCheck {
                         case RowKey.IndexBuild b -> indexes.build(b, rows.value());
                         case RowKey.IndexEntry e -> indexes.entry(e, rows.value());
                         case RowKey.MountState _,RowKey.Fence _ -> {}
+                        case RowKey.Counter c -> counters.counter(c, rows.value());
+                        case RowKey.CounterList l -> counters.list(l, rows.value());
+                        case RowKey.Reservation _ -> counters.reservation(rows.value());
                         case RowKey.Usage u -> checkOwner(u.scope(), key);
                         case RowKey.Grant g -> checkOwner(g.scope(), key);
                         case RowKey.Registry _,RowKey.User _,RowKey.Dentry _,RowKey.Inode _,RowKey.LinkName _,RowKey.Xattr _,RowKey.Directory _,RowKey.Reserved _ ->
@@ -272,11 +278,13 @@ final class MountCheck {
     }
 
     private void checkUsage() {
+        counters.checkLists();
         for (Map.Entry<Long, Sum> e : scopes.entrySet()) {
             long scope = e.getKey();
             if (!QuotaScope.isOwner(scope) && view.get(Keys.directory(mount, scope)) == null) {
                 finding(Kind.QUOTA, scope, null, "the scope is no directory");
             }
+            counters.checkScope(scope, quotas.get(scope), new Usage(e.getValue().bytes, e.getValue().inodes));
             checkRow(scope, Keys.usage(mount, scope), e.getValue(), true);
             checkRow(scope, Keys.grant(mount, scope), e.getValue(), false);
         }

@@ -3,10 +3,7 @@ package io.nokv.fsmeta.record;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.fsmeta.api.Namespace;
 
-/**
- * The G row of a scope with limits: no more than this is used below it, whatever happened last. {@link Long#MAX_VALUE} where
- * there is no limit.
- */
+/** The G row that earlier releases stored for a scope with limits: an upper bound on its usage. Only fsck reads it. */
 public record GrantRecord(Usage most) {
     /** Encodes the G row of a mount's root. */
     public byte[] encode() {

@@ -174,6 +174,19 @@ public final class Keys {
         return kindPrefix(mount, Inodes.group(directory), RowKind.DIRECTORY);
     }
 
+    public static byte[] usageCounter(long mount, long group, long scope) {
+        return start(mount, group, RowKind.USAGE_COUNTER).orderedUnsigned(scope).toBytes();
+    }
+
+    public static byte[] counterList(long mount, long scope) {
+        return start(mount, MOUNT_GROUP, RowKind.COUNTER_LIST).orderedUnsigned(scope).toBytes();
+    }
+
+    public static byte[] reservation(long mount, XattrName job) {
+        return start(mount, MOUNT_GROUP, RowKind.RESERVATION).raw(job.bytes()).toBytes();
+    }
+
+    /** Only earlier releases write this row and that of {@link #grant}. */
     public static byte[] usage(long mount, long scope) {
         return ofScope(mount, scope, RowKind.USAGE);
     }

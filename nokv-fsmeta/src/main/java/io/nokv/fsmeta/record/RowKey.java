@@ -49,6 +49,13 @@ public sealed interface RowKey {
 
     record Grant(long mount, long scope) implements RowKey {}
 
+    /** One of the usage counters of a scope. */
+    record Counter(long mount, long group, long scope) implements RowKey {}
+
+    record CounterList(long mount, long scope) implements RowKey {}
+
+    record Reservation(long mount, XattrName job) implements RowKey {}
+
     record Xattr(long mount, long inode, XattrName name) implements RowKey {}
 
     record Session(long mount, long session) implements RowKey {}
@@ -121,6 +128,9 @@ public sealed interface RowKey {
                 case Quota q -> "a quota " + QuotaScope.describe(q.scope);
                 case Usage u -> "the usage " + QuotaScope.describe(u.scope);
                 case Grant g -> "the usage " + QuotaScope.describe(g.scope);
+                case Counter c -> "the usage " + QuotaScope.describe(c.scope);
+                case CounterList l -> "the usage " + QuotaScope.describe(l.scope);
+                case Reservation _ -> "the quota reserved for a restore";
                 case Request _ -> "the answer to a request id";
                 case Snapshot s -> "a snapshot of directory " + s.root;
                 case Dentry d -> "an entry of directory " + d.parent;
@@ -225,6 +235,9 @@ public sealed interface RowKey {
             case DIRECTORY -> new Directory(mount, Inodes.directory(group));
             case USAGE -> new Usage(mount, scope(group, in));
             case GRANT -> new Grant(mount, scope(group, in));
+            case USAGE_COUNTER -> new Counter(mount, group, in.orderedUnsigned());
+            case COUNTER_LIST -> new CounterList(mount, in.orderedUnsigned());
+            case RESERVATION -> new Reservation(mount, XattrName.of(in.rest()));
             case XATTR -> new Xattr(mount, Inodes.of(group, seq(in)), XattrName.of(in.rest()));
             case OPEN_FILE -> new OpenFile(mount, inode(group, in), in.orderedUnsigned());
             case LOCKS -> new Locks(mount, inode(group, in));

@@ -8,7 +8,8 @@ public enum RowKind {
     MOUNT('M'), ANCHOR('N'),
     OPEN_FILE('O'), LINK_NAME('P'), QUOTA('Q'),
     REQUEST('R'),
-    DIRECTORY('S'), USAGE('U'), SNAPSHOT('V'), XATTR('X'), INDEX_ENTRY('Y');
+    DIRECTORY('S'), USAGE('U'), SNAPSHOT('V'), XATTR('X'), INDEX_ENTRY('Y'),
+    RESERVATION('T'), USAGE_COUNTER('W'), COUNTER_LIST('Z');
 
     private final int letter;
 
@@ -46,6 +47,9 @@ public enum RowKind {
             case 'V' -> SNAPSHOT;
             case 'X' -> XATTR;
             case 'Y' -> INDEX_ENTRY;
+            case 'T' -> RESERVATION;
+            case 'W' -> USAGE_COUNTER;
+            case 'Z' -> COUNTER_LIST;
             default -> null;
         };
     }

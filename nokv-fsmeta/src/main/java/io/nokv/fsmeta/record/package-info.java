@@ -21,17 +21,20 @@
  *   a snapshot                             n    V   inode version       {@link io.nokv.fsmeta.record.SnapshotRecord}
  *
  * mount n, group 0: what concerns the whole mount
- *   the next free group                    0    F                       {@link io.nokv.fsmeta.record.FenceRecord}
+ *   the next free group                    0    F                       {@link io.nokv.fsmeta.record.GroupFenceRecord}
  *   lease on a restore or clone            0    J   name bytes          {@link io.nokv.fsmeta.record.JobLeaseRecord}
  *   a group that may have H rows           0    N   group               empty body
  *   a session                              0    L   session             {@link io.nokv.fsmeta.record.SessionRecord}
+ *   quota reserved for a restore           0    T   job name bytes      {@link io.nokv.fsmeta.record.ReservationRecord}
+ *   a usage counter (also in other groups) 0    W   scope               {@link io.nokv.fsmeta.record.UsageCounter}
+ *   the groups with counters of a scope    0    Z   scope               {@link io.nokv.fsmeta.record.CounterListRecord}
  *   an inode in an index of attributes     0    Y   index value inode   empty body ({@link io.nokv.fsmeta.record.IndexedValue})
  *   how far an index is built              0    B   index               {@link io.nokv.fsmeta.record.IndexRecord}
  *
  * mount n, group g &gt; 0: one directory and the inodes numbered in it (the root's group is 1)
  *   chunk of a file (reserved)             g    C   seq index
  *   entry of the directory                 g    D   name bytes          {@link io.nokv.fsmeta.record.DentryRecord}
- *   grant of the scope below the directory g    G                       {@link io.nokv.fsmeta.record.GrantRecord}
+ *   grant of a scope (earlier releases)    g    G                       {@link io.nokv.fsmeta.record.GrantRecord}
  *   how often an open file was opened      g    E   seq                 {@link io.nokv.fsmeta.record.OpenFileRecord}
  *   open file by session (also group 0)    g    H   session inode       empty body
  *   the locks of a file                    g    K   seq                 {@link io.nokv.fsmeta.record.LocksRecord}
@@ -42,7 +45,7 @@
  *   answer to a request that begins here   g    R   16 bytes of id      {@link io.nokv.fsmeta.record.RequestRecord}
  *   the rest of a long one, in parts       g    R   id part             {@link io.nokv.fsmeta.record.RequestRecord}
  *   state of the directory                 g    S                       {@link io.nokv.fsmeta.record.DirectoryState}
- *   usage of the scope below the directory g    U                       {@link io.nokv.fsmeta.record.Usage}
+ *   usage of a scope (earlier releases)    g    U                       {@link io.nokv.fsmeta.record.Usage}
  *   extended attribute of an inode         g    X   seq name bytes      {@link io.nokv.fsmeta.record.XattrRecord}
  * </pre>
  *
@@ -60,7 +63,7 @@
  *
  * <p>An inode is <em>charged</em> in one directory, its home: a directory and a file with one name in their parent, a
  * hard-linked inode in the parent kept in its I row. S counts what is charged in its directory. The sum over a directory
- * and all below, plus the hard-linked inodes that have a name there and their home elsewhere, is kept in memory; U has it as long as nothing changes, G a bound above it while the scope has a limit.
+ * and all below, plus the hard-linked inodes that have a name there and their home elsewhere, is the sum of the W rows of its scope, if it has a quota.
  *
  * <p>Room to grow: a decoder that knows version 1 reads version 2 to 127 by ignoring what follows the fields it knows;
  * 128 and above mean that it must not try. Everything is immutable and free of threads.

@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -57,7 +58,16 @@ class ConcurrentModelTest {
             for (int runs = 0; runs == 0 || store == TestStore.KV && !seen.containsAll(WANTED); runs++) {
                 assertTrue(runs < MOST_RUNS,
                         () -> "never seen: " + WANTED.stream().filter(w -> !seen.contains(w)).toList());
-                run(store, entropy, seen);
+                run(store, 1, entropy, seen);
+            }
+        });
+    }
+
+    @Test
+    void historiesOfSeveralExecutorsAreLinearizableWhileRegionsChange() throws Exception {
+        Replay.run(getClass(), "historiesOfSeveralExecutorsAreLinearizableWhileRegionsChange", entropy -> {
+            for (int run = Integer.getInteger("nokv.runs", 2); run > 0; run--) {
+                run(TestStore.KV, 3, entropy, ConcurrentHashMap.newKeySet());
             }
         });
     }
@@ -69,15 +79,16 @@ class ConcurrentModelTest {
         Replay.run(getClass(), "historiesOfAllPrimitivesAreLinearizableForLong", entropy -> {
             int runs = Integer.getInteger("nokv.runs", 100) / (store == TestStore.POSTGRES ? 10 : 1);
             for (int i = 0; i < runs; i++) {
-                run(store, entropy, ConcurrentHashMap.newKeySet());
+                run(store, 1 + 2 * (i % 2), entropy, ConcurrentHashMap.newKeySet());
             }
         });
     }
 
-    private static void run(TestStore store, Entropy entropy, Set<String> seen) throws Exception {
-        try (NamespaceUnderTest fs = NamespaceUnderTest.open(ports -> new CommitRecorder(store.open(ports)))) {
+    private static void run(TestStore store, int executors, Entropy entropy, Set<String> seen) throws Exception {
+        try (NamespaceUnderTest fs = NamespaceUnderTest.spread(ports -> new CommitRecorder(store.open(ports)),
+                executors)) {
             CommitRecorder recorder = (CommitRecorder) fs.runner;
-            ModelClient.Shared shared = new ModelClient.Shared(fs.namespace(), recorder, fs.clock, seen);
+            ModelClient.Shared shared = new ModelClient.Shared(fs, seen);
             long seed = entropy.nextLong();
             List<Watcher> watchers = prepare(new ModelClient(shared, 0, new SeededEntropy(seed - 1)));
             TreeCopy copy = new TreeCopy(fs.namespace(), MOUNT, ROOT);
@@ -103,7 +114,7 @@ class ConcurrentModelTest {
                 compare(shared.history.at(Long.MAX_VALUE), copy, ROOT);
             });
             assertEquals(List.of(), fs.namespace().checkUsage(MOUNT, false, _ -> {}).differences());
-            fs.namespace().close();
+            fs.stop();
             assertEquals(List.of(), Fsck.findings(recorder.latest(), 10));
         }
     }
@@ -150,6 +161,9 @@ class ConcurrentModelTest {
         if (quotas && client.number == 0 && client.oneIn(6)) {
             services.administer();
             return;
+        }
+        if (client.oneIn(10)) {
+            client.moveBoundary();
         }
         ModelJobs jobs = new ModelJobs(client);
         if (client.number == 1 && client.oneIn(15)) {

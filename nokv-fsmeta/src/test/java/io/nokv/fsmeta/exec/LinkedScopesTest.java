@@ -4,19 +4,12 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.fsck.Fsck;
-import io.nokv.fsmeta.record.GrantRecord;
-import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.Usage;
-import io.nokv.fsmeta.txn.CommitOutcome;
-import io.nokv.fsmeta.txn.Txn;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -97,24 +90,6 @@ class LinkedScopesTest {
     void aLinkThatCommitsWhileTheDirectoryIsRemovedKeepsTheFileCharged() {
         ((MeanwhileRunner) fs.runner).afterNextBegin(() -> fs.link(f, q, "g"));
         remove(q, "a");
-        assertCharged();
-    }
-
-    @Test
-    void sumsThatAnEarlierReleaseStoredAreCountedAgain() {
-        fs.link(f, q, "g");
-        remove(q, "a");
-        long mount = fs.namespace().names().number(MOUNT);
-        fs.namespace().close();
-        try (Txn txn = fs.runner.begin()) {
-            txn.put(Keys.usage(mount, q), new Usage(0, 0).encode());
-            txn.put(Keys.grant(mount, q), new GrantRecord(new Usage(0, 0)).encode());
-            assertTrue(txn.commit() instanceof CommitOutcome.Committed);
-        }
-        assertEquals(List.of(), Fsck.findings(fs.runner.latest(), 10));
-        fs.crash();
-        fs.file(ROOT, "unrelated", 1);
-        assertNull(fs.runner.latest().get(Keys.usage(mount, q)));
         assertCharged();
     }
 }

@@ -158,14 +158,13 @@ record ModelChanges(ModelClient client) {
             return results;
         });
         if (call.answer instanceof Reason reason) {
-            call.witness = state -> reason == Reason.CONFLICT || isRacedQuota(state, reason)
+            call.witness = state -> reason == Reason.CONFLICT
                     || reason == Reason.OVERLOADED && kind.equals("EmptyTrash")
                     || refuses(state, context, steps, reason);
             return results;
         }
         if (results.stream().anyMatch(result -> result.refusal() != null)) {
-            call.witness = state -> explains(state, context, steps, results) || results.stream()
-                    .anyMatch(result -> result.refusal() != null && isRacedQuota(state, result.refusal().reason()));
+            call.witness = state -> explains(state, context, steps, results);
         }
         call.effect = (state, commit) -> {
             for (int i = 0; i < steps.size(); i++) {
@@ -186,14 +185,6 @@ record ModelChanges(ModelClient client) {
         return results;
     }
 
-    /**
-     * A change is refused by the usage in memory, which is that of no single version while others commit. {@link RandomOperationsTest}
-     * checks these refusals exactly.
-     */
-    private static boolean isRacedQuota(ModelState state, Reason reason) {
-        return reason == Reason.QUOTA_EXCEEDED && state.hasQuotas();
-    }
-
     private static Mutation mutationOf(Operation step) {
         return step instanceof MayFail may ? may.mutation() : (Mutation) step;
     }
@@ -210,12 +201,7 @@ record ModelChanges(ModelClient client) {
         assertTrue(!overtaken || client.history.during(call).stream()
                 .anyMatch(earlier -> !ModelNode.isRemoved(earlier.fs.nodes, mutation)),
                 () -> "in the trash: " + mutation);
-        // The change was admitted before growth that no limit rejects, and committed after it.
-        boolean overtakenByGrowth = client.history.hasUncheckedGrowth(call.from, commit.version())
-                && state.copy().apply(context.identity(), mutation, result.entry().inode(), false)
-                        .refused() == Reason.QUOTA_EXCEEDED;
-        ModelFs.Outcome outcome = state.apply(context.identity(), mutation, result.entry().inode(),
-                overtaken || overtakenByGrowth);
+        ModelFs.Outcome outcome = state.apply(context.identity(), mutation, result.entry().inode(), overtaken);
         assertNull(outcome.refused(), mutation::toString);
         assertEquals(text(outcome.result()), text(result), mutation::toString);
     }

@@ -12,7 +12,10 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.ManualClock;
+import io.nokv.fsmeta.txn.SpreadStore;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -29,6 +32,8 @@ final class ModelClient {
 
     /** What the clients of one run share. */
     static final class Shared {
+        final NamespaceUnderTest fs;
+        /** The executor that leads the mounts' sessions and background work. */
         final NamespaceExecutor namespace;
         final CommitRecorder recorder;
         final ModelHistory history;
@@ -46,11 +51,12 @@ final class ModelClient {
         /** A mount that the model does not have. */
         volatile String beside = "beside";
 
-        Shared(NamespaceExecutor namespace, CommitRecorder recorder, ManualClock clock, Set<String> seen) {
+        Shared(NamespaceUnderTest fs, Set<String> seen) {
+            this.fs = fs;
+            this.namespace = fs.node(0);
             namespace.registerMount(beside);
-            this.namespace = namespace;
-            this.clock = clock;
-            this.recorder = recorder;
+            this.clock = fs.clock;
+            this.recorder = (CommitRecorder) fs.runner;
             this.history = new ModelHistory(namespace, recorder);
             this.seen = seen;
         }
@@ -64,10 +70,22 @@ final class ModelClient {
 
     ModelClient(Shared shared, int number, Entropy random) {
         this.shared = shared;
-        this.namespace = shared.namespace;
+        this.namespace = shared.fs.node(number);
         this.history = shared.history;
         this.number = number;
         this.random = random;
+    }
+
+    /** Splits or merges the first mount at a directory, if it has several executors. The first node keeps group 0 of every mount. */
+    void moveBoundary() {
+        SpreadStore spread = shared.fs.spread;
+        byte[] start = Keys.groupPrefix(1, Inodes.group(directory()));
+        if (spread != null && oneIn(3)) {
+            spread.merge(start);
+        } else if (spread != null) {
+            spread.split(Keys.mountPrefix(2), 0);
+            spread.split(start, dice(3));
+        }
     }
 
     int dice(int bound) {

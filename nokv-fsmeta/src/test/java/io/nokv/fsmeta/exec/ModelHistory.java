@@ -129,14 +129,6 @@ final class ModelHistory {
         return recorder.commits().stream().filter(commit -> commit.call() == call && commit.writes(kind)).toList();
     }
 
-    /** Returns whether a commit between two versions may have exceeded a limit: it created a trash directory, or belongs to a restore. */
-    boolean hasUncheckedGrowth(long after, long before) {
-        return recorder.commits().stream().filter(commit -> commit.version() > after && commit.version() < before)
-                .anyMatch(commit -> (commit.call() instanceof Call call && call.what.startsWith("RestoreSubtree"))
-                        || commit.events().stream().anyMatch(
-                                e -> e.kind() == WatchEvent.Kind.CREATED && Inodes.isTrash(e.directory())));
-    }
-
     void check() {
         for (CommitRecorder.Recorded commit : recorder.commits()) {
             Call call = (Call) commit.call();

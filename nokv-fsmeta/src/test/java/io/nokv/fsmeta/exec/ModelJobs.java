@@ -32,7 +32,7 @@ record ModelJobs(ModelClient client) {
     void passTime() {
         client.shared.clock.passMillis(Session.MIN_TTL_MILLIS * 6 / 10);
         ModelHistory.Call call = client.call("Expiry", "", CallContext.PLAIN, () -> {
-            client.namespace.endSessionsThatAreDue();
+            client.shared.namespace.endSessionsThatAreDue();
             return client.shared.clock.monotonicNanos();
         });
         List<Long> alive = client.namespace.sessions(MOUNT).stream().map(Session::id).toList();
@@ -121,7 +121,7 @@ record ModelJobs(ModelClient client) {
         client.namespace.purgeMount(mount);
         client.namespace.registerMount(mount + "x");
         client.shared.beside = mount + "x";
-        client.namespace.awaitReclaimed();
+        client.shared.namespace.awaitReclaimed();
         assertEquals(List.of(), client.namespace.readDir(mount, ROOT, null, 10, 0).items());
         assertEquals(new Quota(mount, ROOT, 0, 0, 0, 0), client.namespace.quota(mount, ROOT));
         client.shared.seen.add("PurgeMount done");

@@ -66,7 +66,7 @@ record ModelServices(ModelClient client) {
             call.effect = (state, _) -> assertTrue(state.sessions.remove(known), "a session ends twice");
         } else {
             ModelHistory.Call call = client.call("RenewSession", known, CallContext.PLAIN,
-                    () -> client.namespace.renewSession(MOUNT, known).id());
+                    () -> client.shared.namespace.renewSession(MOUNT, known).id());
             if (call.answer == Reason.SESSION_NOT_FOUND) {
                 // A session is over as soon as its time is, before its row goes.
                 long answered = client.shared.clock.monotonicNanos();
@@ -91,7 +91,7 @@ record ModelServices(ModelClient client) {
             return;
         }
         ModelHistory.Call call = client.call("SetLock", wanted, CallContext.PLAIN,
-                () -> client.namespace.setLock(MOUNT, wanted, 0));
+                () -> client.shared.namespace.setLock(MOUNT, wanted, 0));
         if (!(call.answer instanceof LockResult(LockResult.Outcome outcome, FileLock lock))) {
             call.witness = state -> state.lockRefusal(wanted) == call.answer;
         } else if (outcome == LockResult.Outcome.HELD) {
@@ -303,14 +303,14 @@ record ModelServices(ModelClient client) {
                 CallContext.PLAIN.withEra(era), () -> client.namespace.restoreSubtree(MOUNT, top, to.readVersion(),
                         RestoreResult.Missing.RECREATE, false, atOnce, _ -> {}));
         call.effect = (state, commit) -> {
-            assertTrue(call.answer != Reason.QUOTA_EXCEEDED || commit.events().isEmpty(), "a rejected restore commits");
+            // Concurrent changes can use up room that a restore of several transactions did not reserve.
+            assertTrue(call.answer != Reason.QUOTA_EXCEEDED || commit.events().stream().allMatch(
+                    event -> event.directory() == Inodes.RECLAIMED) || !alone, "a rejected restore commits");
             ModelFs before = state.fs.copy();
             client.history.follow(state, commit, era);
-            if (atOnce == SubtreeRestore.AT_ONCE) {
-                state.fs.quotas().forEach((scope, limit) -> assertTrue(limit.bytes() == 0
-                        || state.fs.used(scope).bytes() <= Math.max(limit.bytes(), before.used(scope).bytes()),
-                        "a restore passes a limit"));
-            }
+            state.fs.quotas().forEach((scope, limit) -> assertTrue(limit.bytes() == 0
+                    || state.fs.used(scope).bytes() <= Math.max(limit.bytes(), before.used(scope).bytes()),
+                    "a restore passes a limit"));
         };
         call.witness = state -> {
             boolean disturbed = !alone || !state.pathUp(top).contains(ROOT);

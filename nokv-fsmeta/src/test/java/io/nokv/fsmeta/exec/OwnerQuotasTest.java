@@ -146,9 +146,11 @@ class OwnerQuotasTest {
                         fs.file(d, "meanwhile", 1);
                     }
                 }));
-        fs.crash();
-        assertEquals("18 bytes 3 inodes", used(d), "nothing else is known");
-        assertEquals(3, fs.namespace().checkUsage(MOUNT, true, directories -> {
+        // The new quota is counted from the wrong state row.
+        fs.namespace().setQuota(MOUNT, d, 0, 0);
+        fs.namespace().setQuota(MOUNT, d, 100, 100);
+        assertEquals("18 bytes 3 inodes", used(d));
+        assertEquals(2, fs.namespace().checkUsage(MOUNT, true, directories -> {
             if (directories == 1) {
                 fs.file(d, "another", 1);
             }

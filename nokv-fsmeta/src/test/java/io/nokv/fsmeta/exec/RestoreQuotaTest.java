@@ -20,11 +20,15 @@ import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.exec.mount.JobLeases;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.txn.SeededEntropy;
+import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +53,7 @@ class RestoreQuotaTest {
     @AfterEach
     void close() {
         assertEquals(List.of(), fs.namespace().checkUsage(MOUNT, false, _ -> {}).differences());
-        fs.namespace().close();
+        fs.stop();
         assertEquals(List.of(), Fsck.findings(fs.runner.latest(), 10));
         fs.close();
     }
@@ -194,6 +198,67 @@ class RestoreQuotaTest {
         assertEquals(2 * FILES + 5, fs.namespace().quota(MOUNT, scope).usedBytes());
     }
 
+    /** Restores in batches, and checks the limit of {@code scope} before each. Returns the number of transactions. */
+    private int restoreWithinLimits(long version, long scope) {
+        Set<Long> reported = new TreeSet<>();
+        restore(version, BATCHED, changes -> {
+            Quota quota = fs.namespace().quota(MOUNT, scope);
+            assertTrue(quota.usedBytes() <= quota.limitBytes(), quota::toString);
+            reported.add(changes);
+        });
+        assertRestored(version);
+        return reported.size();
+    }
+
+    @Test
+    void aFullScopeIsFreedBeforeEntriesComeBack() {
+        for (int i = 0; i < FILES; i++) {
+            fs.file(q, "a" + i, 10);
+        }
+        long version = snapshot();
+        for (int i = 0; i < FILES; i++) {
+            remove("a" + i);
+            fs.file(i % 2 == 0 ? q : fs.mkdir(q, "dir" + i), "z" + i, 10);
+        }
+        fs.namespace().setQuota(MOUNT, q, 10 * FILES, 0);
+        assertTrue(restoreWithinLimits(version, q) >= FILES, "the batches stay small");
+    }
+
+    @Test
+    void batchesAreJoinedWhereUsageWouldExceedALimitBetweenThem() {
+        for (int i = 0; i < FILES; i++) {
+            fs.file(q, "f" + (100 + i), i < FILES / 2 ? 10 : 0);
+        }
+        long version = snapshot();
+        for (int i = 0; i < FILES; i++) {
+            remove("f" + (100 + i));
+            fs.file(q, "f" + (100 + i), i < FILES / 2 ? 0 : 10);
+        }
+        fs.namespace().setQuota(MOUNT, q, 10 * FILES / 2 + 45, 0);
+        assertTrue(restoreWithinLimits(version, q) > 2);
+    }
+
+    @Test
+    void aReservationHoldsOnOtherNodesAndOutlivesItsOwner() {
+        fs.close();
+        fs = NamespaceUnderTest.spread(TestStore.KV::open, 2);
+        long scope = fs.mkdir(ROOT, "scope");
+        q = fs.mkdir(scope, "q");
+        fs.spread.split(Keys.groupPrefix(1, Inodes.group(q)), 1);
+        long version = replaceFiles(FILES, 2);
+        fs.namespace().setQuota(MOUNT, scope, 2 * FILES + 5, 0);
+        assertEquals(Reason.CLOSED, refusal(() -> fs.node(0).restoreSubtree(MOUNT, q, version,
+                RestoreResult.Missing.RECREATE, false, BATCHED, midway(() -> fs.node(0).close()))));
+        Mutation tooLarge = new Mutation.Create(MOUNT, scope, FileName.of("too large"),
+                new NewInode(FileType.FILE, 0644, 0, 0, 6, 0, null, null));
+        assertEquals(Reason.QUOTA_EXCEEDED, refusal(() -> fs.node(1).apply(tooLarge, null)));
+        fs.reopen();
+        fs.clock.passMillis(JobLeases.TTL_MILLIS + 1);
+        Await.until("the restore to finish", () -> tree(q, version).equals(tree(q, 0)));
+        fs.node(0).awaitReclaimed();
+        fs.file(scope, "fits", 5);
+    }
+
     @Test
     void cancellingAfterTheFirstChangeDoesNotStopTheRestore() {
         long version = replaceFiles(FILES, 2);
@@ -292,7 +357,16 @@ class RestoreQuotaTest {
             }
         });
         Set<Long> reported = new TreeSet<>(List.of(0L));
-        RestoreResult result = restore(version, atOnce, reported::add);
+        Map<Long, Quota> before = new TreeMap<>();
+        fs.namespace().quotas(MOUNT).forEach(quota -> before.put(quota.scope(), quota));
+        RestoreResult result = restore(version, atOnce, changes -> {
+            if (reported.add(changes)) {
+                for (Quota now : fs.namespace().quotas(MOUNT)) {
+                    assertTrue(now.usedInodes() <= Math.max(now.limitInodes(), before.get(now.scope()).usedInodes()),
+                            now::toString);
+                }
+            }
+        });
         assertRestored(version);
         reported.add(result.changes());
         assertTrue(atOnce != SubtreeRestore.AT_ONCE || reported.size() <= 2, "a small restore is one transaction");

@@ -1,107 +1,141 @@
 package io.nokv.fsmeta.exec;
 
-import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
-import java.util.HashMap;
+import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** A store that notes which rows the last committed transaction wrote, added to or checked. For one thread. */
+/** A store that records the keys which one thread reads and writes, in transactions and views. */
 final class TouchedRows extends ForwardingTxnRunner {
-    /** Magic and layout version. */
-    private static final int PREFIX_BYTES = 5;
+    /** @param written includes the keys that were added to or checked, because a commit locks those too */
+    record Touched(List<byte[]> read, List<byte[]> written, int versions, int commits) {}
 
-    private final Map<Long, String> names = new HashMap<>();
-    private String last = "";
+    private volatile @Nullable Thread recording;
+    private final List<byte[]> read = new ArrayList<>();
+    private final List<byte[]> written = new ArrayList<>();
+    private int versions;
+    private int commits;
 
     TouchedRows(TxnRunner store) {
         super(store);
     }
 
-    TxnRunner store() {
-        return store;
+    /** Runs {@code action}. Counts how often it requested a fresh version, and how often it committed. */
+    Touched record(Runnable action) {
+        read.clear();
+        written.clear();
+        versions = 0;
+        commits = 0;
+        recording = Thread.currentThread();
+        try {
+            action.run();
+        } finally {
+            recording = null;
+        }
+        return new Touched(List.copyOf(read), List.copyOf(written), versions, commits);
     }
 
-    void name(long group, String name) {
-        names.put(group, name);
+    private boolean isRecorded() {
+        return Thread.currentThread().equals(recording);
     }
 
-    /** "d:DIS mount:M": the letters of the kinds of rows by group, groups by name. */
-    String last() {
-        return last;
+    @Override
+    public long readVersion() {
+        if (isRecorded()) {
+            versions++;
+        }
+        return store.readVersion();
+    }
+
+    @Override
+    public View latest() {
+        return viewAt(readVersion());
+    }
+
+    @Override
+    public View viewAt(long version) {
+        return isRecorded() ? new Recording(store.begin(version)) : store.viewAt(version);
     }
 
     @Override
     public Txn begin() {
-        return new Noting(store.begin());
+        return isRecorded() ? new Recording(store.begin(readVersion())) : store.begin();
     }
 
-    private final class Noting extends ForwardingTxn {
-        private final Map<String, TreeSet<String>> rows = new TreeMap<>();
-
-        Noting(Txn txn) {
+    private final class Recording extends ForwardingTxn {
+        Recording(Txn txn) {
             super(txn);
         }
 
-        private void note(byte[] key) {
-            ByteReader in = new ByteReader(key, PREFIX_BYTES, key.length - PREFIX_BYTES);
-            in.orderedUnsigned();
-            long group = in.orderedUnsigned();
-            rows.computeIfAbsent(names.getOrDefault(group, Long.toString(group)), _ -> new TreeSet<>())
-                    .add(Character.toString(in.u8()));
+        @Override
+        public byte[] get(byte[] key) {
+            read.add(key);
+            return txn.get(key);
+        }
+
+        @Override
+        public List<byte[]> multiGet(List<byte[]> keys) {
+            read.addAll(keys);
+            return txn.multiGet(keys);
+        }
+
+        @Override
+        public long versionOf(byte[] key) {
+            read.add(key);
+            return txn.versionOf(key);
+        }
+
+        @Override
+        public View.Rows scan(byte[] from, byte[] to, boolean reverse) {
+            read.add(from);
+            return txn.scan(from, to, reverse);
         }
 
         @Override
         public void put(byte[] key, byte[] value) {
-            note(key);
+            written.add(key);
             txn.put(key, value);
         }
 
         @Override
         public void putExpiring(byte[] key, byte[] value, long ttlMillis) {
-            note(key);
+            written.add(key);
             txn.putExpiring(key, value, ttlMillis);
         }
 
         @Override
         public void insert(byte[] key, byte[] value) {
-            note(key);
+            written.add(key);
             txn.insert(key, value);
         }
 
         @Override
         public void delete(byte[] key) {
-            note(key);
+            written.add(key);
             txn.delete(key);
         }
 
         @Override
         public void check(byte[] key) {
-            note(key);
+            written.add(key);
             txn.check(key);
         }
 
         @Override
         public void add(byte[] key, List<CounterRecord.Delta> deltas) {
-            note(key);
+            written.add(key);
             txn.add(key, deltas);
         }
 
         @Override
         public CommitOutcome commit() {
-            CommitOutcome outcome = txn.commit();
-            if (outcome instanceof CommitOutcome.Committed && !rows.isEmpty()) {
-                last = rows.entrySet().stream().map(e -> e.getKey() + ":" + String.join("", e.getValue()))
-                        .collect(Collectors.joining(" "));
-            }
-            return outcome;
+            commits++;
+            return txn.commit();
         }
     }
 }

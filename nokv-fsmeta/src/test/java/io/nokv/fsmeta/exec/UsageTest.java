@@ -4,8 +4,6 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.error.FailureCode;
@@ -19,7 +17,6 @@ import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.fsck.Fsck;
-import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ForwardingTxnRunner;
 import io.nokv.fsmeta.txn.Txn;
@@ -116,52 +113,25 @@ class UsageTest {
     }
 
     @Test
-    void anOrderlyEndLeavesNothingToCount() {
-        fs.namespace().setQuota(MOUNT, d, 1_000, 10);
-        fs.file(d, "f", 10);
-        int before = store.counts;
-        fs.reopen();
-        assertNotNull(fs.runner.latest().get(Keys.usage(1, d)));
-        assertEquals("10 bytes 1 inodes", used(d));
-        assertEquals("10 bytes 2 inodes", used(ROOT));
-        assertEquals(9, fill("g", 1));
-        assertNull(fs.runner.latest().get(Keys.usage(1, d)), "the first change takes it back");
-        assertEquals("19 bytes 10 inodes", used(d));
-        assertEquals(before, store.counts);
-    }
-
-    @Test
-    void afterACrashLimitsHoldAndOnlyWhoComesNearThemCounts() {
+    void limitsAndUsageSurviveCrashesWithoutACount() {
         fs.namespace().setQuota(MOUNT, d, 10_000_000_000L, 0);
         fs.file(d, "f", 2_000_000_000L);
         int before = store.counts;
         fs.crash();
-        fs.file(d, "g", 1_000_000_000L);
-        assertEquals(before, store.counts, "there is room beyond the grant");
-        assertEquals(7, fill("h", 1_000_000_000L));
+        assertEquals(8, fill("h", 1_000_000_000L));
         assertEquals("10000000000 bytes 9 inodes", used(d));
-        fs.crash();
+        fs.reopen();
         assertEquals(Reason.QUOTA_EXCEEDED, refusal(() -> fs.file(d, "one more", 1)));
         fs.unlink(d, "f");
         fs.crash();
         assertEquals(2, fill("i", 1_000_000_000L));
         assertEquals("10000000000 bytes 10 inodes", used(d));
         assertEquals("10000000000 bytes 11 inodes", used(ROOT));
+        assertEquals(before, store.counts);
     }
 
     @Test
-    void theFirstQuestionAfterACrashIsTheOnlyOneThatCounts() {
-        fs.file(d, "f", 7);
-        fs.crash();
-        int before = store.counts;
-        for (int i = 0; i < 3; i++) {
-            assertEquals("7 bytes 2 inodes", used(ROOT));
-        }
-        assertEquals(before + 1, store.counts);
-    }
-
-    @Test
-    void aChangeOfWhichNobodyKnowsCountsAsFarAsLimitsGo() {
+    void aChangeWithAnUnknownOutcomeCountsExactly() {
         fs.namespace().setQuota(MOUNT, d, 0, 10);
         fs.file(d, "f");
         store.doubtful = true;
@@ -170,9 +140,15 @@ class UsageTest {
         store.doubtful = true;
         assertEquals(Reason.UNKNOWN_OUTCOME, refusal(() -> fs.unlink(d, "g")));
         assertEquals("0 bytes 1 inodes", used(d));
-        assertEquals(8, fill("h", 0), "the removal may not have been");
-        fs.crash();
-        assertEquals(1, fill("i", 0));
+        assertEquals(9, fill("h", 0));
+    }
+
+    @Test
+    void theUsageOfAMountCannotOverflow() {
+        fs.file(d, "f", Long.MAX_VALUE - 1);
+        assertEquals(Reason.QUOTA_EXCEEDED, refusal(() -> fs.file(ROOT, "g", 2)));
+        fs.file(ROOT, "g", 1);
+        assertEquals(Long.MAX_VALUE + " bytes 3 inodes", used(ROOT));
     }
 
     @Test
@@ -256,10 +232,9 @@ class UsageTest {
             throw new NokvException(FailureCode.CLOSED, "the end");
         };
         assertEquals(Reason.CLOSED, refusal(() -> fs.namespace().setQuota(MOUNT, d, 60, 0)));
-        assertNull(refusal(() -> fs.file(d, "before the crash", 1)));
         fs.crash();
-        assertEquals("151 bytes 3 inodes", used(d));
+        assertEquals("150 bytes 2 inodes", used(d));
         assertEquals(Reason.QUOTA_EXCEEDED, refusal(() -> fs.file(d, "g", 1)));
-        assertTrue(fs.namespace().quotas(MOUNT).contains(new Quota(MOUNT, d, 60, 0, 151, 3)));
+        assertTrue(fs.namespace().quotas(MOUNT).contains(new Quota(MOUNT, d, 60, 0, 150, 2)));
     }
 }

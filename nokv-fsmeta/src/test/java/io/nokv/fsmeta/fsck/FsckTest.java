@@ -7,21 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.fsck.Finding.Kind;
+import io.nokv.fsmeta.record.CounterListRecord;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.FenceRecord;
 import io.nokv.fsmeta.record.GrantRecord;
-import io.nokv.fsmeta.record.InodeRecord;
-import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.record.IndexRecord;
+import io.nokv.fsmeta.record.InodeRecord;
+import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.QuotaRecord;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.Usage;
+import io.nokv.fsmeta.record.UsageCounter;
 import io.nokv.fsmeta.record.XattrRecord;
 import io.nokv.fsmeta.txn.Txn;
 import java.util.List;
@@ -52,7 +55,6 @@ class FsckTest {
         fs.namespace().setQuota(NamespaceUnderTest.MOUNT, d, 1_000, 0);
         fs.namespace().snapshotSubtree(NamespaceUnderTest.MOUNT, d, "s");
         fs.symlink(e, "s", "target");
-        // An orderly end leaves the usage in rows.
         fs.namespace().close();
     }
 
@@ -108,8 +110,9 @@ class FsckTest {
                     CounterRecord.Delta.add(DirectoryState.BYTES, 10),
                     CounterRecord.Delta.add(DirectoryState.INODES, 1)));
             for (long scope : List.of(ROOT, d)) {
-                t.add(Keys.usage(M, scope),
-                        List.of(CounterRecord.Delta.add(Usage.BYTES, 10), CounterRecord.Delta.add(Usage.INODES, 1)));
+                t.add(Keys.usageCounter(M, 0, scope),
+                        List.of(CounterRecord.Delta.add(Usage.BYTES, 10), CounterRecord.Delta.add(Usage.INODES, 1),
+                                CounterRecord.Delta.add(UsageCounter.ALLOWANCE + Usage.BYTES, -10)));
             }
         }, Kind.DENTRY_DISAGREES);
     }
@@ -141,9 +144,35 @@ class FsckTest {
 
     @Test
     void usageThatIsOff() {
-        broken(t -> t.add(Keys.usage(M, ROOT), List.of(CounterRecord.Delta.add(Usage.INODES, 1))), Kind.USAGE);
-        broken(t -> t.add(Keys.usage(M, ROOT), List.of(CounterRecord.Delta.add(Usage.INODES, -1))));
-        broken(t -> t.add(Keys.usage(M, d), List.of(CounterRecord.Delta.add(Usage.BYTES, 1))), Kind.USAGE);
+        broken(t -> t.add(Keys.usageCounter(M, 0, ROOT), List.of(CounterRecord.Delta.add(Usage.INODES, 1))),
+                Kind.USAGE);
+        broken(t -> t.add(Keys.usageCounter(M, 0, ROOT), List.of(CounterRecord.Delta.add(Usage.INODES, -1))));
+        broken(t -> t.add(Keys.usageCounter(M, 0, d), List.of(CounterRecord.Delta.add(Usage.BYTES, 1))), Kind.USAGE);
+    }
+
+    @Test
+    void countersOfSeveralRegionsMustBeListedAndSumToTheUsage() {
+        long group = Inodes.group(e);
+        broken(t -> t.put(Keys.usageCounter(M, group, d), UsageCounter.revoked(Usage.NONE).encode()), Kind.USAGE);
+        broken(t -> t.put(Keys.counterList(M, d), new CounterListRecord(List.of(0L, group)).encode()));
+        broken(t -> t.add(Keys.usageCounter(M, group, d), List.of(CounterRecord.Delta.add(Usage.BYTES, -3))),
+                Kind.USAGE);
+        broken(t -> t.add(Keys.usageCounter(M, 0, d), List.of(CounterRecord.Delta.add(Usage.BYTES, 3))));
+        broken(t -> t.delete(Keys.usageCounter(M, group, d)), Kind.USAGE);
+    }
+
+    @Test
+    void anAllowanceBeyondTheLimit() {
+        broken(t -> t.add(Keys.usageCounter(M, 0, d),
+                List.of(CounterRecord.Delta.add(UsageCounter.ALLOWANCE + Usage.BYTES, 1))), Kind.USAGE);
+    }
+
+    @Test
+    void aQuotaWithoutCounters() {
+        broken(t -> {
+            t.delete(Keys.counterList(M, d));
+            t.delete(Keys.usageCounter(M, 0, d));
+        }, Kind.QUOTA);
     }
 
     @Test
@@ -183,7 +212,6 @@ class FsckTest {
 
     @Test
     void quotasWithoutTheirRows() {
-        broken(t -> t.delete(Keys.usage(M, d)));
         broken(t -> t.delete(Keys.quota(M, d)), Kind.QUOTA);
         broken(t -> t.put(Keys.quota(M, 99L << 24), new QuotaRecord(1, 1, false).encode()), Kind.QUOTA);
         broken(t -> {

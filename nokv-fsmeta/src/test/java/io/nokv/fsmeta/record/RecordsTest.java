@@ -49,6 +49,8 @@ class RecordsTest {
                 new RowKey.Locks(3, (300L << 24) + 9), new RowKey.Openings(3, (300L << 24) + 9),
                 new RowKey.SessionFile(3, 299, 77, (300L << 24) + 9), new RowKey.Anchor(3, 299),
                 new RowKey.JobLease(3, "job"),
+                new RowKey.Counter(3, 300, QuotaScope.ofUser(7)), new RowKey.CounterList(3, 300L << 24),
+                new RowKey.Reservation(3, XattrName.of("trusted.job")),
                 new RowKey.Usage(3, QuotaScope.ofUser(-1)),
                 new RowKey.Grant(3, QuotaScope.ofGroup(5)), new RowKey.Quota(3, QuotaScope.ofUser(0)),
                 new RowKey.IndexBuild(3, 300),
@@ -70,6 +72,9 @@ class RecordsTest {
             case RowKey.Inode i -> Keys.inode(i.mount(), i.inode());
             case RowKey.LinkName l -> Keys.linkName(l.mount(), l.inode(), l.parent(), l.name());
             case RowKey.Directory d -> Keys.directory(d.mount(), d.directory());
+            case RowKey.Counter c -> Keys.usageCounter(c.mount(), c.group(), c.scope());
+            case RowKey.CounterList l -> Keys.counterList(l.mount(), l.scope());
+            case RowKey.Reservation r -> Keys.reservation(r.mount(), r.job());
             case RowKey.Usage u -> Keys.usage(u.mount(), u.scope());
             case RowKey.Grant g -> Keys.grant(g.mount(), g.scope());
             case RowKey.Xattr x -> Keys.xattr(x.mount(), x.inode(), x.name());

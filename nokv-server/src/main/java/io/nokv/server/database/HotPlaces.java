@@ -1,7 +1,10 @@
 package io.nokv.server.database;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.RowKind;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.lsm.EngineStats;
 import io.nokv.lsm.Family;
@@ -34,8 +37,8 @@ public final class HotPlaces {
 
     /** The directories of hot prefixes, the hottest first. @param mounts names by number */
     public static List<HotDirectory> directories(HotSpots hot, Map<Long, String> mounts) {
-        Map<RowKey.Place, Double> reads = byDirectory(hot.readPrefixes());
-        Map<RowKey.Place, Double> writes = byDirectory(hot.writtenPrefixes());
+        Map<RowKey.Place, Double> reads = byDirectory(hot.readPrefixes(), hot.readKeys());
+        Map<RowKey.Place, Double> writes = byDirectory(hot.writtenPrefixes(), hot.writtenKeys());
         Set<RowKey.Place> all = new HashSet<>(reads.keySet());
         all.addAll(writes.keySet());
         return all.stream().filter(place -> mounts.containsKey(place.mount()))
@@ -43,6 +46,25 @@ public final class HotPlaces {
                         reads.getOrDefault(place, 0.0), writes.getOrDefault(place, 0.0)))
                 .filter(one -> one.readsPerSecond() > 0 || one.writesPerSecond() >= MIN_WRITES_PER_SECOND)
                 .sorted(Comparator.comparingDouble(one -> -one.readsPerSecond() - one.writesPerSecond())).toList();
+    }
+
+    /** The first directory of a region holds the region's usage counters. Where those are hot, only the directory's other hot keys count for it. */
+    private static Map<RowKey.Place, Double> byDirectory(List<Spot> prefixes, List<Spot> keys) {
+        Map<RowKey.Place, Double> found = byDirectory(prefixes);
+        Map<RowKey.Place, Double> others = byDirectory(keys.stream().filter(key -> !isUsageCounter(key)).toList());
+        byDirectory(keys.stream().filter(HotPlaces::isUsageCounter).toList()).keySet()
+                .forEach(place -> found.put(place, others.getOrDefault(place, 0.0)));
+        return found;
+    }
+
+    private static boolean isUsageCounter(Spot spot) {
+        if (spot.family() != Family.WRITE) {
+            return false;
+        }
+        byte[] key = VersionedKey.beginningOf(Bytes.ofShown(spot.key()));
+        RowKey.Place place = RowKey.place(key);
+        return place != null && Bytes.startsWith(key,
+                Keys.kindPrefix(place.mount(), Inodes.group(place.directory()), RowKind.USAGE_COUNTER));
     }
 
     /** One operation touches rows of several families; the one that has most of them counts. */

@@ -11,13 +11,12 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.api.WatchEvent;
-import io.nokv.fsmeta.exec.mount.InodeNumbers;
+import io.nokv.fsmeta.exec.mount.InodeAllocation;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
-import io.nokv.fsmeta.exec.quota.UsageLedger;
+import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
-import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.CommitOutcome;
@@ -36,8 +35,6 @@ import java.util.function.LongConsumer;
 public final class ChangeSet {
     private static final Comparator<MountChanges> BY_MOUNT = Comparator.comparingLong(m -> m.mount);
 
-    private record Numbered(long mount, long directory, long inode) {}
-
     /** A state to go back to. */
     public record Mark(int txnMark, int events, int usage) {}
 
@@ -47,7 +44,7 @@ public final class ChangeSet {
     public final UsageChanges usage = new UsageChanges();
     private final Map<String, MountChanges> mounts = new LinkedHashMap<>();
     private final List<Announcement> events = new ArrayList<>();
-    private final List<Numbered> numbered = new ArrayList<>();
+    final InodeAllocation numbers;
     private boolean reclaiming;
     private boolean retried;
     private boolean defersQuotas;
@@ -63,6 +60,7 @@ public final class ChangeSet {
     ChangeSet(ChangeSets shared, Txn txn) {
         this.shared = shared;
         this.txn = txn;
+        this.numbers = shared.numbers.begin();
         this.nowNs = shared.ports.clock().wallNanos();
     }
 
@@ -249,25 +247,12 @@ public final class ChangeSet {
      */
     public void mayBeToldEarly() {
         mayBeToldEarly = true;
+        numbers.mayAnswerEarly();
     }
 
     /** Whether a crash would leave nothing behind that is at odds with what was told. */
     public boolean canBeToldEarly() {
-        return numbered.stream().allMatch(n -> shared.numbers.isDurable(n.mount, n.directory, n.inode));
-    }
-
-    /** What a directory in which {@code inode} is the last one, or its own number, has as the next. */
-    long nextInode(long inode) {
-        return mayBeToldEarly ? InodeNumbers.ahead(inode) : inode + 1;
-    }
-
-    /** The number of a new directory. */
-    long newDirectoryNumber(long mount) {
-        long directory = shared.numbers.forDirectory(mount);
-        if (mayBeToldEarly) {
-            shared.numbers.made(mount, directory);
-        }
-        return directory;
+        return numbers.isDurable();
     }
 
     /** {@code told} gets the version of the commit, unless a further change or a rollback comes before it. */
@@ -287,13 +272,6 @@ public final class ChangeSet {
     /** Locks of the file will be given up. */
     void unlocked(LockWaits.File file) {
         unlocked.add(file);
-    }
-
-    /** The number of a new file; given back to the tracker when the transaction has ended. */
-    long newFileNumber(long mount, long directory, DirectoryState seen) {
-        long inode = shared.numbers.forFile(mount, directory, seen);
-        numbered.add(new Numbered(mount, directory, inode));
-        return inode;
     }
 
     /** The transaction on the other stores when one of them has {@code mount}, else null. */
@@ -347,7 +325,7 @@ public final class ChangeSet {
         List<MountChanges> changed = new ArrayList<>(mounts.values());
         changed.sort(BY_MOUNT);
 
-        List<UsageLedger.Part> parts = new ArrayList<>(changed.size());
+        List<UsageCommits.Part> parts = new ArrayList<>(changed.size());
         for (MountChanges mount : changed) {
             if (!mount.prepareCommit()) {
                 return new CommitOutcome.Conflict(Keys.mount(mount.mount));
@@ -378,9 +356,6 @@ public final class ChangeSet {
         if (elsewhere != null) {
             elsewhere.close();
         }
-        for (Numbered n : numbered) {
-            shared.numbers.release(n.mount, n.directory, committed ? nextInode(n.inode) : 0);
-        }
-        numbered.clear();
+        numbers.end(committed);
     }
 }

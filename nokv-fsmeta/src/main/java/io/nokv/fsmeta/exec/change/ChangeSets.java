@@ -6,7 +6,7 @@ import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.Quotas;
-import io.nokv.fsmeta.exec.quota.UsageLedger;
+import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
@@ -23,7 +23,7 @@ public final class ChangeSets {
     final MountSettings settings;
     public final Mounts mounts;
     final InodeNumbers numbers;
-    final UsageLedger usage;
+    final UsageCommits usage;
     final Quotas quotas;
     final TrashKnowledge trash;
     final LockWaits lockWaits;
@@ -37,7 +37,7 @@ public final class ChangeSets {
     /** @param isRestoring tests whether a large restore is running in a mount */
     public ChangeSets(TxnRunner runner, Ports ports, ExecutorOptions options, ExecutorCounters counters,
             MountSettings settings,
-            Mounts mounts, InodeNumbers numbers, UsageLedger usage, Quotas quotas, TrashKnowledge trash,
+            Mounts mounts, InodeNumbers numbers, UsageCommits usage, Quotas quotas, TrashKnowledge trash,
             LockWaits lockWaits, LedMounts led, Predicate<NamespaceReads> isRestoring) {
         this.ports = ports;
         this.options = options;

@@ -53,7 +53,7 @@ public final class CreatePrimitive {
         if (directory) {
             long mtime = n.times() == null ? m.nowNs() : n.times().mtimeNs();
             long ctime = n.times() == null ? m.nowNs() : n.times().ctimeNs();
-            DirectoryState state = new DirectoryState(0, 0, mtime, ctime, m.changes.nextInode(inode), 0, 0);
+            DirectoryState state = new DirectoryState(0, 0, mtime, ctime, m.changes.numbers.nextInode(inode), 0, 0);
             m.txn.insert(Keys.directory(m.mount, inode), state.encode());
             m.emptyInStore(inode);
             attributes = NamespaceReads.directoryAttributes(inode, body, 0, new FoundDirectory(state, 0));

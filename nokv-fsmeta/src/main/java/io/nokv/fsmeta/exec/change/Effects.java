@@ -10,7 +10,6 @@ import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.record.QuotaRecord;
 import io.nokv.fsmeta.record.Usage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -97,7 +96,7 @@ public final class Effects {
 
     Effects numbered(long directory, long inode) {
         OnDirectory d = on(directory);
-        d.nextInode = Math.max(d.nextInode, m.changes.nextInode(inode));
+        d.nextInode = Math.max(d.nextInode, m.changes.numbers.nextInode(inode));
         return this;
     }
 
@@ -222,9 +221,22 @@ public final class Effects {
         for (Map.Entry<Long, OnDirectory> e : directories.entrySet()) {
             writeDirectory(e.getKey(), e.getValue());
         }
+        if (!scopes.isEmpty() && !directories.isEmpty()) {
+            m.changes.usage.touch(m.mount, home());
+        }
         for (Map.Entry<Long, OnScope> e : scopes.entrySet()) {
             writeScope(e.getKey(), e.getValue());
         }
+    }
+
+    /** Returns the directory that gains a name, or else the first one that changes. */
+    private long home() {
+        for (Map.Entry<Long, OnDirectory> e : directories.entrySet()) {
+            if (e.getValue().entries > 0 && !Inodes.isTrash(e.getKey())) {
+                return e.getKey();
+            }
+        }
+        return directories.keySet().iterator().next();
     }
 
     private void writeDirectory(long directory, OnDirectory d) {
@@ -292,17 +304,14 @@ public final class Effects {
             m.changes.usage.addDeferred(m.mount, scope, bytes, inodes, on.freeInodes);
             return;
         }
-        QuotaRecord quota = m.quotas().quotas.get(scope);
-        boolean enforced = quota != null && !quota.counting();
-        long maxBytes = enforced && refusable(bytes, on.freeBytes)
-                ? QuotaCheck.orNone(quota.limitBytes())
-                : Long.MAX_VALUE;
-        long maxInodes = enforced && refusable(inodes, on.freeInodes)
-                ? QuotaCheck.orNone(quota.limitInodes())
-                : Long.MAX_VALUE;
-        QuotaCheck.require(m, scope, new Usage(bytes, inodes), maxBytes, maxInodes, Usage.NONE);
+        Usage limits = QuotaCheck.applicable(m.quotas().limits(scope), refusable(bytes, on.freeBytes),
+                refusable(inodes, on.freeInodes));
+        if (!limits.equals(Usage.UNLIMITED)) {
+            QuotaCheck.require(m, scope, new Usage(bytes, inodes), limits, m.changes.usage.of(m.mount, scope).taken());
+        }
         m.changes.shared.counters.usageMutations.increment();
-        m.changes.usage.add(m.mount, scope, bytes, inodes, maxBytes != Long.MAX_VALUE, maxInodes != Long.MAX_VALUE);
+        m.changes.usage.add(m.mount, scope, bytes, inodes, limits.bytes() != Long.MAX_VALUE,
+                limits.inodes() != Long.MAX_VALUE);
     }
 
     private static boolean refusable(long growth, long free) {

@@ -5,12 +5,10 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.Mounts;
-import io.nokv.fsmeta.exec.quota.MountUsage;
 import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.exec.quota.QuotaScopes;
-import io.nokv.fsmeta.exec.quota.ScopeUsage;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
-import io.nokv.fsmeta.exec.quota.UsageLedger;
+import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundDirectory;
 import io.nokv.fsmeta.exec.support.Topic;
@@ -20,7 +18,6 @@ import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
-import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.watch.FeedEvent;
 import java.util.Arrays;
@@ -76,22 +73,16 @@ public final class MountChanges {
     }
 
     boolean changesUsage() {
-        return changes.usage.isChanged(mount) || state != null && state.version() == 0;
+        return changes.usage.isChanged(mount);
     }
 
-    UsageLedger.Part usagePart() {
+    public UsageChanges usage() {
+        return changes.usage;
+    }
+
+    UsageCommits.Part usagePart() {
         admit();
-        return new UsageLedger.Part(mount, reads.mountName, settingsVersion, quotas());
-    }
-
-    /** What is used below a scope, with what this transaction changes and what restores have reserved; it may be less, unless {@code exact}. */
-    Usage used(long scope, boolean exact) {
-        MountUsage usage = changes.shared.usage.of(mount, reads.mountName);
-        UsageChanges.Change own = changes.usage.of(mount, scope);
-        Usage committed = exact ? usage.exact(scope, settingsVersion) : usage.bound(scope, settingsVersion);
-        Usage reserved = usage.reserved(scope);
-        return new Usage(ScopeUsage.plus(committed.bytes(), own.bytes() + reserved.bytes()),
-                ScopeUsage.plus(committed.inodes(), own.inodes() + reserved.inodes()));
+        return new UsageCommits.Part(mount, reads.mountName, quotas());
     }
 
     /**
@@ -307,6 +298,6 @@ public final class MountChanges {
 
     /** The number of a new inode in {@code parent}, whose state the transaction sees as {@code seen}. */
     long newInode(boolean directory, long parent, DirectoryState seen) {
-        return directory ? changes.newDirectoryNumber(mount) : changes.newFileNumber(mount, parent, seen);
+        return directory ? changes.numbers.directory(mount) : changes.numbers.file(mount, parent, seen);
     }
 }

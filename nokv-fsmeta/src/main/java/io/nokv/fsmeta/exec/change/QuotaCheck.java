@@ -4,19 +4,12 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.exec.quota.ScopeUsage;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
-import io.nokv.fsmeta.record.QuotaRecord;
 import io.nokv.fsmeta.record.Usage;
 
 /** Compares growth with the limits of quota scopes. The commit repeats the comparison against concurrent commits. */
 public final class QuotaCheck {
     private QuotaCheck() {}
-
-    /** Maps the stored value for "no limit", 0, to {@link Long#MAX_VALUE}. */
-    static long orNone(long limit) {
-        return limit == 0 ? Long.MAX_VALUE : limit;
-    }
 
     /**
      * Checks the net growth of a transaction that {@linkplain ChangeSet#deferQuotas deferred} its checks, and makes its commit enforce the limits.
@@ -30,54 +23,53 @@ public final class QuotaCheck {
                     || scope == QuotaScope.ofGroup(0);
             long exempt = hasTemporary ? temporaryInodes : 0;
             Usage net = change.limited();
-            QuotaRecord quota = enforced(m, scope);
-            long maxBytes = net.bytes() > 0 ? orNone(quota.limitBytes()) : Long.MAX_VALUE;
-            long maxInodes = net.inodes() > 0 ? orNone(quota.limitInodes()) : Long.MAX_VALUE;
-            require(m, scope, net, maxBytes, maxInodes, new Usage(change.bytes(), change.inodes() + exempt));
+            Usage limits = applicable(m.quotas().limits(scope), net.bytes() > 0, net.inodes() > 0);
+            require(m, scope, net, limits, new Usage(0, -exempt));
             m.changes.usage.enforce(m.mount, scope,
-                    maxBytes == Long.MAX_VALUE ? UsageChanges.Change.NO_GROWTH : net.bytes(),
-                    maxInodes == Long.MAX_VALUE ? UsageChanges.Change.NO_GROWTH : net.inodes() - exempt);
+                    limits.bytes() == Long.MAX_VALUE ? UsageChanges.Change.NO_GROWTH : net.bytes(),
+                    limits.inodes() == Long.MAX_VALUE ? UsageChanges.Change.NO_GROWTH : net.inodes() - exempt);
         });
     }
 
-    /** Checks the net growth of a trial transaction, after that growth was {@linkplain io.nokv.fsmeta.exec.quota.MountUsage#reserve reserved}. QUOTA_EXCEEDED. */
-    public static void requireReservationFits(MountChanges m) {
-        m.changes.usage.in(m.mount).forEach((scope, change) -> {
-            Usage net = change.limited();
-            QuotaRecord quota = enforced(m, scope);
-            require(m, scope, net, net.bytes() > 0 ? orNone(quota.limitBytes()) : Long.MAX_VALUE,
-                    net.inodes() > 0 ? orNone(quota.limitInodes()) : Long.MAX_VALUE,
-                    new Usage(change.bytes() + net.bytes(), change.inodes() + net.inodes()));
-        });
+    /** Returns whether {@code growth} fits at the transaction's version, without the transaction's own changes. */
+    public static boolean fits(MountChanges m, long scope, Usage growth) {
+        Usage limits = applicable(m.quotas().limits(scope), growth.bytes() > 0, growth.inodes() > 0);
+        if (limits.equals(Usage.UNLIMITED)) {
+            return true;
+        }
+        Usage used = committed(m, scope);
+        return !isAbove(used.bytes(), growth.bytes(), limits.bytes())
+                && !isAbove(used.inodes(), growth.inodes(), limits.inodes());
     }
 
-    private static QuotaRecord enforced(MountChanges m, long scope) {
-        QuotaRecord quota = m.quotas().quotas.get(scope);
-        return quota == null || quota.counting() ? new QuotaRecord(0, 0, false) : quota;
+    /** Returns the limits of the chosen dimensions, and none for the others. */
+    static Usage applicable(Usage limits, boolean bytes, boolean inodes) {
+        return new Usage(bytes ? limits.bytes() : Long.MAX_VALUE, inodes ? limits.inodes() : Long.MAX_VALUE);
     }
 
     /**
-     * Throws QUOTA_EXCEEDED if {@code growth} takes a scope above a limit.
+     * Throws QUOTA_EXCEEDED if {@code growth} takes a scope above a limit. Only the usage of all regions at the transaction's version can reject it.
      *
-     * @param excluded the part of {@link MountChanges#used} that does not count as used before this growth
+     * @param earlier what this transaction has added before
      */
-    static void require(MountChanges m, long scope, Usage growth, long maxBytes, long maxInodes, Usage excluded) {
-        if (maxBytes == Long.MAX_VALUE && maxInodes == Long.MAX_VALUE) {
+    static void require(MountChanges m, long scope, Usage growth, Usage limits, Usage earlier) {
+        if (limits.equals(Usage.UNLIMITED)) {
             return;
         }
         m.changes.shared.counters.quotaChecks.increment();
-        Usage used = used(m, scope, false, excluded);
-        if (isAbove(used.bytes(), growth.bytes(), maxBytes) || isAbove(used.inodes(), growth.inodes(), maxInodes)) {
-            used = used(m, scope, true, excluded);
-            rejectAbove(m, scope, "bytes", used.bytes(), growth.bytes(), maxBytes);
-            rejectAbove(m, scope, "inodes", used.inodes(), growth.inodes(), maxInodes);
+        Usage total = new Usage(
+                limits.bytes() == Long.MAX_VALUE ? Long.MIN_VALUE : Usage.saturatedSum(earlier.bytes(), growth.bytes()),
+                limits.inodes() == Long.MAX_VALUE ? Long.MIN_VALUE : earlier.inodes() + growth.inodes());
+        if (!m.changes.shared.usage.isAllowed(m.txn, m.changes.usage, m.mount, scope, total)) {
+            Usage used = committed(m, scope);
+            rejectAbove(m, scope, "bytes", Usage.saturatedSum(used.bytes(), earlier.bytes()), growth.bytes(),
+                    limits.bytes());
+            rejectAbove(m, scope, "inodes", used.inodes() + earlier.inodes(), growth.inodes(), limits.inodes());
         }
     }
 
-    private static Usage used(MountChanges m, long scope, boolean exact, Usage excluded) {
-        Usage used = m.used(scope, exact);
-        return new Usage(ScopeUsage.plus(used.bytes(), -excluded.bytes()),
-                ScopeUsage.plus(used.inodes(), -excluded.inodes()));
+    private static Usage committed(MountChanges m, long scope) {
+        return m.changes.shared.usage.committed(m.txn, m.changes.usage, m.usagePart(), scope);
     }
 
     private static boolean isAbove(long used, long more, long limit) {

@@ -40,7 +40,7 @@ final class SetAttrPrimitive {
                 if (s.mode() != null || s.uid() != null || s.gid() != null) {
                     m.accessChanged(s.inode(), at, after);
                 }
-                resize(effects, at.parent(), before, after);
+                effects.charge(at.parent(), after.size() - before.size(), 0);
                 effects.owned(before, after);
                 m.event(WatchEvent.Kind.CHANGED, at.parent(), at.name(), s.inode());
                 directory(m, effects, s, before);
@@ -75,12 +75,6 @@ final class SetAttrPrimitive {
             Long mtime = s.has(SetAttrOption.MTIME_NOW) ? Long.valueOf(m.nowNs()) : s.mtimeNs();
             effects.status(s.inode()).times(s.inode(), mtime, s.ctimeNs());
             m.event(WatchEvent.Kind.CHANGED, s.inode(), null, s.inode());
-        }
-    }
-
-    private static void resize(Effects effects, long home, InodeBody before, InodeBody after) {
-        if (before.size() != after.size()) {
-            effects.charge(home, after.size() - before.size(), 0);
         }
     }
 

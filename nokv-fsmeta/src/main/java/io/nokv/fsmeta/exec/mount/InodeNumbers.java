@@ -7,7 +7,7 @@ import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.exec.support.FencedWindow;
 import io.nokv.fsmeta.record.DirectoryState;
-import io.nokv.fsmeta.record.FenceRecord;
+import io.nokv.fsmeta.record.GroupFenceRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -29,7 +29,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>Whoever is told a number before it is durable must not meet another inode with it after a crash. So creates of that kind raise {@code nextInode}
  * further, and are told early if all their numbers are below what is durable of it.
  *
- * <p>One process numbers a mount at a time. A number given to a transaction that does not commit is lost. Thread-safe.
+ * <p>That holds for a single server. A cluster numbers files by {@link ClaimedAllocation} and directories by {@link SpreadGroups}. A number given to a transaction that does not commit is lost. Thread-safe.
  */
 public final class InodeNumbers {
     private record DirectoryKey(long mount, long directory) {}
@@ -54,6 +54,7 @@ public final class InodeNumbers {
     private final Attempts attempts;
     private final ExecutorOptions options;
     private final ConcurrentHashMap<Long, FencedWindow> groups = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Long, SpreadGroups> spread = new ConcurrentHashMap<>();
 
     private final ReentrantLock lock = new ReentrantLock();
     /** In order of use, oldest first. */
@@ -67,6 +68,15 @@ public final class InodeNumbers {
         this.options = options;
     }
 
+    /** Returns the source of numbers for one transaction. */
+    public InodeAllocation begin() {
+        return runner.isDistributed() ? new ClaimedAllocation(runner, this) : new LocalAllocation(this);
+    }
+
+    SpreadGroups spread(long mount) {
+        return spread.computeIfAbsent(mount, m -> new SpreadGroups(scheduler, attempts, m));
+    }
+
     /** The number of a new directory. */
     public long forDirectory(long mount) {
         return Inodes.directory(group(mount));
@@ -74,18 +84,19 @@ public final class InodeNumbers {
 
     private long group(long mount) {
         FencedWindow window = groups.computeIfAbsent(mount,
-                m -> new FencedWindow(scheduler, options.groupWindow(), () -> reserveGroups(m)));
+                m -> new FencedWindow(scheduler, options.groupWindow(), () -> reserveGroups(m, options.groupWindow())));
         long group = window.take();
         Invariant.check(group < Inodes.group(Inodes.ORPHANS), "groups are used up in mount", mount);
         return group;
     }
 
-    private long reserveGroups(long mount) {
+    /** Durably reserves consecutive groups above all that were given out, and returns the first. */
+    long reserveGroups(long mount, int count) {
         byte[] key = Keys.groupFence(mount);
         return attempts.run(txn -> {
-            long next = NamespaceReads.decoded(key, txn.get(key), FenceRecord::decode).next();
-            txn.put(key, new FenceRecord(next + options.groupWindow()).encode());
-            return next;
+            GroupFenceRecord fence = NamespaceReads.decoded(key, txn.get(key), GroupFenceRecord::decode);
+            txn.put(key, fence.withNext(fence.next() + count).encode());
+            return fence.next();
         }).value();
     }
 
@@ -94,7 +105,7 @@ public final class InodeNumbers {
      *
      * @param seen the directory's state as the creating transaction sees it
      */
-    public long forFile(long mount, long directory, DirectoryState seen) {
+    long forFile(long mount, long directory, DirectoryState seen) {
         DirectoryKey key = new DirectoryKey(mount, directory);
         while (true) {
             long forgottenBefore;
@@ -130,12 +141,12 @@ public final class InodeNumbers {
     }
 
     /** What {@code nextInode} becomes with a number that may be told early: at most the end of its group, where another one begins. */
-    public static long ahead(long inode) {
+    static long ahead(long inode) {
         return Math.min(inode + 1 + AHEAD, Inodes.directory(Inodes.group(inode) + 1));
     }
 
     /** {@code directory}, which nobody else has seen, has {@link #ahead} of itself as {@code nextInode}. */
-    public void made(long mount, long directory) {
+    void made(long mount, long directory) {
         lock.lock();
         try {
             forgetOldest();
@@ -146,7 +157,7 @@ public final class InodeNumbers {
     }
 
     /** Whether {@code inode}, which {@link #forFile} gave, will never be that of another file. */
-    public boolean isDurable(long mount, long directory, long inode) {
+    boolean isDurable(long mount, long directory, long inode) {
         lock.lock();
         try {
             return inode < counters.get(new DirectoryKey(mount, directory)).durable;
@@ -175,7 +186,7 @@ public final class InodeNumbers {
      *
      * @param nextInode that it made durable; 0 for none
      */
-    public void release(long mount, long directory, long nextInode) {
+    void release(long mount, long directory, long nextInode) {
         lock.lock();
         try {
             Counter counter = counters.get(new DirectoryKey(mount, directory));

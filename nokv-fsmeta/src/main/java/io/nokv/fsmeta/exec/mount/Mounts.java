@@ -15,6 +15,7 @@ import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.exec.support.TopicCache;
+import io.nokv.fsmeta.record.CounterListRecord;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.FenceRecord;
 import io.nokv.fsmeta.record.InodeBody;
@@ -24,7 +25,7 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.RegistryRecord;
 import io.nokv.fsmeta.record.RowKey;
-import io.nokv.fsmeta.record.Usage;
+import io.nokv.fsmeta.record.UsageCounter;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -62,31 +63,24 @@ public final class Mounts {
         }
     }
 
-    /** The commit of a transaction that changes a mount's settings. */
-    public interface QuotaCommit {
-        CommitOutcome commit(Txn txn, long mount, String name);
-    }
-
     private final TxnRunner runner;
     private final Ports ports;
     private final MountNames names;
     private final ExecutorCounters executorCounters;
     private final Attempts attempts;
     private final MountSettings settings;
-    private final QuotaCommit quotaCommit;
     private final TopicCache<List<Registered>> registry;
     private final ExecutorCounters counters;
     private final ConcurrentHashMap<String, Known> known = new ConcurrentHashMap<>();
 
     public Mounts(TxnRunner runner, Ports ports, MountNames names, ExecutorCounters executorCounters, Attempts attempts,
-            MountSettings settings, QuotaCommit quotaCommit) {
+            MountSettings settings) {
         this.runner = runner;
         this.ports = ports;
         this.names = names;
         this.executorCounters = executorCounters;
         this.attempts = attempts;
         this.settings = settings;
-        this.quotaCommit = quotaCommit;
         this.registry = new TopicCache<>(runner, Topic.REGISTRY.of(Keys.SYSTEM_MOUNT));
         this.counters = executorCounters;
     }
@@ -212,7 +206,7 @@ public final class Mounts {
         return attempts.run(body, txn -> {
             long number = number(txn, name);
             return settings.prepareCommit(txn, number, name)
-                    ? quotaCommit.commit(txn, number, name)
+                    ? txn.commit()
                     : new CommitOutcome.Conflict(Keys.mount(number));
         });
     }
@@ -340,7 +334,9 @@ public final class Mounts {
         txn.insert(Keys.inode(number, Namespace.ROOT_INODE), new InodeRecord.Whole(root, 0, 0).encode());
         txn.insert(Keys.directory(number, Namespace.ROOT_INODE),
                 DirectoryState.empty(Namespace.ROOT_INODE, nowNs, nowNs).encode());
-        txn.insert(Keys.usage(number, Namespace.ROOT_INODE), Usage.NONE.encode());
+        txn.insert(Keys.counterList(number, Namespace.ROOT_INODE), CounterListRecord.FIRST.encode());
+        txn.insert(Keys.usageCounter(number, Keys.MOUNT_GROUP, Namespace.ROOT_INODE),
+                UsageCounter.ofNewMount().encode());
         return describe(name, record);
     }
 

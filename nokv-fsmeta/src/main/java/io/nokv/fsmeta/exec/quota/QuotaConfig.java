@@ -3,9 +3,14 @@ package io.nokv.fsmeta.exec.quota;
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.QuotaRecord;
+import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.txn.View;
+import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The quotas of a mount as they stand at one version of its mount row, and the scopes that enclose directories, as far
@@ -18,6 +23,8 @@ public final class QuotaConfig {
     public final long mountRowVersion;
     public final SortedMap<Long, QuotaRecord> quotas;
     private final ConcurrentHashMap<Long, long[]> enclosing = new ConcurrentHashMap<>();
+    /** Counters of scopes without limits that need not be read before a commit, each with a version at which it existed. */
+    final ConcurrentHashMap<RowKey.Counter, Long> ampleCounters = new ConcurrentHashMap<>();
 
     private QuotaConfig(long mountRowVersion, SortedMap<Long, QuotaRecord> quotas) {
         this.mountRowVersion = mountRowVersion;
@@ -26,6 +33,27 @@ public final class QuotaConfig {
 
     public static QuotaConfig load(View view, long mount, long mountRowVersion) {
         return new QuotaConfig(mountRowVersion, SettingsRows.quotas(view, mount));
+    }
+
+    static QuotaConfig of(long scope, QuotaRecord quota) {
+        return new QuotaConfig(0, new TreeMap<>(Map.of(scope, quota)));
+    }
+
+    /** Reads the quota of one scope. */
+    static @Nullable QuotaRecord read(View view, long mount, long scope) {
+        return SettingsRows.quota(view, mount, scope);
+    }
+
+    /** Returns the limits that a quota enforces, with {@link Long#MAX_VALUE} for none. */
+    public static Usage enforced(@Nullable QuotaRecord quota) {
+        return quota == null || quota.counting()
+                ? Usage.UNLIMITED
+                : new Usage(quota.limitBytes() == 0 ? Long.MAX_VALUE : quota.limitBytes(),
+                        quota.limitInodes() == 0 ? Long.MAX_VALUE : quota.limitInodes());
+    }
+
+    public Usage limits(long scope) {
+        return enforced(quotas.get(scope));
     }
 
     /** Null when the scopes around {@code directory} are not known yet. */
@@ -41,7 +69,7 @@ public final class QuotaConfig {
     }
 
     /** Whether what is below the scope is being counted, so that its limits do not hold yet. */
-    boolean isCounting(long scope) {
+    public boolean isCounting(long scope) {
         QuotaRecord quota = quotas.get(scope);
         return quota != null && quota.counting();
     }

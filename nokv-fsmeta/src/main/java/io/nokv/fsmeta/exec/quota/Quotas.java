@@ -1,58 +1,73 @@
 package io.nokv.fsmeta.exec.quota;
 
+import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.exec.mount.LedMounts;
+import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.QuotaRecord;
+import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Quotas: setting, reading, listing. What is used in a mount is always known, at its root. A quota on another directory
- * begins in two steps, so that counting what is there holds nobody up and misses nothing:
+ * Sets, reads and lists quotas. The usage of a mount is always counted. Any other quota begins in steps, so that counting blocks nobody and misses
+ * nothing:
  *
  * <pre>
- * 1. put the mount row and Q (counting)            from this version on every change counts for the scope
- * 2. count in a view at a later version            what changed since that version is known beside it
- * 3. put Q (no longer counting) and the mount row  from this version on the limits hold
+ * 1. put the mount row, Q (counting) and a counter      every later change adds to the scope's counters
+ * 2. count the scope at a later version                 the count and the counters differ by a constant
+ * 3. add the difference; put Q and the mount row        the limits hold from this version on
  * </pre>
  *
- * A crash between them leaves a scope that counts; {@link #finishCounting} counts again from the start. Thread-safe.
+ * Any executor may run steps 2 and 3, also several at once; the leader of the mount does in the background. Thread-safe.
  */
 public final class Quotas {
     private final TxnRunner runner;
     private final ExecutorOptions options;
     private final ExecutorCounters counters;
+    private final Attempts attempts;
     private final Mounts mounts;
-    private final UsageLedger usage;
+    private final UsageReads usage;
+    private final UsageConversion conversion;
+    private final MountWorker worker;
+    /** The number of {@link #set} calls in flight on this executor, by mount. They count their scopes themselves. */
+    private final ConcurrentHashMap<Long, Integer> setting = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<Long, QuotaConfig> newest = new ConcurrentHashMap<>();
 
-    public Quotas(TxnRunner runner, ExecutorOptions options, ExecutorCounters counters, Mounts mounts,
-            UsageLedger usage) {
+    public Quotas(TxnRunner runner, ExecutorOptions options, ExecutorCounters counters, Attempts attempts,
+            Mounts mounts, LedMounts led, UsageReads usage, UsageConversion conversion) {
         this.runner = runner;
         this.options = options;
         this.counters = counters;
+        this.attempts = attempts;
         this.mounts = mounts;
         this.usage = usage;
+        this.conversion = conversion;
+        this.worker = led.worker("quotas", this::maintain, Topic.SETTINGS);
     }
 
     /** The quotas of a mount as the view sees them, given its row of the mount. */
@@ -70,93 +85,112 @@ public final class Quotas {
         return loaded;
     }
 
-    /** How one transaction of {@link #set} left the scope. */
-    private sealed interface Step {
-        record Finished(Quota quota) implements Step {}
-
-        /** What is there is to be counted at the version of this step. */
-        record Counting() implements Step {}
-    }
-
     public Quota set(String name, long scope, long limitBytes, long limitInodes) {
         if (limitBytes < 0 || limitInodes < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "limits are not negative: " + limitBytes + " bytes, " + limitInodes + " inodes");
         }
-        return set(name, scope, new QuotaRecord(limitBytes, limitInodes, false), _ -> true);
+        counters.fenceUpdates.increment();
+        QuotaRecord wanted = new QuotaRecord(limitBytes, limitInodes, false);
+        long mount = mounts.number(runner.latest(), name);
+        setting.merge(mount, 1, Integer::sum);
+        try {
+            return set(mount, name, scope, wanted);
+        } finally {
+            setting.computeIfPresent(mount, (_, calls) -> calls == 1 ? null : calls - 1);
+            // After a failure the quota may be stored but not counted, and so not enforced.
+            worker.wake(new Mounts.Registered(name, mount));
+        }
     }
 
-    /** Sets a quota if {@code isWanted} accepts the transaction that would begin it. Returns null otherwise. */
-    private Quota set(String name, long scope, QuotaRecord wanted, Predicate<Txn> isWanted) {
-        counters.fenceUpdates.increment();
+    private Quota set(long mount, String name, long scope, QuotaRecord wanted) {
+        conversion.convert(mount, name);
         for (int attempt = 1; attempt <= options.attempts(); attempt++) {
-            Attempts.Done<Step> begun = mounts.change(name,
-                    txn -> isWanted.test(txn) ? begin(txn, name, scope, wanted) : new Step.Finished(null));
-            switch (begun.value()) {
-                case Step.Finished finished -> {
-                    return finished.quota;
-                }
-                case Step.Counting _ -> {
-                    Quota quota = finish(name, scope, wanted, begun.version());
-                    if (quota != null) {
-                        return quota;
-                    }
-                }
+            Optional<Usage> known = mounts.change(name, txn -> begin(txn, name, scope, wanted)).value();
+            Usage used = known.isPresent() ? known.get() : finish(mount, name, scope, wanted);
+            if (used != null) {
+                return quota(name, scope, wanted, used);
             }
         }
         throw new NamespaceException(Reason.CONFLICT, "the quota of " + scope + " is being set by others");
     }
 
-    private Step begin(Txn txn, String name, long scope, QuotaRecord wanted) {
+    /** Returns the usage, or nothing if the scope has to be counted before its limits hold. */
+    private Optional<Usage> begin(Txn txn, String name, long scope, QuotaRecord wanted) {
         NamespaceReads reads = mounts.reads(txn, name);
-        Mounts.State state = mounts.admit(txn, reads.mount, name);
+        long mount = reads.mount;
+        Mounts.State state = mounts.admit(txn, mount, name);
         requireScope(reads, scope);
         if (!QuotaScope.isOwner(scope)) {
             // A removal that commits meanwhile knows of no quota, and would leave this one behind.
-            txn.check(Keys.inode(reads.mount, scope));
+            txn.check(Keys.inode(mount, scope));
         }
-        byte[] quotaKey = Keys.quota(reads.mount, scope);
-        byte[] stored = txn.get(quotaKey);
-        QuotaRecord before = stored == null ? null : NamespaceReads.decoded(quotaKey, stored, QuotaRecord::decode);
+        QuotaRecord before = QuotaConfig.read(txn, mount, scope);
+        ScopeCounters existing = ScopeCounters.read(txn, mount, scope);
+        boolean isMount = scope == Namespace.ROOT_INODE;
+        Optional<Usage> known = existing != null && (isMount || before != null && !before.counting())
+                ? Optional.of(existing.used())
+                : Optional.empty();
         boolean clear = wanted.limitBytes() == 0 && wanted.limitInodes() == 0;
-        int scopes = scope == Namespace.ROOT_INODE ? 0 : 1;
+        if (clear && known.isEmpty()) {
+            known = Optional.of(usage.count(txn, mount, name, List.of(scope)).get(scope));
+        }
+        if (clear && before == null) {
+            return known;
+        }
         if (clear) {
-            Quota last = quota(name, scope, wanted, usage(reads, scope));
-            if (before != null) {
-                txn.delete(quotaKey);
-                txn.delete(Keys.grant(reads.mount, scope));
-                if (scope != Namespace.ROOT_INODE) {
-                    txn.delete(Keys.usage(reads.mount, scope));
-                }
-                putMount(txn, reads.mount, state.record(), -scopes);
-            }
-            return new Step.Finished(last);
+            // Deleting the counters here would conflict with every concurrent change. They are swept later.
+            txn.delete(Keys.quota(mount, scope));
+        } else {
+            txn.put(Keys.quota(mount, scope),
+                    new QuotaRecord(wanted.limitBytes(), wanted.limitInodes(), known.isEmpty()).encode());
         }
-        boolean known = scope == Namespace.ROOT_INODE || before != null && !before.counting();
-        txn.put(quotaKey, new QuotaRecord(wanted.limitBytes(), wanted.limitInodes(), !known).encode());
-        // The next change that a limit can refuse gets a new one.
-        txn.delete(Keys.grant(reads.mount, scope));
-        if (!known) {
-            txn.delete(Keys.usage(reads.mount, scope));
+        if (existing == null) {
+            ScopeCounters.create(txn, mount, scope, Usage.NONE);
+        } else {
+            existing.revoke(txn);
         }
-        putMount(txn, reads.mount, state.record(), before == null ? scopes : 0);
-        return known ? new Step.Finished(quota(name, scope, wanted, usage(reads, scope))) : new Step.Counting();
+        putMount(txn, mount, state.record(), isMount ? 0 : clear ? -1 : before == null ? 1 : 0);
+        return known;
     }
 
-    /** Counts what is there since {@code begun} and finishes; null when somebody else began after that. */
-    private Quota finish(String name, long scope, QuotaRecord wanted, long begun) {
-        usage.of(mounts.number(runner.latest(), name), name).exact(scope, begun);
-        return mounts.change(name, txn -> {
-            NamespaceReads reads = mounts.reads(txn, name);
-            byte[] quotaKey = Keys.quota(reads.mount, scope);
-            if (txn.versionOf(quotaKey) != begun) {
+    /** Counts the scope. Returns its usage, or null if another call has changed the quota. */
+    private @Nullable Usage finish(long mount, String name, long scope, QuotaRecord wanted) {
+        View view = runner.latest();
+        QuotaRecord begun = QuotaConfig.read(view, mount, scope);
+        if (begun != null && begun.counting()) {
+            count(view, mount, name, List.of(scope));
+        }
+        view = runner.latest();
+        ScopeCounters counted = ScopeCounters.read(view, mount, scope);
+        return counted != null && wanted.equals(QuotaConfig.read(view, mount, scope)) ? counted.used() : null;
+    }
+
+    /** Completes the counters of scopes that are being counted in {@code view}, unless their quota has changed since. */
+    private void count(View view, long mount, String name, List<Long> scopes) {
+        Map<Long, ScopeCounters> partial = ScopeCounters.read(view, mount, scopes);
+        Map<Long, Usage> counted = usage.count(view, mount, name, scopes);
+        for (long scope : scopes) {
+            Usage missing = counted.get(scope).minus(requireCounters(partial.get(scope), name, scope).used());
+            byte[] key = Keys.quota(mount, scope);
+            mounts.change(name, txn -> {
+                QuotaRecord quota = QuotaConfig.read(txn, mount, scope);
+                if (quota != null && txn.versionOf(key) <= view.version()) {
+                    requireCounters(ScopeCounters.read(txn, mount, scope), name, scope).correct(txn, missing);
+                    txn.put(key, new QuotaRecord(quota.limitBytes(), quota.limitInodes(), false).encode());
+                    putMount(txn, mount, Mounts.state(txn, mount, name).record(), 0);
+                }
                 return null;
-            }
-            Mounts.State state = Mounts.state(txn, reads.mount, name);
-            txn.put(quotaKey, wanted.encode());
-            putMount(txn, reads.mount, state.record(), 0);
-            return quota(name, scope, wanted, usage(reads, scope));
-        }).value();
+            });
+        }
+    }
+
+    private static ScopeCounters requireCounters(@Nullable ScopeCounters found, String name, long scope) {
+        if (found == null) {
+            throw new NamespaceException(Reason.CORRUPTION, "the quota " + QuotaScope.describe(scope) + " of mount "
+                    + name + " has no usage counters; remove it and set it again");
+        }
+        return found;
     }
 
     private static void requireScope(NamespaceReads reads, long scope) {
@@ -175,55 +209,97 @@ public final class Quotas {
         return new Quota(mount, scope, limits.limitBytes(), limits.limitInodes(), used.bytes(), used.inodes());
     }
 
-    private Usage usage(NamespaceReads reads, long scope) {
-        return usage.of(reads.mount, reads.mountName).at(scope, reads.view);
-    }
-
     /** NOT_FOUND for a scope without a quota; the root always has a usage. */
     public Quota get(NamespaceReads reads, long scope) {
-        QuotaRecord stored = SettingsRows.quota(reads.view, reads.mount, scope);
-        if (stored == null && scope != Namespace.ROOT_INODE) {
+        QuotaRecord record = QuotaConfig.read(reads.view, reads.mount, scope);
+        if (record == null && scope != Namespace.ROOT_INODE) {
             requireScope(reads, scope);
             throw new NamespaceException(Reason.NOT_FOUND,
                     "mount " + reads.mountName + " has no quota " + QuotaScope.describe(scope));
         }
-        QuotaRecord record = stored == null
-                ? new QuotaRecord(0, 0, false)
-                : stored;
-        return describe(reads, scope, record);
-    }
-
-    private Quota describe(NamespaceReads reads, long scope, QuotaRecord record) {
-        return quota(reads.mountName, scope, record, usage(reads, scope));
+        QuotaRecord limits = record == null ? new QuotaRecord(0, 0, false) : record;
+        return quota(reads.mountName, scope, limits,
+                usage.of(reads.view, reads.mount, reads.mountName, QuotaConfig.of(scope, limits), scope));
     }
 
     /** By scope. */
     public List<Quota> list(NamespaceReads reads) {
-        List<Quota> quotas = new ArrayList<>();
         QuotaConfig config = QuotaConfig.load(reads.view, reads.mount, 0);
-        for (Map.Entry<Long, QuotaRecord> e : config.quotas.entrySet()) {
-            quotas.add(describe(reads, e.getKey(), e.getValue()));
-        }
-        return quotas;
+        Map<Long, Usage> used = usage.of(reads.view, reads.mount, reads.mountName, config, config.quotas.keySet());
+        return config.quotas.entrySet().stream()
+                .map(e -> quota(reads.mountName, e.getKey(), e.getValue(), used.get(e.getKey()))).toList();
     }
 
-    /** Finishes what a crash or a failure of the store interrupted. */
-    public void finishCounting() {
-        View view = runner.latest();
-        for (Mounts.Registered mount : mounts.own(view)) {
-            if (Mounts.state(view, mount.mount(), mount.name()).record().state() == Mount.State.RETIRED) {
-                continue;
-            }
-            QuotaConfig config = QuotaConfig.load(view, mount.mount(), 0);
-            for (Map.Entry<Long, QuotaRecord> e : config.quotas.entrySet()) {
-                if (e.getValue().counting()) {
-                    // A client may set other limits meanwhile, which must stay.
-                    byte[] key = Keys.quota(mount.mount(), e.getKey());
-                    byte[] interrupted = view.get(key);
-                    set(mount.name(), e.getKey(),
-                            new QuotaRecord(e.getValue().limitBytes(), e.getValue().limitInodes(), false),
-                            txn -> Arrays.equals(txn.get(key), interrupted));
+    /** Converts the usage rows of earlier releases. A single server also finishes interrupted counts before it serves requests. */
+    public void resume() {
+        try {
+            for (Mounts.Registered mount : mounts.own(runner.latest())) {
+                if (runner.isDistributed()) {
+                    conversion.convert(mount.mount(), mount.name());
+                } else {
+                    maintain(mount);
                 }
+            }
+        } catch (NokvException e) {
+            requireRetryable(NamespaceException.of(e));
+        } catch (NamespaceException e) {
+            requireRetryable(e);
+        }
+    }
+
+    /** A store that is full or unavailable still opens. The worker retries. */
+    private static void requireRetryable(NamespaceException failure) {
+        if (!failure.reason().retryable()) {
+            throw failure;
+        }
+    }
+
+    /** Converts the usage rows of earlier releases, finishes interrupted counts, and deletes the rows of removed quotas and finished jobs. */
+    private long maintain(Mounts.Registered registered) {
+        long mount = registered.mount();
+        String name = registered.name();
+        View view = runner.latest();
+        if (!UsageConversion.isConverted(view, mount)) {
+            conversion.convert(mount, name);
+            view = runner.latest();
+        }
+        QuotaConfig config = QuotaConfig.load(view, mount, 0);
+        sweep(view, mount, config);
+        List<Long> counting = config.quotas.keySet().stream().filter(config::isCounting).toList();
+        if (!counting.isEmpty() && !setting.containsKey(mount)
+                && Mounts.state(view, mount, name).record().state() != Mount.State.RETIRED) {
+            count(view, mount, name, counting);
+        }
+        return BackgroundRounds.NEVER;
+    }
+
+    private void sweep(View view, long mount, QuotaConfig config) {
+        List<Long> removed = new ArrayList<>();
+        byte[] prefix = Keys.kindPrefix(mount, Keys.MOUNT_GROUP, RowKind.COUNTER_LIST);
+        try (View.Rows rows = view.scan(prefix, Bytes.prefixEnd(prefix), false)) {
+            while (rows.next()) {
+                long scope = ((RowKey.CounterList) RowKey.parse(rows.key())).scope();
+                if (scope != Namespace.ROOT_INODE && !config.quotas.containsKey(scope)) {
+                    removed.add(scope);
+                }
+            }
+        }
+        for (long scope : removed) {
+            attempts.run(txn -> {
+                // A transaction that sets the quota again writes the counters, and so conflicts with this one.
+                ScopeCounters unused = ScopeCounters.read(txn, mount, scope);
+                if (unused != null && QuotaConfig.read(txn, mount, scope) == null) {
+                    unused.delete(txn);
+                }
+                return null;
+            });
+        }
+        for (UsageReservation reservation : UsageReservation.all(view, mount).keySet()) {
+            if (!reservation.hasJob(view)) {
+                attempts.run(txn -> {
+                    reservation.release(txn);
+                    return null;
+                });
             }
         }
     }

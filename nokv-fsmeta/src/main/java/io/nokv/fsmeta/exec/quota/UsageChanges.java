@@ -1,10 +1,20 @@
 package io.nokv.fsmeta.exec.quota;
 
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.QuotaScope;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.Usage;
+import io.nokv.fsmeta.record.UsageCounter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** What one transaction changes in the usage of scopes, with marks to go back to. Not thread-safe. */
 public final class UsageChanges {
@@ -18,21 +28,26 @@ public final class UsageChanges {
      *        {@link #NO_GROWTH} when nothing did
      * @param mostInodes the same of inodes
      * @param exemptInodes of a transaction that defers its checks, the inodes that no limit rejects: the directories that hold removed entries
+     * @param reserved the change of a {@link UsageReservation}
      */
-    public record Change(long bytes, long inodes, long mostBytes, long mostInodes, long exemptInodes) {
+    public record Change(long bytes, long inodes, long mostBytes, long mostInodes, long exemptInodes, Usage reserved) {
         public static final long NO_GROWTH = Long.MIN_VALUE;
-        static final Change NONE = new Change(0, 0, NO_GROWTH, NO_GROWTH, 0);
+        static final Change NONE = new Change(0, 0, NO_GROWTH, NO_GROWTH, 0, Usage.NONE);
+
+        /** Returns the net change of usage and reservations together. */
+        public Usage taken() {
+            return reserved.plus(bytes, inodes);
+        }
 
         /** Returns the net change that limits apply to. */
         public Usage limited() {
-            return new Usage(bytes, inodes - Math.max(0, exemptInodes));
+            return taken().plus(0, -Math.max(0, exemptInodes));
         }
 
-        private Change plus(long moreBytes, long moreInodes, boolean limitedBytes, boolean limitedInodes) {
-            long b = bytes + moreBytes;
-            long i = inodes + moreInodes;
-            return new Change(b, i, limitedBytes ? Math.max(mostBytes, b) : mostBytes,
-                    limitedInodes ? Math.max(mostInodes, i) : mostInodes, exemptInodes);
+        /** Returns the room that the transaction needs at its commit; never negative. */
+        Usage peak() {
+            return new Usage(Math.max(0, Math.max(bytes + reserved.bytes(), mostBytes)),
+                    Math.max(0, Math.max(inodes + reserved.inodes(), mostInodes)));
         }
     }
 
@@ -41,26 +56,93 @@ public final class UsageChanges {
     private final Map<Scope, Change> changes = new LinkedHashMap<>();
     private final List<Undo> undo = new ArrayList<>();
 
+    /** By mount, a directory in the region that the transaction is expected to commit in. */
+    private final Map<Long, Long> homes = new HashMap<>();
+    /** Rows and sums that were read at the transaction's version. */
+    private final Map<RowKey.Counter, Optional<UsageCounter>> counters = new HashMap<>();
+    private final Map<Scope, Usage> committed = new HashMap<>();
+    private boolean interactive;
+    private boolean committing;
+
+    /** Declares that a client runs this transaction, so that a conflict is visible to it. */
+    public void setInteractive() {
+        interactive = true;
+    }
+
+    boolean isInteractive() {
+        return interactive;
+    }
+
+    /** Returns false if the changes were added to the transaction already. */
+    boolean beginCommit() {
+        boolean first = !committing;
+        committing = true;
+        return first;
+    }
+
+    /** Notes that the transaction changes {@code directory}. The first one outside the trash decides which counters are used. */
+    public void touch(long mount, long directory) {
+        homes.merge(mount, directory, (first, next) -> Inodes.isTrash(first) ? next : first);
+    }
+
+    /** Returns 0 if no directory was {@linkplain #touch touched}. */
+    long home(long mount) {
+        return homes.getOrDefault(mount, 0L);
+    }
+
+    @Nullable
+    UsageCounter counter(RowKey.Counter id, Supplier<@Nullable UsageCounter> read) {
+        return counters.computeIfAbsent(id, _ -> Optional.ofNullable(read.get())).orElse(null);
+    }
+
+    Usage committed(long mount, long scope, Supplier<Usage> read) {
+        return committed.computeIfAbsent(new Scope(mount, scope), _ -> read.get());
+    }
+
+    static NamespaceException overflow(long scope) {
+        return new NamespaceException(Reason.QUOTA_EXCEEDED,
+                "the usage " + QuotaScope.describe(scope) + " would exceed " + Long.MAX_VALUE + " bytes");
+    }
+
+    private static long sum(long scope, long bytes, long more) {
+        long sum = bytes + more;
+        if (more > 0 && sum < bytes) {
+            throw overflow(scope);
+        }
+        return sum;
+    }
+
     public Change of(long mount, long directory) {
         return changes.getOrDefault(new Scope(mount, directory), Change.NONE);
     }
 
     /** @param limitedBytes whether a limit can refuse that these bytes come */
     public void add(long mount, long directory, long bytes, long inodes, boolean limitedBytes, boolean limitedInodes) {
-        put(mount, directory, of(mount, directory).plus(bytes, inodes, limitedBytes, limitedInodes));
+        Change c = of(mount, directory);
+        long b = sum(directory, c.bytes, bytes);
+        long i = c.inodes + inodes;
+        put(mount, directory, new Change(b, i, limitedBytes ? Math.max(c.mostBytes, b) : c.mostBytes,
+                limitedInodes ? Math.max(c.mostInodes, i) : c.mostInodes, c.exemptInodes, c.reserved));
     }
 
     /** Records a change that is not checked against a limit until {@link #enforce}. */
     public void addDeferred(long mount, long directory, long bytes, long inodes, long exemptInodes) {
         Change c = of(mount, directory);
-        put(mount, directory, new Change(c.bytes + bytes, c.inodes + inodes, c.mostBytes, c.mostInodes,
-                c.exemptInodes + exemptInodes));
+        put(mount, directory, new Change(sum(directory, c.bytes, bytes), c.inodes + inodes, c.mostBytes, c.mostInodes,
+                c.exemptInodes + exemptInodes, c.reserved));
+    }
+
+    /** Records that a reservation grows or shrinks. Like {@link #addDeferred}, this is not checked until {@link #enforce}. */
+    public void reserve(long mount, long directory, Usage more) {
+        Change c = of(mount, directory);
+        put(mount, directory, new Change(c.bytes, c.inodes, c.mostBytes, c.mostInodes, c.exemptInodes,
+                c.reserved.plus(more.bytes(), more.inodes())));
     }
 
     /** Sets the growth that the commit checks against the limits of the scope. */
     public void enforce(long mount, long directory, long mostBytes, long mostInodes) {
         Change c = of(mount, directory);
-        put(mount, directory, new Change(c.bytes, c.inodes, mostBytes, mostInodes, c.exemptInodes));
+        put(mount, directory, new Change(c.bytes, c.inodes, mostBytes, mostInodes, c.exemptInodes, c.reserved));
     }
 
     private void put(long mount, long directory, Change change) {

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.record.DirectoryState;
+import io.nokv.fsmeta.record.GroupFenceRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
@@ -51,7 +52,10 @@ public final class DirectoryCounts {
         return Keys.kindPrefix(mount, Inodes.mayBeDirectory(inode) ? group : group + 1, RowKind.DIRECTORY);
     }
 
-    /** Directories are numbered as they are made: the last one with rows says how many there may be. */
+    /**
+     * Returns bounds that divide a range of directories into about equal parts. A single server numbers directories consecutively, and a cluster
+     * spreads them evenly over a much larger range; a mount with both kinds gets half of the parts for each.
+     */
     public static List<Long> divide(NamespaceReads reads, long from, long to, int parts) {
         long first = Inodes.group(Math.max(from, Inodes.directory(Inodes.ROOT_GROUP)));
         byte[] start = Keys.groupPrefix(reads.mount, first);
@@ -63,13 +67,26 @@ public final class DirectoryCounts {
         }
         try (View.Rows rows = reads.view.scan(start, end, true)) {
             if (rows.next()) {
-                long groups = RowKey.group(rows.key()) - first + 1;
-                for (int i = 1; i < Math.min(parts, groups); i++) {
-                    bounds.add(Inodes.directory(first + groups * i / Math.min(parts, groups)));
+                long past = RowKey.group(rows.key()) + 1;
+                byte[] key = Keys.groupFence(reads.mount);
+                long spread = NamespaceReads.decoded(key, reads.view.get(key), GroupFenceRecord::decode).firstArea();
+                if (parts > 1 && spread > first + 1 && spread < past) {
+                    divideEvenly(first, spread, parts / 2, bounds);
+                    bounds.add(Inodes.directory(spread));
+                    divideEvenly(spread, past, parts - parts / 2, bounds);
+                } else {
+                    divideEvenly(first, past, parts, bounds);
                 }
             }
         }
         return bounds;
+    }
+
+    private static void divideEvenly(long first, long past, int parts, List<Long> bounds) {
+        long count = Math.min(parts, past - first);
+        for (int i = 1; i < count; i++) {
+            bounds.add(Inodes.directory(first + (past - first) * i / count));
+        }
     }
 
     /** Of {@code root} and the directories below, whose entries are at most {@code maxDepth} levels down (0: no limit). */

@@ -354,5 +354,7 @@ final class Restoration {
                 }
             }
         }
+        aside.clear();
+        touched.clear();
     }
 }

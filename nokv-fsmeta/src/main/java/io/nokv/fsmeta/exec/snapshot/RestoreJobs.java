@@ -17,7 +17,7 @@ import io.nokv.fsmeta.exec.mount.JobLeases;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountWorker;
 import io.nokv.fsmeta.exec.mount.Mounts;
-import io.nokv.fsmeta.exec.quota.UsageLedger;
+import io.nokv.fsmeta.exec.quota.UsageReservation;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.support.Attempts;
@@ -64,6 +64,10 @@ public final class RestoreJobs {
             this.request = request;
         }
 
+        UsageReservation reservation() {
+            return new UsageReservation(mount.mount(), name);
+        }
+
         private byte[] key() {
             return Keys.xattr(mount.mount(), Inodes.RECLAIMED, name);
         }
@@ -77,7 +81,6 @@ public final class RestoreJobs {
     private final Ports ports;
     private final Mounts mounts;
     private final JobLeases leases;
-    private final UsageLedger usage;
     private final ChangeSets changeSets;
     private final Reclaimer reclaimer;
     private final Transactions transactions;
@@ -85,13 +88,12 @@ public final class RestoreJobs {
     /** The jobs whose version this executor keeps, by holder. */
     private final Map<String, Job> kept = new ConcurrentHashMap<>();
 
-    public RestoreJobs(TxnRunner runner, Ports ports, Mounts mounts, LedMounts led, JobLeases leases, UsageLedger usage,
+    public RestoreJobs(TxnRunner runner, Ports ports, Mounts mounts, LedMounts led, JobLeases leases,
             ChangeSets changeSets, Reclaimer reclaimer, Transactions transactions) {
         this.runner = runner;
         this.ports = ports;
         this.mounts = mounts;
         this.leases = leases;
-        this.usage = usage;
         this.changeSets = changeSets;
         this.reclaimer = reclaimer;
         this.transactions = transactions;
@@ -295,7 +297,7 @@ public final class RestoreJobs {
                     .run(changes -> changes.txn.get(job.key()) != null && write(changes, job));
             if (takeover.value()) {
                 job.recordedAt = takeover.version();
-                CallContext.PLAIN.withEra(request.era()).call(() -> new SubtreeRestore(runner, ports, mounts, usage,
+                CallContext.PLAIN.withEra(request.era()).call(() -> new SubtreeRestore(runner, ports, mounts,
                         changeSets, this, transactions, trees, request, SubtreeRestore.AT_ONCE, _ -> {}).resume(job));
             }
             return true;

@@ -14,7 +14,7 @@ import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
 import io.nokv.fsmeta.exec.mount.Mounts;
-import io.nokv.fsmeta.exec.quota.UsageLedger;
+import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.exec.quota.UsageReservation;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
@@ -29,19 +29,22 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner.Retention;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Restores a tree to an earlier version: compares, changes what differs, and compares again until nothing does. Quotas apply to the net result, not
  * to single steps.
  *
- * <p>A small restore is one transaction. A large one first runs as a trial that is never committed, reserves its net growth, and is then recorded as
- * a {@linkplain RestoreJobs job}. So a restore is either rejected before its first change or runs to its end. Not thread-safe.
+ * <p>A small restore is one transaction. A large one first runs as a trial that is never committed, is recorded as a
+ * {@linkplain RestoreJobs job}, and {@linkplain RestoreBatches reserves} its growth. So a restore is either rejected before its first change or runs to its end. Not thread-safe.
  */
 public final class SubtreeRestore {
     /** So many differences go into one transaction; of more a quarter of that. */
@@ -62,7 +65,6 @@ public final class SubtreeRestore {
     private final TxnRunner runner;
     private final Ports ports;
     private final Mounts mounts;
-    private final UsageLedger usage;
     private final ChangeSets changeSets;
     private final RestoreJobs restores;
     private final Transactions transactions;
@@ -80,18 +82,19 @@ public final class SubtreeRestore {
     /** Whether one pass has run all its steps. Any difference after that comes from concurrent changes. */
     private boolean applied;
     private boolean cancelled;
+    /** Null unless the job may hold one. */
+    private @Nullable UsageReservation reservation;
 
     /**
      * @param atOnce the number of differences up to which a single transaction is used
      * @param progress receives the number of changes so far. An exception from it cancels the restore only before the first change
      */
-    public SubtreeRestore(TxnRunner runner, Ports ports, Mounts mounts, UsageLedger usage, ChangeSets changeSets,
+    public SubtreeRestore(TxnRunner runner, Ports ports, Mounts mounts, ChangeSets changeSets,
             RestoreJobs restores, Transactions transactions, Trees trees, RestoreRequest request, int atOnce,
             LongConsumer progress) {
         this.runner = runner;
         this.ports = ports;
         this.mounts = mounts;
-        this.usage = usage;
         this.changeSets = changeSets;
         this.restores = restores;
         this.transactions = transactions;
@@ -107,10 +110,11 @@ public final class SubtreeRestore {
         return runToEnd();
     }
 
-    /** Continues a job that was interrupted. Quotas no longer reject it. */
+    /** Continues a job that was interrupted. */
     RestoreResult resume(RestoreJobs.Job interrupted) {
         job = interrupted;
         recorded = true;
+        reservation = interrupted.reservation();
         return runToEnd();
     }
 
@@ -122,6 +126,7 @@ public final class SubtreeRestore {
                         failure.getMessage() + "; the restore continues in the background", failure);
             }
             if (job != null) {
+                releaseReservation();
                 restores.finish(job);
                 job = null;
             }
@@ -175,12 +180,11 @@ public final class SubtreeRestore {
             long files = missingFiles(rows, then);
             missingFiles = applied ? missingFiles : files;
             long before = changes;
-            List<Step> steps = steps(rows);
             try {
                 if (single) {
-                    applyAtOnce(steps, then);
-                } else {
-                    applyInBatches(steps, now, then);
+                    applyAtOnce(steps(rows), then);
+                } else if (!applyInBatches(rows, now, then, last)) {
+                    return false;
                 }
             } catch (NamespaceException e) {
                 if (last || (e.reason() != Reason.TOO_LARGE && !isDisturbed(e.reason()))) {
@@ -321,25 +325,92 @@ public final class SubtreeRestore {
         changes += restoration.keep();
     }
 
-    private void applyInBatches(List<Step> steps, TreeSide now, TreeSide then) {
-        try (UsageReservation reservation = new UsageReservation(usage.of(then.reads.mount, mount))) {
-            runTrial(steps, now, then, reservation);
-            if (!recorded) {
-                recorded = true;
-                restores.record(Objects.requireNonNull(job));
+    /** Returns false if concurrent changes made a batch exceed a quota. The next pass then plans again. */
+    private boolean applyInBatches(List<Found> rows, TreeSide now, TreeSide then, boolean last) {
+        int size = Math.max(1, atOnce / 4);
+        RestoreJobs.Job running = Objects.requireNonNull(job);
+        reservation = running.reservation();
+        RestoreBatches batches = new RestoreBatches(reservation, size);
+        boolean hasQuotas = !QuotaConfig.load(now.reads.view, now.reads.mount, 0).quotas.isEmpty();
+        List<Step> steps = new ArrayList<>(hasQuotas ? freeingSteps(rows, now, then) : List.of());
+        steps.addAll(steps(rows));
+        List<List<Step>> chunks = steps.stream().gather(Gatherers.windowFixed(size)).toList();
+        runTrial(chunks, now, then, batches);
+        if (!recorded) {
+            recorded = true;
+            restores.record(running);
+        }
+        BitSet ends = hasQuotas ? transactions.run(set -> {
+            restores.fence(set, running);
+            return batches.reserve(set.on(mount));
+        }).value() : null;
+        applied = false;
+        Restoration restoration = restoration(then);
+        List<Step> batch = new ArrayList<>();
+        try {
+            for (int chunk = 0; chunk < chunks.size(); chunk++) {
+                batch.addAll(chunks.get(chunk));
+                if (ends == null || ends.get(chunk)) {
+                    applyBatch(batch, restoration, batches);
+                    batch.clear();
+                } else {
+                    batch.add(Restoration::end);
+                }
             }
-            applied = false;
-            Restoration restoration = restoration(then);
-            int size = Math.max(1, atOnce / 4);
-            for (int from = 0; from < steps.size(); from += size) {
-                applyBatch(steps.subList(from, Math.min(steps.size(), from + size)), restoration, reservation);
+        } catch (NamespaceException e) {
+            if (last || e.reason() != Reason.QUOTA_EXCEEDED) {
+                throw e;
             }
+            return false;
+        }
+        releaseReservation();
+        return true;
+    }
+
+    /** Returns steps that free quota and depend on no other step. Running them first keeps the batches of a full scope small. */
+    private static List<Step> freeingSteps(List<Found> rows, TreeSide now, TreeSide then) {
+        TreeSet<byte[]> needed = new TreeSet<>(Bytes.ORDER);
+        rows.stream().filter(row -> row.before() != null && (row.is() || row.after() != null))
+                .forEach(row -> needed.add(row.before().path()));
+        List<Step> steps = new ArrayList<>();
+        for (Found row : rows) {
+            if (row.kind() == Kind.REMOVED && !row.is() && isDispensable(row, needed, now, then)) {
+                steps.add(r -> r.remove(row));
+            } else if (row.kind() != Kind.REMOVED && row.kind() != Kind.CREATED && !row.changes().isEmpty()
+                    && then.reads.getAttr(row.inode()).size() < now.reads.getAttr(row.inode()).size()) {
+                steps.add(r -> r.change(row));
+            }
+        }
+        return steps;
+    }
+
+    /** Returns whether a new entry can neither stand in for a lost one nor contain something that the restore needs. */
+    private static boolean isDispensable(Found row, TreeSet<byte[]> needed, TreeSide now, TreeSide then) {
+        if (!then.hasDirectory(row.before().parent())
+                || then.reads.dentry(row.before().parent(), row.before().name()) != null) {
+            return false;
+        }
+        if (row.type() != FileType.DIRECTORY) {
+            return now.reads.getAttr(row.inode()).linkCount() == 1;
+        }
+        byte[] below = Bytes.concat(row.before().path(), new byte[]{'/'});
+        byte[] next = needed.ceiling(below);
+        return next == null || !Bytes.startsWith(next, below);
+    }
+
+    private void releaseReservation() {
+        UsageReservation held = reservation;
+        if (held != null) {
+            transactions.run(set -> {
+                held.release(set.txn);
+                return null;
+            });
+            reservation = null;
         }
     }
 
-    /** Runs all steps without committing, so that a quota or a fence rejects the restore before its first change. Reserves the net growth. */
-    private void runTrial(List<Step> steps, TreeSide now, TreeSide then, UsageReservation reservation) {
-        boolean resumed = recorded && !applied;
+    /** Runs all steps without committing, so that a fence rejects the restore before its first change, and measures their growth. */
+    private void runTrial(List<List<Step>> chunks, TreeSide now, TreeSide then, RestoreBatches batches) {
         try (Txn txn = runner.begin(now.version())) {
             ChangeSet trial = changeSets.begin(txn).asTrial();
             try {
@@ -347,10 +418,11 @@ public final class SubtreeRestore {
                 if (m.quotas().quotas.isEmpty() && m.authorities().isEmpty() && request.era() == 0) {
                     return;
                 }
-                runSteps(trial, restoration(then), steps);
-                reservation.reserve(trial.usage.in(m.mount));
-                if (!resumed) {
-                    QuotaCheck.requireReservationFits(m);
+                Restoration restoration = restoration(then);
+                for (List<Step> chunk : chunks) {
+                    runSteps(trial, restoration, chunk);
+                    restoration.keep();
+                    batches.measure(m);
                 }
             } finally {
                 trial.ended();
@@ -359,22 +431,21 @@ public final class SubtreeRestore {
     }
 
     /** Commits the steps, in smaller parts if necessary. A step that concurrent changes made impossible is left to the next pass. */
-    private void applyBatch(List<Step> steps, Restoration restoration, UsageReservation reservation) {
+    private void applyBatch(List<Step> steps, Restoration restoration, RestoreBatches batches) {
         reportProgress();
         try {
             transactions.run(set -> {
                 runSteps(set, restoration, steps);
-                reservation.beforeCommit(set.usage.in(set.on(mount).mount));
+                batches.spend(set.on(mount));
                 return null;
             });
-            reservation.committed();
             changes += restoration.keep();
         } catch (NamespaceException e) {
             boolean divisible = isDisturbed(e.reason()) || e.reason() == Reason.CONFLICT
                     || e.reason() == Reason.TOO_LARGE;
             if (divisible && steps.size() > 1) {
-                applyBatch(steps.subList(0, steps.size() / 2), restoration, reservation);
-                applyBatch(steps.subList(steps.size() / 2, steps.size()), restoration, reservation);
+                applyBatch(steps.subList(0, steps.size() / 2), restoration, batches);
+                applyBatch(steps.subList(steps.size() / 2, steps.size()), restoration, batches);
             } else if (!isDisturbed(e.reason())) {
                 throw e;
             }

@@ -15,6 +15,7 @@ public final class ExecutorCounters {
     public final LongAdder quotaCacheMisses = new LongAdder();
     public final LongAdder fenceUpdates = new LongAdder();
     public final LongAdder usageMutations = new LongAdder();
+    public final LongAdder allowanceRefills = new LongAdder();
     public final LongAdder mountCacheHits = new LongAdder();
     public final LongAdder mountCacheMisses = new LongAdder();
     public final LongAdder mountRejects = new LongAdder();

@@ -16,9 +16,17 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.txn.ManualClock;
+import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.kv.layout.VersionedKey;
+import io.nokv.lsm.Family;
+import io.nokv.lsm.thermos.HotSpots;
+import io.nokv.lsm.thermos.HotSpots.Spot;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.server.http.StatsText;
 import io.nokv.testing.Tier;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +55,19 @@ class HotPlacesTest {
                 assertEquals(18, root.writesPerSecond(), 1.5);
             }
         }
+    }
+
+    private static Spot spot(byte[] key, double perSecond) {
+        return new Spot(Family.WRITE, Bytes.show(VersionedKey.escapedBeginning(key)), perSecond, 0);
+    }
+
+    @Test
+    void theUsageCounterOfARegionDoesNotMakeItsFirstDirectoryHot() {
+        List<Spot> keys = List.of(spot(Keys.usageCounter(1, 5, Namespace.ROOT_INODE), 100),
+                spot(Keys.directory(1, 5L << 24), 10));
+        List<Spot> prefixes = List.of(spot(Keys.groupPrefix(1, 5), 100), spot(Keys.groupPrefix(1, 6), 90));
+        assertEquals(List.of(new HotDirectory("m", 6L << 24, 0, 90), new HotDirectory("m", 5L << 24, 0, 10)),
+                HotPlaces.directories(new HotSpots(List.of(), List.of(), keys, prefixes, 0, 0, 0, 0), Map.of(1L, "m")));
     }
 
     @Test

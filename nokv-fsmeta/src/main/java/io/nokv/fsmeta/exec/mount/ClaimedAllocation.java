@@ -1,0 +1,86 @@
+package io.nokv.fsmeta.exec.mount;
+
+import io.nokv.fsmeta.record.DirectoryState;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.TxnRunner;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The numbers of a transaction in a cluster. File numbers are {@linkplain TxnRunner#claim claimed} from the leader of their group, so that nodes which
+ * create in one directory do not collide. A new leader may repeat a number. If it was committed before this transaction's version, it is below the
+ * directory's {@code nextInode} and is not taken; otherwise the insert of the inode's row conflicts.
+ */
+final class ClaimedAllocation implements InodeAllocation {
+    /** The claims of a transaction in one directory double in size up to this. */
+    private static final int MAX_CLAIM = 1_024;
+
+    private record Directory(long mount, long inode) {}
+
+    /** Claimed numbers from {@code next} to before {@code end}. */
+    private static final class Range {
+        long next;
+        long end;
+        int claimed;
+    }
+
+    private final TxnRunner runner;
+    private final InodeNumbers numbers;
+    private final Map<Directory, Range> ranges = new HashMap<>();
+    private long lastGroup;
+
+    ClaimedAllocation(TxnRunner runner, InodeNumbers numbers) {
+        this.runner = runner;
+        this.numbers = numbers;
+    }
+
+    @Override
+    public long directory(long mount) {
+        lastGroup = numbers.spread(mount).take(lastGroup);
+        // No other transaction can create in this directory yet.
+        Range all = new Range();
+        all.next = Inodes.of(lastGroup, 1);
+        all.end = Inodes.directory(lastGroup + 1);
+        ranges.put(new Directory(mount, Inodes.directory(lastGroup)), all);
+        return Inodes.directory(lastGroup);
+    }
+
+    @Override
+    public long file(long mount, long directory, DirectoryState seen) {
+        Range range = ranges.computeIfAbsent(new Directory(mount, directory), _ -> new Range());
+        long floor = seen.nextInode();
+        while (range.next >= range.end) {
+            if (Inodes.seq(floor) == 0) {
+                // The fence is above every group, so nextInode still only grows.
+                floor = Inodes.of(numbers.reserveGroups(mount, 1), 1);
+            }
+            long group = Inodes.group(floor);
+            int count = Math.clamp(range.claimed, 1, MAX_CLAIM);
+            range.claimed += count;
+            range.next = runner.claim(Keys.directory(mount, Inodes.directory(group)), floor, count);
+            floor = Inodes.directory(group + 1);
+            range.end = Math.min(range.next + count, floor);
+        }
+        return range.next++;
+    }
+
+    @Override
+    public long nextInode(long inode) {
+        return inode + 1;
+    }
+
+    /** A cluster answers only when the commit is durable. */
+    @Override
+    public void mayAnswerEarly() {}
+
+    @Override
+    public boolean isDurable() {
+        return false;
+    }
+
+    @Override
+    public void end(boolean committed) {
+        ranges.clear();
+    }
+}

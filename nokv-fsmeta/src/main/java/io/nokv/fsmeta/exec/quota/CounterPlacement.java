@@ -1,0 +1,35 @@
+package io.nokv.fsmeta.exec.quota;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.txn.TxnRunner;
+
+/** Chooses the group whose counters a transaction adds to. Any choice is correct; a bad one costs the commit a second region. */
+final class CounterPlacement {
+    private CounterPlacement() {}
+
+    /** Returns the first group of the mount whose counters are in the region of {@code directory}; group 0 if {@code directory} is 0. */
+    static long groupFor(TxnRunner runner, long mount, long directory) {
+        if (directory == 0 || !runner.isDistributed()) {
+            return Keys.MOUNT_GROUP;
+        }
+        byte[] start = runner.regionStart(Keys.directory(mount, directory));
+        if (!isBefore(mount, Keys.MOUNT_GROUP, start)) {
+            return Keys.MOUNT_GROUP;
+        }
+        long group = RowKey.group(start);
+        return isBefore(mount, group, start) ? group + 1 : group;
+    }
+
+    /** Returns whether transactions no longer choose {@code group}, because its region was merged into another one. */
+    static boolean isAbandoned(TxnRunner runner, long mount, long group) {
+        return group != Keys.MOUNT_GROUP && groupFor(runner, mount, Inodes.directory(group)) != group;
+    }
+
+    private static boolean isBefore(long mount, long group, byte[] key) {
+        return Bytes.ORDER.compare(Keys.kindPrefix(mount, group, RowKind.USAGE_COUNTER), key) < 0;
+    }
+}

@@ -1,0 +1,198 @@
+package io.nokv.fsmeta.exec.quota;
+
+import io.nokv.base.codec.CounterRecord.Delta;
+import io.nokv.base.port.Scheduler;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.exec.quota.Allowances.Refill;
+import io.nokv.fsmeta.exec.quota.UsageChanges.Change;
+import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.support.ExecutorCounters;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.Usage;
+import io.nokv.fsmeta.record.UsageCounter;
+import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the {@link UsageChanges} of a transaction into deltas on the counters of its region. Growth is a bounded delta on the counter's allowance, so
+ * the commit itself enforces the limit. Thread-safe.
+ */
+public final class UsageCommits {
+    /** Growth of a scope without limits is added without reading the counter, up to this amount. */
+    private static final long MAX_UNCHECKED_GROWTH = 1L << 40;
+    private static final Usage AMPLE = new Usage(MAX_UNCHECKED_GROWTH, MAX_UNCHECKED_GROWTH);
+
+    /** One mount of a transaction, with its quotas as the transaction leaves them. */
+    public record Part(long mount, String name, QuotaConfig config) {}
+
+    private final TxnRunner runner;
+    private final Allowances allowances;
+    private final UsageReads reads;
+    private final UsageConversion conversion;
+
+    public UsageCommits(TxnRunner runner, Scheduler scheduler, Attempts attempts, ExecutorCounters counters,
+            UsageReads reads, UsageConversion conversion) {
+        this.runner = runner;
+        this.allowances = new Allowances(runner, scheduler, attempts, counters);
+        this.reads = reads;
+        this.conversion = conversion;
+    }
+
+    /** Returns whether the allowance in the transaction's own region proves that {@code growth} fits. */
+    public boolean isAllowed(Txn txn, UsageChanges changes, long mount, long scope, Usage growth) {
+        UsageCounter own = counter(txn, changes, mount, scope, group(changes, mount));
+        return own != null && own.allowance().bytes() >= growth.bytes() && own.allowance().inodes() >= growth.inodes();
+    }
+
+    /** Returns the usage plus the reservations at the transaction's version. Reads every counter of the scope. */
+    public Usage committed(Txn txn, UsageChanges changes, Part part, long scope) {
+        return changes.committed(part.mount, scope, () -> {
+            Usage used = reads.of(txn, part.mount, part.name, part.config, scope);
+            Usage reserved = UsageReservation.total(txn, part.mount, scope);
+            return new Usage(Usage.saturatedSum(used.bytes(), reserved.bytes()),
+                    Usage.saturatedSum(used.inodes(), reserved.inodes()));
+        });
+    }
+
+    private long group(UsageChanges changes, long mount) {
+        return CounterPlacement.groupFor(runner, mount, changes.home(mount));
+    }
+
+    private static @Nullable UsageCounter counter(Txn txn, UsageChanges changes, long mount, long scope, long group) {
+        return changes.counter(new RowKey.Counter(mount, group, scope),
+                () -> Allowances.read(txn, mount, scope, group));
+    }
+
+    /** Adds the changes to the counters and commits. If a limit no longer permits them, the outcome asks the caller to run again. */
+    public CommitOutcome commit(Txn txn, UsageChanges changes, List<Part> parts) {
+        if (changes.beginCommit()) {
+            for (Part part : parts) {
+                long group = group(changes, part.mount);
+                for (Map.Entry<Long, Change> change : changes.in(part.mount).entrySet()) {
+                    long scope = change.getKey();
+                    boolean exists = scope == Namespace.ROOT_INODE || part.config.quotas.containsKey(scope);
+                    CommitOutcome failure = exists ? add(txn, changes, part, scope, group, change.getValue()) : null;
+                    if (failure != null) {
+                        return failure;
+                    }
+                }
+            }
+        }
+        CommitOutcome outcome = txn.commit();
+        if (outcome instanceof CommitOutcome.Missing || outcome instanceof CommitOutcome.OutOfBounds) {
+            parts.forEach(part -> part.config.ampleCounters.clear());
+        }
+        return outcome;
+    }
+
+    /** Returns null, or the outcome with which the transaction fails. */
+    private @Nullable CommitOutcome add(Txn txn, UsageChanges changes, Part part, long scope, long group,
+            Change change) {
+        Usage need = change.peak();
+        if (change.bytes() == 0 && change.inodes() == 0 && need.equals(Usage.NONE)) {
+            return null;
+        }
+        RowKey.Counter id = new RowKey.Counter(part.mount, group, scope);
+        Long ampleSince = part.config.ampleCounters.get(id);
+        if (ampleSince != null && ampleSince <= txn.version() && need.bytes() <= MAX_UNCHECKED_GROWTH) {
+            write(txn, id, change, change.taken(), need);
+            return null;
+        }
+        UsageCounter own = counter(txn, changes, part.mount, scope, group);
+        if (own == null) {
+            return addToNewCounter(txn, changes, part, id, change);
+        }
+        boolean limited = !part.config.limits(scope).equals(Usage.UNLIMITED);
+        if (!limited && Allowances.covers(own, AMPLE, 1)) {
+            part.config.ampleCounters.putIfAbsent(id, txn.version());
+        }
+        // The server cannot repeat a client's own transaction, and other regions may have recalled the allowance that its version shows.
+        boolean mayBeStale = limited && changes.isInteractive() && runner.isDistributed() && !need.equals(Usage.NONE);
+        if (Allowances.covers(own, need, 1) && !mayBeStale) {
+            write(txn, id, change, change.taken(), need);
+            return null;
+        }
+        return switch (allowances.refill(part.mount, scope, group, need)) {
+            case Refill.Granted _ -> {
+                write(txn, id, change, change.taken(), need);
+                yield null;
+            }
+            case Refill.Removed _ -> new CommitOutcome.Missing(key(id));
+            case Refill.Full full -> addAboveLimit(txn, part, id, change, full);
+        };
+    }
+
+    /** A transaction cannot add to a row that is newer than its version. It creates the counter for later ones, and uses that of group 0. */
+    private @Nullable CommitOutcome addToNewCounter(Txn txn, UsageChanges changes, Part part, RowKey.Counter id,
+            Change change) {
+        if (id.group() == Keys.MOUNT_GROUP) {
+            if (!conversion.convert(part.mount, part.name)) {
+                // Throws CORRUPTION if the row is listed and missing.
+                var _ = ScopeCounters.read(txn, part.mount, id.scope());
+            }
+            return new CommitOutcome.Missing(key(id));
+        }
+        var _ = allowances.refill(part.mount, id.scope(), id.group(), Usage.NONE);
+        return add(txn, changes, part, id.scope(), Keys.MOUNT_GROUP, change);
+    }
+
+    /** Accepts growth that no limit rejects. The transaction revokes all allowances, because the room that they promise is gone. */
+    private @Nullable CommitOutcome addAboveLimit(Txn txn, Part part, RowKey.Counter id, Change change,
+            Refill.Full full) {
+        Usage most = new Usage(change.mostBytes(), change.mostInodes());
+        Usage limits = part.config.limits(id.scope());
+        boolean restsOnRoom = false;
+        for (int dimension : Usage.DIMENSIONS) {
+            if (limits.get(dimension) == Long.MAX_VALUE && change.peak().get(dimension) > full.room().get(dimension)) {
+                throw UsageChanges.overflow(id.scope());
+            }
+            if (most.get(dimension) > full.room().get(dimension)) {
+                return new CommitOutcome.OutOfBounds(key(id), dimension);
+            }
+            restsOnRoom |= most.get(dimension) != Change.NO_GROWTH && most.get(dimension) <= 0;
+        }
+        Usage limited = new Usage(Math.max(0, most.bytes()), Math.max(0, most.inodes()));
+        ScopeCounters all = ScopeCounters.read(txn, part.mount, id.scope());
+        if (all == null || (!limited.equals(Usage.NONE)
+                && !(allowances.refill(part.mount, id.scope(), id.group(), limited) instanceof Refill.Granted))) {
+            return new CommitOutcome.OutOfBounds(key(id), Usage.BYTES);
+        }
+        write(txn, id, change, limited, limited);
+        if (restsOnRoom && limited.equals(Usage.NONE)) {
+            all.advanceFrom(txn, full.generation());
+        }
+        all.revoke(txn);
+        return null;
+    }
+
+    private static byte[] key(RowKey.Counter id) {
+        return Keys.usageCounter(id.mount(), id.group(), id.scope());
+    }
+
+    /** Adds the change to the usage and subtracts {@code taken} from the allowance, which must be at least {@code need} before. */
+    private static void write(Txn txn, RowKey.Counter id, Change change, Usage taken, Usage need) {
+        List<Delta> deltas = new ArrayList<>(4);
+        addDeltas(deltas, Usage.BYTES, change.bytes(), taken.bytes(), need.bytes());
+        addDeltas(deltas, Usage.INODES, change.inodes(), taken.inodes(), need.inodes());
+        if (!deltas.isEmpty()) {
+            txn.add(key(id), deltas);
+        }
+    }
+
+    private static void addDeltas(List<Delta> deltas, int dimension, long used, long taken, long need) {
+        if (used != 0) {
+            deltas.add(Delta.add(dimension, used));
+        }
+        if (need > 0) {
+            deltas.add(Delta.addBounded(UsageCounter.ALLOWANCE + dimension, -taken, need - taken, Long.MAX_VALUE));
+        } else if (taken != 0) {
+            deltas.add(Delta.add(UsageCounter.ALLOWANCE + dimension, -taken));
+        }
+    }
+}
