@@ -13,7 +13,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
@@ -43,7 +42,9 @@ class QuotaRaceTest {
             int limit = (int) world.entropy("limit").between(1, 25);
             TxnRunner store = new PreemptingRunner(
                     KvTxnRunner.open("db", EngineOptions.defaults(), KvOptions.defaults(), node.ports()), node);
-            LocalNamespace namespace = NamespaceExecutor.open(store, node.ports(), ExecutorOptions.DEFAULT);
+            SpreadExecutors executors = new SpreadExecutors(store, node.ports(), ExecutorOptions.DEFAULT,
+                    world.entropy("executors"));
+            LocalNamespace namespace = executors.any();
             namespace.registerMount(MOUNT);
             long scope = namespace.apply(new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of("scope"),
                     NewInode.directory(0755)), null).entry().inode();
@@ -57,7 +58,7 @@ class QuotaRaceTest {
                 String prefix = "c" + client + "-";
                 ends.add(node.scheduler().start("client", () -> {
                     for (int i = 0; i < 8; i++) {
-                        if (create(namespace, i % 2 == 0 ? scope : below, prefix + i)) {
+                        if (create(executors.any(), i % 2 == 0 ? scope : below, prefix + i)) {
                             made[0]++;
                         }
                     }
@@ -67,12 +68,12 @@ class QuotaRaceTest {
             assertEquals(limit, made[0]);
             Quota quota = namespace.quota(MOUNT, scope);
             assertEquals(limit + 1, quota.usedInodes());
-            namespace.close();
+            executors.close();
             store.close();
         }));
     }
 
-    /** Files come and go in several lives; the grants that a dead process leaves are bounds, and nothing is lost of the limit. */
+    /** Files come and go in several lives; the limit holds, and none of it is lost with a dead process. */
     private static void lives(long seed, String replay) {
         World world = new World(seed, replay);
         long limit = world.entropy("limit").between(3, 200) * GIB;
@@ -80,7 +81,9 @@ class QuotaRaceTest {
         world.run(() -> new Lives(world, new SimDisk(world, "d")).run(4, 600, 60, (node, last) -> {
             TxnRunner store = new PreemptingRunner(
                     KvTxnRunner.open("db", EngineOptions.defaults(), KvOptions.defaults(), node.ports()), node);
-            LocalNamespace namespace = NamespaceExecutor.open(store, node.ports(), ExecutorOptions.DEFAULT);
+            SpreadExecutors executors = new SpreadExecutors(store, node.ports(), ExecutorOptions.DEFAULT,
+                    world.entropy("executors"));
+            LocalNamespace namespace = executors.any();
             namespace.registerMount(MOUNT);
             namespace.setQuota(MOUNT, Namespace.ROOT_INODE, limit, 0);
             whole(store, limit);
@@ -89,12 +92,14 @@ class QuotaRaceTest {
             for (int client = 0; client < 4; client++) {
                 SimEntropy random = world.entropy("client " + client);
                 String mine = prefix + client + "-";
+                long directory = namespace.apply(new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of(mine),
+                        NewInode.directory(0755)), null).entry().inode();
                 ends.add(node.scheduler().start("client", () -> {
                     for (int i = 0; i < 12; i++) {
                         FileName name = FileName.of(mine + i);
-                        if (create(namespace, Namespace.ROOT_INODE, mine + i, random.between(1, 12) * GIB)
+                        if (create(executors.any(), directory, mine + i, random.between(1, 12) * GIB)
                                 && random.nextInt(2) == 0) {
-                            namespace.apply(new Mutation.Unlink(MOUNT, Namespace.ROOT_INODE, name), null);
+                            executors.any().apply(new Mutation.Unlink(MOUNT, directory, name), null);
                         }
                     }
                 }));
@@ -107,7 +112,7 @@ class QuotaRaceTest {
                 }
                 assertEquals(limit, namespace.quota(MOUNT, Namespace.ROOT_INODE).usedBytes());
             }
-            namespace.close();
+            executors.close();
             whole(store, limit);
             store.close();
         }, () -> {}));

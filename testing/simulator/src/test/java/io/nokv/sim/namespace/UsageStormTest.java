@@ -14,7 +14,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
@@ -37,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Quotas come and go while directories move between their scopes and into the trash and files change, in several lives: what is used is
- * always what a recount finds, and never more than a grant says. What is removed for good goes meanwhile.
+ * always what a recount finds, and no allowance goes beyond a limit. What is removed for good goes meanwhile.
  */
 @Tag(Tier.INTEGRATION)
 class UsageStormTest {
@@ -48,19 +47,19 @@ class UsageStormTest {
 
     /** One life of the database. */
     private static final class Life {
-        private final LocalNamespace namespace;
+        private final SpreadExecutors executors;
         private final SimEntropy random;
         private final long[] directories;
 
-        Life(LocalNamespace namespace, SimEntropy random) {
-            this.namespace = namespace;
+        Life(SpreadExecutors executors, SimEntropy random) {
+            this.executors = executors;
             this.random = random;
             List<Long> found = new ArrayList<>(List.of(ROOT));
             for (String name : List.of("a", "b", "moving")) {
-                attempt(() -> namespace.apply(new Mutation.Create(MOUNT, ROOT, FileName.of(name),
+                attempt(() -> executors.any().apply(new Mutation.Create(MOUNT, ROOT, FileName.of(name),
                         NewInode.directory(0755)), null));
             }
-            try (NamespaceView view = namespace.view(0); var rows = view.walk(MOUNT, ROOT, 0)) {
+            try (NamespaceView view = executors.any().view(0); var rows = view.walk(MOUNT, ROOT, 0)) {
                 for (var row = rows.next(); row != null; row = rows.next()) {
                     if (row.entry().attributes().isDirectory()) {
                         found.add(row.entry().inode());
@@ -88,14 +87,15 @@ class UsageStormTest {
 
         /** Or removes for good, sometimes. */
         private void restore() {
-            for (Entry kept : namespace.readDirPlus(MOUNT, Namespace.TRASH_INODE, null, 2, 0).entries()) {
+            for (Entry kept : executors.any().readDirPlus(MOUNT, Namespace.TRASH_INODE, null, 2, 0).entries()) {
                 if (random.nextInt(4) == 0) {
-                    namespace.apply(new Mutation.RemoveSubtree(MOUNT, Namespace.TRASH_INODE, kept.name()), null);
+                    executors.any().apply(new Mutation.RemoveSubtree(MOUNT, Namespace.TRASH_INODE, kept.name()), null);
                     continue;
                 }
-                for (Entry tree : namespace.readDirPlus(MOUNT, kept.inode(), null, 1, 0).entries()) {
-                    namespace.apply(new Mutation.Rename(MOUNT, kept.inode(), tree.name(), MOUNT, directory(), name(),
-                            Mutation.RenameMode.NO_REPLACE), null);
+                for (Entry tree : executors.any().readDirPlus(MOUNT, kept.inode(), null, 1, 0).entries()) {
+                    executors.any()
+                            .apply(new Mutation.Rename(MOUNT, kept.inode(), tree.name(), MOUNT, directory(), name(),
+                                    Mutation.RenameMode.NO_REPLACE), null);
                 }
             }
         }
@@ -105,22 +105,23 @@ class UsageStormTest {
             NewInode file = new NewInode(FileType.FILE, 0644, 0, 0, size, 0, null, null);
             switch (random.nextInt(12)) {
                 case 0, 1, 2, 3 ->
-                    attempt(() -> namespace.apply(new Mutation.Create(MOUNT, directory(), name(), file), null));
-                case 4 -> attempt(() -> namespace.apply(new Mutation.Unlink(MOUNT, directory(), name()), null));
-                case 5, 6 -> attempt(() -> namespace.apply(new Mutation.Rename(MOUNT, directory(), name(), MOUNT,
+                    attempt(() -> executors.any().apply(new Mutation.Create(MOUNT, directory(), name(), file), null));
+                case 4 -> attempt(() -> executors.any().apply(new Mutation.Unlink(MOUNT, directory(), name()), null));
+                case 5, 6 -> attempt(() -> executors.any().apply(new Mutation.Rename(MOUNT, directory(), name(), MOUNT,
                         directory(), name(), Mutation.RenameMode.REPLACE), null));
                 case 7 -> attempt(() -> {
-                    long inode = namespace.lookup(MOUNT, directory(), name(), 0).inode();
-                    namespace.apply(new Mutation.SetAttr(MOUNT, inode, null, null, null, size, null, null, null), null);
+                    long inode = executors.any().lookup(MOUNT, directory(), name(), 0).inode();
+                    executors.any().apply(new Mutation.SetAttr(MOUNT, inode, null, null, null, size, null, null, null),
+                            null);
                 });
                 case 8 -> attempt(() -> {
-                    long inode = namespace.lookup(MOUNT, directory(), name(), 0).inode();
-                    namespace.apply(new Mutation.Link(MOUNT, inode, directory(), name()), null);
+                    long inode = executors.any().lookup(MOUNT, directory(), name(), 0).inode();
+                    executors.any().apply(new Mutation.Link(MOUNT, inode, directory(), name()), null);
                 });
                 case 9 -> attempt(
-                        () -> namespace.apply(new Mutation.RemoveSubtree(MOUNT, directory(), name()), null));
+                        () -> executors.any().apply(new Mutation.RemoveSubtree(MOUNT, directory(), name()), null));
                 case 10 -> attempt(this::restore);
-                default -> attempt(() -> namespace.setQuota(MOUNT, directory(),
+                default -> attempt(() -> executors.any().setQuota(MOUNT, directory(),
                         random.nextInt(3) == 0 ? 0 : random.between(1, 200) << 28, random.nextInt(3) * 12));
             }
         }
@@ -133,10 +134,11 @@ class UsageStormTest {
         world.run(() -> new Lives(world, new SimDisk(world, "d")).run(3, 900, 60, (node, _) -> {
             KvTxnRunner runner = KvTxnRunner.open("db", EngineOptions.defaults(), KvOptions.defaults(), node.ports());
             TxnRunner store = new PreemptingRunner(runner, node);
-            LocalNamespace namespace = NamespaceExecutor.open(store, node.ports(), options);
+            SpreadExecutors executors = new SpreadExecutors(store, node.ports(), options, random);
+            LocalNamespace namespace = executors.any();
             namespace.registerMount(MOUNT);
             whole(namespace, store);
-            Life life = new Life(namespace, random);
+            Life life = new Life(executors, random);
             List<Promise<Void>> ends = new ArrayList<>();
             for (int client = 0; client < 4; client++) {
                 ends.add(node.scheduler().start("client", () -> {
@@ -147,7 +149,7 @@ class UsageStormTest {
             }
             ends.forEach(Promise::await);
             whole(namespace, store);
-            namespace.close();
+            executors.close();
             assertEquals(List.of(), Fsck.findings(store.latest(), 5));
             store.close();
         }, () -> {}));
