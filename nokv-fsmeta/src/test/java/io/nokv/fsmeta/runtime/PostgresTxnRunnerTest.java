@@ -1,20 +1,32 @@
 package io.nokv.fsmeta.runtime;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.fsmeta.txn.SeededEntropy;
 import io.nokv.fsmeta.txn.StoreUnderTest;
+import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.TxnRunnerConformance;
+import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.testing.Tier;
+import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 /** The store in a PostgreSQL database, behind a relay that fails some statements with errors that must be retried. */
 @Tag(Tier.INTEGRATION)
@@ -30,6 +42,35 @@ class PostgresTxnRunnerTest implements TxnRunnerConformance {
     @Override
     public StoreUnderTest open() {
         return new PostgresStore(InstalledPostgres.shared(), CACHE_BYTES);
+    }
+
+    /** Concurrent commits share a batch, and the versions of a counter within it share a row. */
+    @Test
+    void everyVersionOfAContendedCounterStaysReadable() throws Exception {
+        byte[] key = {'c'};
+        try (StoreUnderTest store = open()) {
+            TxnRunner runner = store.runner();
+            try (Txn txn = runner.begin()) {
+                txn.put(key, new CounterRecord(new byte[0], 0).encode());
+                txn.commit();
+            }
+            Set<Long> versions = new ConcurrentSkipListSet<>();
+            try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
+                for (int i = 0; i < 100; i++) {
+                    Txn txn = runner.begin();
+                    txn.add(key, List.of(CounterRecord.Delta.add(0, 1)));
+                    pool.execute(() -> versions.add(((CommitOutcome.Committed) txn.commit()).version()));
+                }
+            }
+            long count = 0;
+            for (long version : versions) {
+                assertEquals(count, CounterRecord.decode(runner.viewAt(version - 1).get(key)).slot(0));
+                View.Versioned row = runner.viewAt(version).getVersioned(key);
+                assertEquals(List.of(++count, version),
+                        List.of(CounterRecord.decode(row.value()).slot(0), row.version()));
+            }
+            assertEquals(100, count);
+        }
     }
 
     /** A database of its own, with a clock that is moved by hand. */

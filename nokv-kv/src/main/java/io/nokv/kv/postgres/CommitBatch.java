@@ -34,8 +34,6 @@ final class CommitBatch {
             + " unnest(?::bigint[], ?::bytea[]) AS c (version, annotation))"
             + " SELECT batch FROM led";
 
-    private record Past(byte[] key, WriteRecord record, long replaced) {}
-
     private record Told(long version, byte[] annotation) {}
 
     private record Leftover(long at, byte[] key) {}
@@ -43,7 +41,9 @@ final class CommitBatch {
     private final Map<byte[], WriteRecord> rows = new TreeMap<>(Bytes.ORDER);
     /** When the stored versions of keys were replaced. */
     private final Map<byte[], Long> replaced = new TreeMap<>(Bytes.ORDER);
-    private final List<Past> past = new ArrayList<>();
+    private final List<PastRow> past = new ArrayList<>();
+    /** The last row in {@link #past} of each key. */
+    private final Map<byte[], PastRow> lastPast = new TreeMap<>(Bytes.ORDER);
     private final List<Leftover> leftovers = new ArrayList<>();
     private final List<Told> changes = new ArrayList<>();
 
@@ -64,7 +64,7 @@ final class CommitBatch {
             WriteRecord before = newest.replace(key, record);
             WriteRecord ofBatch = rows.put(key, record);
             if (ofBatch != null && ofBatch.value() != null) {
-                past.add(new Past(key, ofBatch, commitTs.value()));
+                addPast(key, ofBatch, commitTs.value());
             } else if (ofBatch == null && before != null && before.value() != null) {
                 replaced.put(key, commitTs.value());
             }
@@ -76,6 +76,14 @@ final class CommitBatch {
         }
         if (annotation != null) {
             changes.add(new Told(commitTs.value(), annotation.bytes()));
+        }
+    }
+
+    private void addPast(byte[] key, WriteRecord version, long replacedAt) {
+        PastRow last = lastPast.get(key);
+        if (last == null || !last.append(version, replacedAt)) {
+            past.add(new PastRow(key, version, replacedAt));
+            lastPast.put(key, past.getLast());
         }
     }
 
@@ -93,9 +101,8 @@ final class CommitBatch {
     Query toQuery(long number, String leader, Position predecessor, long timestamps) {
         return new Query(COMMIT, number, timestamps, leader, predecessor.token(), predecessor.batch(),
                 bytes(replaced.entrySet(), Map.Entry::getKey), longs(replaced.entrySet(), Map.Entry::getValue),
-                bytes(past, Past::key), longs(past, one -> one.record.commitTs().value()),
-                longs(past, one -> one.record.expiresAtMillis()), bytes(past, one -> one.record.value()),
-                longs(past, Past::replaced),
+                bytes(past, PastRow::key), longs(past, PastRow::version), longs(past, PastRow::expires),
+                bytes(past, PastRow::value), longs(past, PastRow::replaced),
                 bytes(rows.entrySet(), Map.Entry::getKey), longs(rows.values(), row -> row.commitTs().value()),
                 longs(rows.values(), row -> row.replacedAt().value()),
                 longs(rows.values(), WriteRecord::expiresAtMillis), bytes(rows.values(), WriteRecord::value),

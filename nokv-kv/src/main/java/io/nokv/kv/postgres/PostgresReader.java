@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /** Reads at one version: the newest rows, and what was there before those that have changed since. Thread-safe. */
 final class PostgresReader implements RowReader {
     private static final String ROWS = "SELECT key, version, base, expires, value FROM nokv.rows WHERE ";
-    private static final String EARLIER = "SELECT k.key, p.version, p.version, p.expires, p.value"
+    private static final String EARLIER = "SELECT k.key, p.version, p.expires, p.value"
             + " FROM unnest(?::bytea[]) AS k (key) CROSS JOIN LATERAL (SELECT version, expires, value, replaced"
             + " FROM nokv.past WHERE past.key = k.key AND past.version <= ? ORDER BY past.version DESC LIMIT 1) AS p"
             + " WHERE p.replaced > ?";
@@ -125,7 +125,8 @@ final class PostgresReader implements RowReader {
         List<byte[]> changed = newest.stream().filter(row -> row.record.commitTs().isAfter(at)).map(Row::key).toList();
         Map<byte[], WriteRecord> earlier = new TreeMap<>(Bytes.ORDER);
         for (byte[][] chunk : Query.chunks(changed)) {
-            lease.query(new Query(EARLIER, chunk, at.value(), at.value()), PostgresReader::row)
+            lease.query(new Query(EARLIER, chunk, at.value(), at.value()),
+                    row -> new Row(row.getBytes(1), PastRow.read(row.getLong(2), row.getLong(3), row.getBytes(4), at)))
                     .forEach(row -> earlier.put(row.key, row.record));
         }
         return newest.stream().map(row -> new Found(row.key, visible(

@@ -9,7 +9,8 @@
  * schema nokv
  * store      one row: format, who leads until when, the last batch, and the numbers that a successor goes on from
  * rows       key, version, base, expires, value     the newest version of each key; value null: deleted
- * past       key, version, expires, value, replaced older versions, each read at versions from its own up to {@code replaced}
+ * past       key, version, expires, value, replaced older versions, each read at versions from its own up to {@code replaced};
+ *                                                   several versions of a counter may share a row ({@code PastRow})
  * leftovers  at, key                                keys whose row is garbage once the safe point has reached {@code at}
  * changes    version, annotation                    what commits said of themselves
  * openings   version, before                        as {@link io.nokv.kv.store.ChangeLog} has them
