@@ -30,12 +30,19 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     private final ChangeSet changes;
     private final List<ChangeSet.Mark> marks = new ArrayList<>();
     private boolean outcomeUnknown;
+    private Runnable beforeWrite = () -> {};
 
     ExecutorTxn(ViewSources sources, ChangeSets changeSets, Txn txn) {
         super(sources, txn, null);
         this.txn = txn;
         this.changes = changeSets.begin(txn);
         changes.usage.setInteractive();
+    }
+
+    /** Sets a check that runs before the commit, unless the transaction is read-only. */
+    ExecutorTxn beforeWrite(Runnable check) {
+        beforeWrite = check;
+        return this;
     }
 
     @Override
@@ -108,6 +115,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     public long commit() {
         return call(() -> {
             try {
+                if (!txn.isReadOnly()) {
+                    beforeWrite.run();
+                }
                 CommitOutcome outcome = changes.commit();
                 if (outcome instanceof CommitOutcome.Committed committed) {
                     changes.shared.counters.changes.increment();

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.Attributes;
@@ -77,11 +78,13 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The namespace over a {@link TxnRunner}: every front of the database calls this. Thread-safe. Any number of executors may work on
@@ -98,6 +101,7 @@ public final class NamespaceExecutor implements LocalNamespace {
     private final XattrIndexes indexes;
     private final UsageCheck usageCheck;
     private volatile Supplier<DatabaseCopy> copies;
+    private final AtomicReference<@Nullable Runnable> delayedStart = new AtomicReference<>();
     private volatile boolean closed;
 
     private NamespaceExecutor(NamespaceParts parts) {
@@ -145,10 +149,38 @@ public final class NamespaceExecutor implements LocalNamespace {
             parts.snapshots.keepAll();
             parts.restores.keepAll();
         }
-        LegacyConversion.run(parts.runner, parts.attempts, parts.mounts);
-        parts.quotas.resume();
-        parts.led.start(options.trashMillis() != Long.MAX_VALUE || parts.runner.isDistributed());
+        Runnable start = () -> {
+            LegacyConversion.run(parts.runner, parts.attempts, parts.mounts);
+            parts.quotas.resume();
+            parts.led.start(options.trashMillis() != Long.MAX_VALUE || parts.runner.isDistributed());
+        };
+        try {
+            start.run();
+        } catch (NokvException e) {
+            if (e.code() != FailureCode.NO_SPACE) {
+                throw e;
+            }
+            // Reads work on the rows of an earlier release. The first change converts them.
+            delayedStart.set(start);
+            return;
+        }
         parts.restores.awaitAtStartup();
+    }
+
+    /** Repeats a conversion that failed on a full disk. No change may commit before it has succeeded. */
+    private void finishStart() {
+        if (delayedStart.get() != null) {
+            LegacyConversion.run(parts.runner, parts.attempts, parts.mounts);
+            Runnable start = delayedStart.getAndSet(null);
+            try {
+                if (start != null) {
+                    start.run();
+                }
+            } catch (RuntimeException e) {
+                delayedStart.set(start);
+                throw e;
+            }
+        }
     }
 
     /** Returns the lowest version that a snapshot or an unfinished restore needs, or {@link Long#MAX_VALUE}. Reads the latest version. */
@@ -194,7 +226,10 @@ public final class NamespaceExecutor implements LocalNamespace {
         if (parts.runner.isReadOnly()) {
             throw readsOnly();
         }
-        return call(action);
+        return call(() -> {
+            finishStart();
+            return action.get();
+        });
     }
 
     private <T> T read(String mount, long version, Function<NamespaceReads, T> action) {
@@ -426,7 +461,7 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public NamespaceTxn begin(long version) {
         return call(() -> new ExecutorTxn(parts.viewSources, parts.changeSets,
-                version == 0 ? parts.runner.begin() : parts.runner.begin(version)));
+                version == 0 ? parts.runner.begin() : parts.runner.begin(version)).beforeWrite(this::finishStart));
     }
 
     /** A transaction for somebody who reads a replica at {@code version}. */
