@@ -48,6 +48,12 @@ public interface NamespaceView extends AutoCloseable {
     /** The directories in which the inode has a name: one, unless it is hard-linked; none for the root and what does not exist. */
     List<Long> parentsOf(String mount, long inode);
 
+    /** Returns the parent of a directory that the caller knows to exist, or 0 for a root. It may come from a cache. */
+    default long parentOfExisting(String mount, long directory) {
+        List<Long> parents = parentsOf(mount, directory);
+        return parents.isEmpty() ? 0 : parents.getFirst();
+    }
+
     /** The path of one name of the inode, "/" for the root. NOT_FOUND. */
     byte[] pathOf(String mount, long inode);
 

@@ -41,10 +41,14 @@ final class GrantedDirectories {
         Set<Long> way = new HashSet<>();
         Boolean member = null;
         long at = directory;
+        boolean exists = false;
         while (member == null) {
             member = isRoot.test(at) ? Boolean.TRUE : cache.get(at);
             if (member == null) {
-                at = way.add(at) ? above(at) : 0;
+                long parent = way.add(at) ? parent(at, exists) : 0;
+                // The directory from which a tree was removed may be gone.
+                exists = parent != Namespace.TRASH_INODE;
+                at = exists ? parent : withTrash ? removedFrom(at) : 0;
                 member = (at != 0 && isOpen.test(at)) ? null : Boolean.FALSE;
             }
         }
@@ -57,16 +61,13 @@ final class GrantedDirectories {
         return member;
     }
 
-    /** Returns the directory that decides the membership of {@code directory}, or 0 if there is none. */
-    private long above(long directory) {
+    /** Returns the parent of a directory, or 0 if it has none. */
+    private long parent(long directory, boolean exists) {
+        if (exists) {
+            return view.parentOfExisting(mount, directory);
+        }
         List<Long> parents = Inodes.mayBeDirectory(directory) ? view.parentsOf(mount, directory) : List.of();
-        if (parents.isEmpty()) {
-            return 0;
-        }
-        if (parents.getFirst() != Namespace.TRASH_INODE) {
-            return parents.getFirst();
-        }
-        return withTrash ? removedFrom(directory) : 0;
+        return parents.isEmpty() ? 0 : parents.getFirst();
     }
 
     private long removedFrom(long directory) {

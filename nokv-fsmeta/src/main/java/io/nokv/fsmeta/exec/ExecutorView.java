@@ -150,6 +150,11 @@ class ExecutorView implements NamespaceView {
     }
 
     @Override
+    public final long parentOfExisting(String mount, long directory) {
+        return call(() -> sources.ancestors().parentOf(reads(mount), directory));
+    }
+
+    @Override
     public final byte[] pathOf(String mount, long inode) {
         return call(() -> reads(mount).pathOf(inode));
     }
@@ -244,7 +249,7 @@ class ExecutorView implements NamespaceView {
 
     @Override
     public final Session session(String mount, long id) {
-        return call(() -> Sessions.find(reads(mount), id));
+        return call(() -> Sessions.find(sources.sessions(), reads(mount), id));
     }
 
     @Override

@@ -17,6 +17,7 @@ import io.nokv.fsmeta.exec.quota.Quotas;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.quota.UsageConversion;
 import io.nokv.fsmeta.exec.quota.UsageReads;
+import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PathHints;
 import io.nokv.fsmeta.exec.read.ReadViews;
@@ -90,10 +91,11 @@ final class NamespaceParts {
         lockWaits = new LockWaits(ports.scheduler());
         asynchronous = new AsynchronousChanges(ports.scheduler());
         feed = new ChangeFeed(runner, ports, options.watchEvents(), options.watchBytes());
-        viewSources = new ViewSources(mounts, quotas, snapshots, trash, new PathHints(runner.isDistributed()));
         changeSets = new ChangeSets(runner, ports, options, counters, settings, mounts, numbers, usageCommits, quotas,
                 trash,
                 lockWaits, led, this::isRestoring);
+        viewSources = new ViewSources(mounts, quotas, snapshots, trash, new PathHints(runner.isDistributed()),
+                new AncestorCache(runner), changeSets.liveSessions);
         transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null));
         reclaimer = new Reclaimer(runner, ports, options, attempts, mounts, led, leases, changeSets, this::isRestoring);

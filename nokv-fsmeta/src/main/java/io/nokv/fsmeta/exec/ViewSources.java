@@ -1,10 +1,13 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.fsmeta.exec.change.LiveSessions;
 import io.nokv.fsmeta.exec.change.TrashKnowledge;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.Quotas;
+import io.nokv.fsmeta.exec.read.AncestorCache;
 import io.nokv.fsmeta.exec.read.PathHints;
 import io.nokv.fsmeta.exec.snapshot.Snapshots;
 
 /** The tables through which an {@link ExecutorView} reads the state of mounts. */
-record ViewSources(Mounts mounts, Quotas quotas, Snapshots snapshots, TrashKnowledge trash, PathHints hints) {}
+record ViewSources(Mounts mounts, Quotas quotas, Snapshots snapshots, TrashKnowledge trash, PathHints hints,
+        AncestorCache ancestors, LiveSessions sessions) {}

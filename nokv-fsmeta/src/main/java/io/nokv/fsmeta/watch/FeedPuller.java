@@ -4,6 +4,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -50,14 +51,15 @@ final class FeedPuller {
                     healthyAt = ports.clock().monotonicNanos();
                     ports.scheduler().pause(BATCH_NANOS);
                 } catch (NokvException e) {
-                    NamespaceException failure = NamespaceException.of(e);
-                    if (!failure.reason().retryable()
-                            || ports.clock().monotonicNanos() - healthyAt > MAX_OUTAGE_NANOS) {
-                        feed.fail(failure);
+                    if (ports.clock().monotonicNanos() - healthyAt > MAX_OUTAGE_NANOS) {
+                        feed.fail(NamespaceException.of(e));
                     }
                     ports.scheduler().pause(RETRY_NANOS);
                 }
             }
+        } catch (RuntimeException | Error e) {
+            feed.fail(new NamespaceException(Reason.INTERNAL, e.toString(), e));
+            throw e;
         } finally {
             running.set(false);
         }

@@ -29,7 +29,7 @@ public final class ChangeSets {
     final LockWaits lockWaits;
     final LedMounts led;
     final Predicate<NamespaceReads> isRestoring;
-    final LiveSessions liveSessions;
+    public final LiveSessions liveSessions;
     final SessionFiles sessionFiles;
     final FirstNames firstNames = new FirstNames();
     private volatile @Nullable OtherStores others;

@@ -43,6 +43,7 @@ public final class MountChanges {
     private boolean topologyChanged;
     private boolean treesChanged;
     private boolean orphansChanged;
+    private boolean directoriesMoved;
 
     /** Directories whose entries are all this transaction's own; what the store has at its version stays as it is. */
     private final Set<Long> emptyInStore = new HashSet<>();
@@ -65,6 +66,9 @@ public final class MountChanges {
     boolean prepareCommit() {
         if (treesChanged) {
             Topic.TRASH.announce(txn, mount);
+        }
+        if (directoriesMoved) {
+            Topic.MOVES.announce(txn, mount);
         }
         if (orphansChanged) {
             Topic.ORPHANS.announce(txn, mount);
@@ -204,6 +208,7 @@ public final class MountChanges {
 
     /** A directory has another parent from now on. */
     void directoryMoved(boolean crossesScopes) {
+        directoriesMoved = true;
         topologyChanged = true;
 
         if (crossesScopes) {
@@ -229,7 +234,7 @@ public final class MountChanges {
 
     /** Returns whether a session exists at the transaction's version. */
     public boolean hasSession(long session) {
-        return changes.shared.liveSessions.exists(txn, mount, session);
+        return changes.shared.liveSessions.find(txn, mount, session) != null;
     }
 
     /** From now on whoever removes the last name of a file asks whether it is open. */

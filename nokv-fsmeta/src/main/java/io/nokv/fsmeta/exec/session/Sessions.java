@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Session;
+import io.nokv.fsmeta.exec.change.LiveSessions;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.OpenFiles;
 import io.nokv.fsmeta.exec.mount.LedMounts;
@@ -164,7 +165,12 @@ public final class Sessions {
     }
 
     /** Returns the session, or null if it does not exist. */
-    public static Session find(NamespaceReads reads, long session) {
+    public static Session find(LiveSessions cache, NamespaceReads reads, long session) {
+        SessionRecord record = cache.find(reads.view, reads.mount, session);
+        return record == null ? null : session(reads.mountName, session, record);
+    }
+
+    private static Session find(NamespaceReads reads, long session) {
         byte[] key = Keys.session(reads.mount, Math.max(session, 0));
         byte[] row = reads.view.get(key);
         return row == null

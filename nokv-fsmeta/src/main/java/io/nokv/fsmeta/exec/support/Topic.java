@@ -23,7 +23,9 @@ public enum Topic {
     SESSION_STARTS(6, true),
     SESSION_ENDS(7, true),
     /** File locks that a node has released while another node may have waiters. */
-    LOCKS(8, true);
+    LOCKS(8, true),
+    /** The parents of directories. */
+    MOVES(9, false);
 
     private static final int CODE_BITS = 8;
     /** Sessions are spread over this many topics, so that the end of one disturbs few others. Their codes follow this number. */
