@@ -13,14 +13,6 @@ public interface LocalNamespace extends Namespace {
     /** Scans at {@code version} (0: latest, fixed once here). VERSION_TOO_OLD, VERSION_IN_FUTURE. Close it. */
     NamespaceView view(long version);
 
-    /**
-     * As {@code view(0)} and cheaper, for a caller that most likely reads one mount: it asks the leader of one region only. A read in a second region is
-     * CONFLICT; the caller begins again with {@link #view} then. Null when there is one region.
-     */
-    default NamespaceView viewOfOneRegion() {
-        return null;
-    }
-
     /** Who may use the database. */
     Users users();
 

@@ -17,11 +17,6 @@ public interface NamespaceView extends AutoCloseable {
 
     List<Mount> mounts();
 
-    /** Returns the names of mounts that are registered here and stored in another region, which {@link #mounts} omits. */
-    default List<String> remoteMounts() {
-        return List.of();
-    }
-
     Entry lookup(String mount, long parent, FileName name);
 
     Entry lookupPath(String mount, byte[] path, boolean followLast);

@@ -70,19 +70,6 @@ final class GuardedNamespace implements LocalNamespace {
         if (directories == null) {
             return whole.get();
         }
-        NamespaceView ofOne = version == 0 && CallContext.current().maxStalenessMillis() == 0
-                ? all.viewOfOneRegion()
-                : null;
-        if (ofOne != null) {
-            try (ofOne) {
-                return ofPart.apply(new SubtreeView(ofOne, mount, directories, rights.identity()));
-            } catch (NamespaceException e) {
-                // CONFLICT: the mount has gone to another region or leader meanwhile.
-                if (e.reason() != Reason.CONFLICT) {
-                    throw e;
-                }
-            }
-        }
         try (NamespaceView view = all.view(version)) {
             return ofPart.apply(new SubtreeView(view, mount, directories, rights.identity()));
         }
@@ -305,13 +292,6 @@ final class GuardedNamespace implements LocalNamespace {
     public NamespaceView view(long version) {
         rights.requireUser();
         return new GuardedView<>(all.view(version), rights);
-    }
-
-    @Override
-    public NamespaceView viewOfOneRegion() {
-        rights.requireUser();
-        NamespaceView view = all.viewOfOneRegion();
-        return view == null ? null : new GuardedView<>(view, rights);
     }
 
     // ---- changes ----------------------------------------------------------------------------------------------

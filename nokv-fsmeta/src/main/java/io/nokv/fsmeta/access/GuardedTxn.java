@@ -7,8 +7,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.RequestId;
-import io.nokv.fsmeta.api.SharedCommit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -75,18 +73,6 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     }
 
     @Override
-    public byte[] earlierAnswer(String mount, RequestId id) {
-        rights.requireWrite(mount);
-        return all.earlierAnswer(mount, id);
-    }
-
-    @Override
-    public void leaveAnswer(String mount, RequestId id, byte[] answer) {
-        rights.requireWrite(mount);
-        all.leaveAnswer(mount, id, answer);
-    }
-
-    @Override
     public int mark() {
         return all.mark();
     }
@@ -101,16 +87,6 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     @Override
     public boolean isReadOnly() {
         return all.isReadOnly();
-    }
-
-    @Override
-    public boolean commit(SharedCommit shared) {
-        requireRights();
-        try {
-            return all.commit(shared);
-        } catch (NamespaceException e) {
-            throw StepRights.shown(rights, changed, e);
-        }
     }
 
     @Override

@@ -90,11 +90,6 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     @Override
-    public List<String> remoteMounts() {
-        return all.remoteMounts().stream().filter(rights::sees).toList();
-    }
-
-    @Override
     public Entry lookup(String mount, long parent, FileName name) {
         SubtreeView part = part(mount);
         return part == null ? all.lookup(mount, parent, name) : reached(part, part.lookup(parent, name));

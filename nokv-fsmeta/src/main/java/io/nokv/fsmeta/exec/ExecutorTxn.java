@@ -4,21 +4,14 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
-import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.RequestId;
-import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
-import io.nokv.fsmeta.exec.request.AnswerRows;
 import io.nokv.fsmeta.exec.support.Attempts;
-import io.nokv.fsmeta.record.Inodes;
-import io.nokv.fsmeta.record.RequestRecord;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
 import java.util.ArrayList;
@@ -48,28 +41,6 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     @Override
     public MutationResult apply(Mutation mutation) {
         return call(() -> changes.applyOfClient(mutation, false));
-    }
-
-    @Override
-    public byte[] earlierAnswer(String mount, RequestId id) {
-        return call(() -> {
-            AnswerRows.Found found = answer(mount, id).find();
-            return found == null ? null : found.answer();
-        });
-    }
-
-    @Override
-    public void leaveAnswer(String mount, RequestId id, byte[] answer) {
-        call(() -> {
-            answer(mount, id).put(answer, changes.shared.options.requestTtlMillis());
-            return null;
-        });
-    }
-
-    /** Whoever asks again knows the id from nobody else, so it stands for what he asks. */
-    private AnswerRows answer(String mount, RequestId id) {
-        return new AnswerRows(txn, sources.mounts().number(txn, mount), Inodes.group(Namespace.ROOT_INODE), id,
-                new byte[RequestRecord.DIGEST_BYTES], Principals.NO_ID);
     }
 
     @Override
@@ -136,31 +107,6 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     @Override
     public boolean isReadOnly() {
         return txn.isReadOnly();
-    }
-
-    @Override
-    public boolean commit(SharedCommit shared) {
-        return call(() -> {
-            txn.share(shared);
-            boolean staysOpen = false;
-            try {
-                CommitOutcome outcome = changes.commit();
-                staysOpen = outcome instanceof CommitOutcome.NotYet;
-                if (outcome instanceof CommitOutcome.Committed) {
-                    changes.shared.counters.changes.increment();
-                } else if (!staysOpen) {
-                    throw Attempts.conflict(outcome, 1);
-                }
-                return !staysOpen;
-            } catch (NokvException e) {
-                outcomeUnknown = e.code() == FailureCode.UNKNOWN_OUTCOME;
-                throw e;
-            } finally {
-                if (!staysOpen) {
-                    close();
-                }
-            }
-        });
     }
 
     @Override

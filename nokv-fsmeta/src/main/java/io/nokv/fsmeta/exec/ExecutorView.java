@@ -102,11 +102,6 @@ class ExecutorView implements NamespaceView {
     }
 
     @Override
-    public final List<String> remoteMounts() {
-        return call(() -> sources.mounts().remote(view));
-    }
-
-    @Override
     public final Entry lookup(String mount, long parent, FileName name) {
         return call(() -> reads(mount).lookup(parent, name));
     }

@@ -45,12 +45,9 @@ import io.nokv.fsmeta.api.XattrPage;
 import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.fsmeta.exec.auth.Authorities;
 import io.nokv.fsmeta.exec.auth.UserTable;
-import io.nokv.fsmeta.exec.change.OtherStores;
 import io.nokv.fsmeta.exec.index.XattrIndexes;
 import io.nokv.fsmeta.exec.mount.LegacyConversion;
-import io.nokv.fsmeta.exec.mount.MountNames;
 import io.nokv.fsmeta.exec.mount.Mounts;
-import io.nokv.fsmeta.exec.mount.RegisteredMountNames;
 import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -122,14 +119,9 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     /** As {@link #open}, for who reads {@link #stats}. */
     public static NamespaceExecutor start(TxnRunner runner, Ports ports, ExecutorOptions options) {
-        return start(runner, ports, options, null);
-    }
-
-    /** As {@link #start(TxnRunner, Ports, ExecutorOptions)}, of the mounts that are in this store; others have the rest. */
-    public static NamespaceExecutor start(TxnRunner runner, Ports ports, ExecutorOptions options, MountNames names) {
         NamespaceExecutor executor = null;
         try {
-            executor = new NamespaceExecutor(new NamespaceParts(runner, ports, options, names));
+            executor = new NamespaceExecutor(new NamespaceParts(runner, ports, options));
             if (!runner.isReadOnly()) {
                 executor.resume(options);
             }
@@ -199,11 +191,6 @@ public final class NamespaceExecutor implements LocalNamespace {
     /** Returns the number that a mount has in keys, or 0 if no call has used the mount yet. */
     public long cachedMountNumber(String mount) {
         return parts.mounts.cachedNumber(mount);
-    }
-
-    /** From now on a transaction may have steps in mounts that {@code others} have. */
-    public void join(OtherStores others) {
-        parts.changeSets.join(others);
     }
 
     private <T> T call(Supplier<T> action) {
@@ -282,11 +269,6 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public List<Mount> mounts() {
         return call(() -> parts.mounts.list(parts.runner.latest()));
-    }
-
-    /** The names of all mounts of the database, for namespaces that have a part of it. */
-    public MountNames names() {
-        return new RegisteredMountNames(parts.runner, parts.mounts);
     }
 
     // ---- reads ------------------------------------------------------------------------------------------------
@@ -450,7 +432,7 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public ExecutorView view(long version) {
         return call(() -> {
-            View view = parts.runner.lasting(parts.viewAt(version));
+            View view = parts.viewAt(version);
             TxnRunner.Retention retention = parts.runner.retain(view.version(), "view");
             return new ExecutorView(parts.viewSources, view, retention);
         });
@@ -462,16 +444,6 @@ public final class NamespaceExecutor implements LocalNamespace {
     public NamespaceTxn begin(long version) {
         return call(() -> new ExecutorTxn(parts.viewSources, parts.changeSets,
                 version == 0 ? parts.runner.begin() : parts.runner.begin(version)).beforeWrite(this::finishStart));
-    }
-
-    /** A transaction for somebody who reads a replica at {@code version}. */
-    public OpenPart beginPart(long version) {
-        return call(() -> new LedPart(parts.viewSources, parts.changeSets, parts.runner.begin(version)));
-    }
-
-    /** Of a replica: a transaction on what {@code part} changes, read here. Closes {@code part}. */
-    public NamespaceTxn beginElsewhere(long version, OpenPart part) {
-        return call(() -> new ElsewhereTxn(parts.viewSources, parts.runner.sketch(version), part));
     }
 
     @Override
@@ -720,9 +692,7 @@ public final class NamespaceExecutor implements LocalNamespace {
             sessions.close();
             parts.led.close();
             parts.leases.close();
-            if (parts.users != null) {
-                parts.users.close();
-            }
+            parts.users.close();
             feed.close();
         }
     }

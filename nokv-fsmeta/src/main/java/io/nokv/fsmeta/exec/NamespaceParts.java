@@ -10,7 +10,6 @@ import io.nokv.fsmeta.exec.index.XattrIndexes;
 import io.nokv.fsmeta.exec.mount.InodeNumbers;
 import io.nokv.fsmeta.exec.mount.JobLeases;
 import io.nokv.fsmeta.exec.mount.LedMounts;
-import io.nokv.fsmeta.exec.mount.MountNames;
 import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.Quotas;
@@ -40,7 +39,6 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.ChangeFeed;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
 
 /** The wiring of one open namespace. Only {@link NamespaceExecutor} holds it; each part receives just the parts that it uses. */
 final class NamespaceParts {
@@ -58,8 +56,7 @@ final class NamespaceParts {
     final Quotas quotas;
     final Snapshots snapshots;
     final EarlierAnswers earlierAnswers;
-    /** Null if another store has the users. */
-    final @Nullable UserTable users;
+    final UserTable users;
     final LockWaits lockWaits;
     final AsynchronousChanges asynchronous;
     final ChangeFeed feed;
@@ -69,8 +66,7 @@ final class NamespaceParts {
     final Reclaimer reclaimer;
     final RestoreJobs restores;
 
-    /** @param names the registry of mounts in another store, or null if this store has it */
-    NamespaceParts(TxnRunner runner, Ports ports, ExecutorOptions options, @Nullable MountNames names) {
+    NamespaceParts(TxnRunner runner, Ports ports, ExecutorOptions options) {
         this.runner = runner;
         this.ports = ports;
         asyncLeader = runner.isDistributed() ? AsynchronousChanges.ALWAYS_DURABLE : runner.readVersion();
@@ -79,14 +75,14 @@ final class NamespaceParts {
         usage = new UsageReads(runner);
         UsageConversion conversion = new UsageConversion(runner, ports.scheduler(), attempts, usage);
         UsageCommits usageCommits = new UsageCommits(runner, ports.scheduler(), attempts, counters, usage, conversion);
-        mounts = new Mounts(runner, ports, names, counters, attempts, settings);
+        mounts = new Mounts(runner, ports, counters, attempts, settings);
         led = new LedMounts(runner, ports.scheduler(), mounts);
         leases = new JobLeases(runner, ports, attempts);
         numbers = new InodeNumbers(runner, ports.scheduler(), attempts, options);
         quotas = new Quotas(runner, options, counters, attempts, mounts, led, usage, conversion);
         snapshots = new Snapshots(runner, ports, attempts, mounts);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
-        users = names == null ? new UserTable(runner, ports, attempts, mounts) : null;
+        users = new UserTable(runner, ports, attempts, mounts);
         TrashKnowledge trash = new TrashKnowledge(runner);
         lockWaits = new LockWaits(ports.scheduler());
         asynchronous = new AsynchronousChanges(ports.scheduler());

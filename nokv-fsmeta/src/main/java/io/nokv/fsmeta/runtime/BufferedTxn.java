@@ -6,7 +6,6 @@ import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
@@ -218,11 +217,6 @@ class BufferedTxn implements Txn {
     public List<byte[]> writtenSince(int mark) {
         requireOpen();
         return buffer.changedSince(mark);
-    }
-
-    @Override
-    public void share(SharedCommit with) {
-        throw new UnsupportedOperationException("nobody commits this");
     }
 
     @Override

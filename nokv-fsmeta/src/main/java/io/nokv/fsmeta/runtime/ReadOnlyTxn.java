@@ -4,7 +4,6 @@ import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
 import java.util.List;
@@ -141,11 +140,6 @@ final class ReadOnlyTxn implements Txn {
     @Override
     public CommitOutcome commit() {
         return new CommitOutcome.Committed(version());
-    }
-
-    @Override
-    public void share(SharedCommit with) {
-        throw refused();
     }
 
     @Override

@@ -19,7 +19,4 @@ public sealed interface CommitOutcome {
 
     /** {@code add} would leave the bounds of {@code slot}. */
     record OutOfBounds(byte[] key, int slot) implements CommitOutcome {}
-
-    /** Of a part of a transaction over several stores: nothing happened in any. The transaction is open, and can be committed again. */
-    record NotYet() implements CommitOutcome {}
 }

@@ -1,7 +1,6 @@
 package io.nokv.fsmeta.txn;
 
 import io.nokv.base.codec.CounterRecord;
-import io.nokv.fsmeta.api.SharedCommit;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -76,9 +75,6 @@ public interface Txn extends View, AutoCloseable {
      * undo it, with all that came later. Not every commit is told of.
      */
     default void whenOrdered(LongConsumer told) {}
-
-    /** Has {@link #commit} commit this as a part of a transaction over several stores. */
-    void share(SharedCommit with);
 
     /** Drops everything; also after commit, without effect. */
     @Override

@@ -26,11 +26,6 @@ public interface TxnRunner extends AutoCloseable {
      */
     View viewAt(long version);
 
-    /** {@code view}, which {@link #viewAt} gave, as somebody wants it who reads for long: where others can lead the store, it outlives that. */
-    default View lasting(View view) {
-        return view;
-    }
-
     /** Whether transactions only read: every change is READ_ONLY. */
     default boolean isReadOnly() {
         return false;
@@ -54,11 +49,6 @@ public interface TxnRunner extends AutoCloseable {
 
     /** A transaction that reads at {@code version}; fails as {@link #viewAt}. */
     Txn begin(long version);
-
-    /** As {@link #begin(long)}, never to be committed, also where transactions only read: it shows what others would see after changes. */
-    default Txn sketch(long version) {
-        return begin(version);
-    }
 
     /** Holds the safe point at or below {@code version} until closed. {@code holder} names it in lists. */
     Retention retain(long version, String holder);

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 class AccessControlTest {
     /** What concerns no mount. */
     private static final Set<String> ABOUT_NO_MOUNT = Set.of("readVersion", "safePoint", "mounts", "users", "begin",
-            "view", "viewOfOneRegion", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
-            "withoutTrash", "remoteMounts");
+            "view", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
+            "withoutTrash");
     private static final Mutation CHANGE = new Mutation.Unlink("m", Namespace.ROOT_INODE, FileName.of("a"));
     private static final Mutation.Rename RENAME = new Mutation.Rename("m", Namespace.ROOT_INODE, FileName.of("a"), "m",
             Namespace.ROOT_INODE, FileName.of("b"), Mutation.RenameMode.REPLACE);
@@ -136,7 +136,7 @@ class AccessControlTest {
                         "dropIndex",
                         "snapshotSubtree", "retireSnapshot", "createSession", "setLock", "renewSession",
                         "destroySession",
-                        "txn.apply", "txn.applyAll", "txn.earlierAnswer", "txn.leaveAnswer"),
+                        "txn.apply", "txn.applyAll"),
                 refusals.keySet());
         assertEquals(Set.of(Reason.NOT_PERMITTED.name()), Set.copyOf(refusals.values()));
     }

@@ -2,7 +2,6 @@ package io.nokv.fsmeta.txn;
 
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.api.SharedCommit;
 import java.util.List;
 
 /**
@@ -227,11 +226,6 @@ public class ForwardingTxnRunner implements TxnRunner {
         @Override
         public CommitOutcome commit() {
             return txn.commit();
-        }
-
-        @Override
-        public void share(SharedCommit with) {
-            txn.share(with);
         }
 
         @Override

@@ -7,7 +7,6 @@ import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.api.Rows;
-import io.nokv.fsmeta.api.SharedCommit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -321,11 +320,6 @@ final class ReferenceTxn implements Txn {
     @Override
     public List<byte[]> writtenSince(int mark) {
         throw new UnsupportedOperationException("nobody reads this elsewhere");
-    }
-
-    @Override
-    public void share(SharedCommit with) {
-        throw new UnsupportedOperationException("this store has no others beside it");
     }
 
     @Override

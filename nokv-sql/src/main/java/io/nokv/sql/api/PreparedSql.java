@@ -38,15 +38,6 @@ public interface PreparedSql {
         return false;
     }
 
-    /**
-     * The only mount whose rows a change changes with {@code parameters}; null when there may be several, or that is not known before it runs.
-     *
-     * @param ofSession the one that it means when it names none
-     */
-    default String changedMount(String ofSession, List<Object> parameters) {
-        return null;
-    }
-
     /** One per '?', in order. */
     List<Column.Type> parameters();
 }

@@ -29,12 +29,6 @@ public interface SqlSession extends AutoCloseable {
     SqlResult execute(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis);
 
-    /** As {@link #execute}, of a change in autocommit mode; gives the earlier result when the change has happened under the id of {@code once}. */
-    default SqlResult executeOnce(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
-            long timeoutMillis, Once once) {
-        throw new UnsupportedOperationException("this session keeps no answers");
-    }
-
     /**
      * Executes a change that returns no rows once for each of {@code rows}, one after the other; a session at another machine takes them in one
      * request.

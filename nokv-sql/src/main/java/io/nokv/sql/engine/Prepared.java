@@ -34,11 +34,6 @@ record Prepared(PlannedStatement plan) implements PreparedSql {
     }
 
     @Override
-    public String changedMount(String ofSession, List<Object> given) {
-        return plan.changedMount() == null ? null : plan.changedMount().in(ofSession, given);
-    }
-
-    @Override
     public List<Column> columns() {
         return plan.columns();
     }

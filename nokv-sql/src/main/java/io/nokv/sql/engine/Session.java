@@ -4,12 +4,9 @@ import io.nokv.base.port.Clock;
 import io.nokv.base.port.TimeLimit;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.api.Backend;
-import io.nokv.sql.api.Once;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
@@ -102,17 +99,6 @@ final class Session implements SqlSession {
     @Override
     public SqlResult execute(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis) {
-        return execute(statement, parameters, statementId, maxRows, timeoutMillis, null);
-    }
-
-    @Override
-    public SqlResult executeOnce(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
-            long timeoutMillis, Once once) {
-        return execute(statement, parameters, statementId, maxRows, timeoutMillis, once);
-    }
-
-    private SqlResult execute(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
-            long timeoutMillis, Once once) {
         requireOpen();
         if (statement instanceof PreparedUserStatement prepared) {
             return changeUsers(prepared.statement());
@@ -132,7 +118,7 @@ final class Session implements SqlSession {
             if (plan.returning() != null) {
                 bound = Arrays.copyOf(bound, bound.length + plan.change().table().keyColumns());
             }
-            Run run = new Run(plan, bound, statementId, maxRows, timeoutMillis, once);
+            Run run = new Run(plan, bound, statementId, maxRows, timeoutMillis);
             return inTime(timeoutMillis, () -> plan.change() == null ? query(run) : change(run));
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             throw SqlErrors.of(e);
@@ -226,13 +212,9 @@ final class Session implements SqlSession {
         return engine.topology();
     }
 
-    /**
-     * One execution as the caller wants it.
-     *
-     * @param once null: it is asked for once
-     */
-    private record Run(PlannedStatement plan, Object[] parameters, long statementId, long maxRows, long timeoutMillis,
-            Once once) {}
+    /** The arguments of one execution. */
+    private record Run(PlannedStatement plan, Object[] parameters, long statementId, long maxRows,
+            long timeoutMillis) {}
 
     /** Begun, and known to {@link #cancel}. */
     private Execution execution(Run run, NamespaceView view) {
@@ -245,39 +227,7 @@ final class Session implements SqlSession {
         return execution;
     }
 
-    /** A point query, which has a few rows at most, without the leaders of other regions; null when it needs them, or there are none. */
-    private SqlResult queryOneRegion(Run run) {
-        NamespaceView view = namespace.viewOfOneRegion();
-        if (view == null) {
-            return null;
-        }
-        Execution execution = execution(run, view);
-        SqlResult result = null;
-        try (view; Cursor cursor = run.plan.operator().open(execution)) {
-            List<Object[]> rows = new ArrayList<>();
-            for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
-                rows.add(row);
-            }
-            result = rows(run, execution, Cursor.of(rows), null);
-        } catch (NamespaceException e) {
-            if (e.reason() != Reason.CONFLICT) {
-                throw e;
-            }
-        } finally {
-            if (result == null) {
-                ended(run, execution);
-            }
-        }
-        return result;
-    }
-
     private SqlResult query(Run run) {
-        if (run.plan.brief() && !inBlock() && options.maxStalenessMillis() == 0) {
-            SqlResult result = queryOneRegion(run);
-            if (result != null) {
-                return result;
-            }
-        }
         NamespaceView own = null;
         NamespaceView view;
         if (!inBlock()) {
@@ -351,10 +301,6 @@ final class Session implements SqlSession {
         for (int attempt = 1;; attempt++) {
             SqlResult result = null;
             try (NamespaceTxn alone = namespace.begin()) {
-                byte[] earlier = run.once == null ? null : alone.earlierAnswer(run.once.mount(), run.once.id());
-                if (earlier != null) {
-                    return run.once.decode(earlier);
-                }
                 result = apply(run, alone);
                 alone.commit();
                 return result;
@@ -393,9 +339,6 @@ final class Session implements SqlSession {
         try {
             Changes.Done done = Changes.apply(run.plan.change(), run.plan.operator(), run.plan.returning(), execution,
                     into, engine.ports().clock());
-            if (run.once != null && done.count() > 0) {
-                into.leaveAnswer(run.once.mount(), run.once.id(), run.once.encode(done.count(), done.returned()));
-            }
             if (run.plan.returning() == null) {
                 return new UpdateResult(done.count());
             }

@@ -3,7 +3,6 @@ package io.nokv.sql.plan;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.OuterSlots;
-import io.nokv.sql.mount.ChangedMount;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ControlStatement;
 import java.util.List;
@@ -14,11 +13,10 @@ import java.util.List;
  * @param columns of the rows; empty unless it is a query or a change with RETURNING
  * @param operator null for control statements; for a change the query of what to change
  * @param change null unless it is one
- * @param changedMount where the change changes rows; null: that is not known before it runs
  * @param returning the query of one changed row by its key, which its last parameters are; null: the change returns nothing
  * @param control null unless it is one
  * @param brief see {@link io.nokv.sql.api.PreparedSql#isBrief}
  */
 public record PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
-        OuterSlots outerSlots, Change change, ChangedMount changedMount, Operator returning, ControlStatement control,
+        OuterSlots outerSlots, Change change, Operator returning, ControlStatement control,
         boolean brief) {}

@@ -8,7 +8,6 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.expr.ExprCompiler;
-import io.nokv.sql.mount.ChangedMount;
 import io.nokv.sql.mount.MountScope;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ChangeRewriter;
@@ -150,7 +149,7 @@ public final class SqlPlanner {
                             : plan(parsed.tree(), parsed.returning(), parsed.parameters().length());
                 }
                 case SessionCommand command -> new PlannedStatement(sql, List.of(), List.of(), null, OuterSlots.NONE,
-                        null, null, null, ControlStatement.of(command), false);
+                        null, null, ControlStatement.of(command), false);
                 case UserStatement _,IndexStatement _ ->
                     throw new IllegalArgumentException("the statement needs no plan");
             };
@@ -166,19 +165,19 @@ public final class SqlPlanner {
                 List<Column> columns = columns(converted, tree);
                 return new PlannedStatement(sql, columns, converted.parameters,
                         ResultColumns.conform(operator, columns, converted.type), converted.lowering.slots(), null,
-                        null, null, null,
+                        null, null,
                         converted.brief);
             }
             if (returning == null) {
                 return new PlannedStatement(sql, List.of(), converted.parameters, operator, converted.lowering.slots(),
-                        change, converted.changedMount, null, null, converted.brief);
+                        change, null, null, converted.brief);
             }
             Converted row = convert(ReturningClause.query(returning, tree, parameterCount));
             List<Column.Type> parameters = ParameterTypes.merged(converted.parameters,
                     row.parameters.subList(0, parameterCount));
             List<Column> columns = columns(row, returning);
             return new PlannedStatement(sql, columns, List.copyOf(parameters), operator, converted.lowering.slots(),
-                    change, converted.changedMount, ResultColumns.conform(row.plan.operator(), columns, row.type), null,
+                    change, ResultColumns.conform(row.plan.operator(), columns, row.type), null,
                     false);
         }
 
@@ -214,12 +213,12 @@ public final class SqlPlanner {
             };
             Column column = new Column("plan", "", Column.Type.VARCHAR, 0, 0, false, "");
             return new PlannedStatement(sql, List.of(column), converted.parameters, lines, converted.lowering.slots(),
-                    null, null, null, null,
+                    null, null, null,
                     false);
         }
 
         private record Converted(PlanNode plan, Lowering lowering, RelDataType type, List<List<String>> origins,
-                List<Column.Type> parameters, ChangedMount changedMount, boolean brief) {}
+                List<Column.Type> parameters, boolean brief) {}
 
         private Converted planned(ChangeRewriter.Rewritten rewritten) {
             GivenRows rows = rewritten.rows();
@@ -228,10 +227,10 @@ public final class SqlPlanner {
             }
             Converted shared = rewritten.query() == null
                     ? new Converted(null, new Lowering(grammar.types(), rel -> rel, plain), null, List.of(), List.of(),
-                            ChangedMount.of(null, rewritten.change(), rows), false)
+                            false)
                     : convert(rewritten);
             return new Converted(GivenValues.plan(rows, shared.plan, grammar.types()), shared.lowering, null, List.of(),
-                    GivenValues.parameters(rows, shared.parameters, grammar.types()), shared.changedMount, false);
+                    GivenValues.parameters(rows, shared.parameters, grammar.types()), false);
         }
 
         private Converted convert(ChangeRewriter.Rewritten rewritten) {
@@ -252,9 +251,6 @@ public final class SqlPlanner {
             SqlToRelConverter converter = new TimedConverter(validator, grammar.catalog(), cluster,
                     (into, schema) -> new ConversionBuilder(into, schema, plain), deadline::check);
             RelRoot converted = convert(validated, converter);
-            ChangedMount changed = rewritten.change() == null
-                    ? null
-                    : ChangedMount.of(converted.rel, rewritten.change(), rewritten.rows());
             MountScope.Scoped scoped = MountScope.apply(converted.rel, rewritten.change(), rewritten.rows(),
                     grammar.catalog());
             RelRoot root = converted.withRel(scoped.rel());
@@ -265,7 +261,7 @@ public final class SqlPlanner {
             RelNode optimised = optimiser.optimise(root.withRel(lifted).project());
             PlanNode plan = lowering.lower(optimised).guardedBy(ExprCompiler.plain().compileAll(scoped.guards()));
             deadline.check();
-            return new Converted(plan, lowering, type, origins, parameters, changed,
+            return new Converted(plan, lowering, type, origins, parameters,
                     scoped.guards().isEmpty() && Briefness.of(optimised, plan));
         }
 

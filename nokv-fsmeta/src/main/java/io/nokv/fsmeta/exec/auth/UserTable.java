@@ -288,10 +288,9 @@ public final class UserTable implements Users {
     @Override
     public User grant(String name, String mount, long directory, Privilege privilege) {
         View view = runner.latest();
-        long number = mountTable.anyNumber(view, mount);
+        long number = mountTable.number(view, mount);
         boolean whole = directory == Namespace.ROOT_INODE;
-        // What is in another store was looked at by who knows that.
-        if (privilege != null && view.covers(Keys.mountPrefix(number))) {
+        if (privilege != null) {
             new NamespaceReads(view, number, mount).requireDirectory(directory);
         }
         return update(name, (users, record) -> {

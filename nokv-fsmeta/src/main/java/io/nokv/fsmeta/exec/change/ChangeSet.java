@@ -1,20 +1,15 @@
 package io.nokv.fsmeta.exec.change;
 
-import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.NamespaceTxn;
-import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.SharedCommit;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.InodeAllocation;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
-import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Inodes;
@@ -53,8 +48,7 @@ public final class ChangeSet {
     private boolean committed;
     /** Null for nobody. */
     private LongConsumer whenCommitted;
-    /** Null unless other stores are needed. */
-    private NamespaceTxn elsewhere;
+
     private final List<LockWaits.File> unlocked = new ArrayList<>(0);
 
     ChangeSet(ChangeSets shared, Txn txn) {
@@ -274,47 +268,6 @@ public final class ChangeSet {
         unlocked.add(file);
     }
 
-    /** The transaction on the other stores when one of them has {@code mount}, else null. */
-    public NamespaceTxn elsewhere(String mount) {
-        OtherStores others = shared.others();
-        if (others == null || mount == null || mounts.containsKey(mount) || !others.have(mount)) {
-            return null;
-        }
-        elsewhere = elsewhere == null ? others.begin(txn.version()) : elsewhere;
-        return elsewhere;
-    }
-
-    /** Commits, with the events for the watchers, and what was changed in other stores. */
-    public CommitOutcome commit(List<? extends Operation> steps) {
-        if (elsewhere == null || elsewhere.isReadOnly()) {
-            return commit();
-        }
-        try {
-            return new CommitOutcome.Committed(
-                    shared.others().commit(elsewhere, steps.getFirst().mount(), this::commit));
-        } catch (NamespaceException e) {
-            if (e.reason() == Reason.CONFLICT) {
-                return new CommitOutcome.NotYet();
-            }
-            throw e;
-        }
-    }
-
-    private boolean commit(SharedCommit shared) {
-        txn.share(shared);
-        CommitOutcome outcome;
-        try {
-            outcome = commit();
-        } catch (NokvException e) {
-            throw NamespaceException.of(e);
-        }
-        return switch (outcome) {
-            case CommitOutcome.Committed _ -> true;
-            case CommitOutcome.NotYet _ -> false;
-            default -> throw Attempts.conflict(outcome, 1);
-        };
-    }
-
     /** Commits, with the events for the watchers. */
     public CommitOutcome commit() {
         if (mayBeToldEarly || !events.isEmpty()) {
@@ -353,9 +306,7 @@ public final class ChangeSet {
 
     /** To be called once, when the transaction has ended with a known outcome. */
     public void ended() {
-        if (elsewhere != null) {
-            elsewhere.close();
-        }
+
         numbers.end(committed);
     }
 }

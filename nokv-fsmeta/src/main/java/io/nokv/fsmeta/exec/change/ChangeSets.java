@@ -13,7 +13,6 @@ import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** The factory of {@link ChangeSet}s. It holds the state that all changes of a namespace share. Thread-safe. */
 public final class ChangeSets {
@@ -32,7 +31,6 @@ public final class ChangeSets {
     public final LiveSessions liveSessions;
     final SessionFiles sessionFiles;
     final FirstNames firstNames = new FirstNames();
-    private volatile @Nullable OtherStores others;
 
     /** @param isRestoring tests whether a large restore is running in a mount */
     public ChangeSets(TxnRunner runner, Ports ports, ExecutorOptions options, ExecutorCounters counters,
@@ -57,16 +55,5 @@ public final class ChangeSets {
 
     public ChangeSet begin(Txn txn) {
         return new ChangeSet(this, txn);
-    }
-
-    /** Allows transactions to have steps in the mounts of other stores. */
-    public void join(OtherStores stores) {
-        others = stores;
-    }
-
-    /** Returns null if this store has all mounts or is read-only. */
-    @Nullable
-    OtherStores others() {
-        return others;
     }
 }

@@ -65,7 +65,7 @@ public final class Mounts {
 
     private final TxnRunner runner;
     private final Ports ports;
-    private final MountNames names;
+
     private final ExecutorCounters executorCounters;
     private final Attempts attempts;
     private final MountSettings settings;
@@ -73,11 +73,11 @@ public final class Mounts {
     private final ExecutorCounters counters;
     private final ConcurrentHashMap<String, Known> known = new ConcurrentHashMap<>();
 
-    public Mounts(TxnRunner runner, Ports ports, MountNames names, ExecutorCounters executorCounters, Attempts attempts,
+    public Mounts(TxnRunner runner, Ports ports, ExecutorCounters executorCounters, Attempts attempts,
             MountSettings settings) {
         this.runner = runner;
         this.ports = ports;
-        this.names = names;
+
         this.executorCounters = executorCounters;
         this.attempts = attempts;
         this.settings = settings;
@@ -90,30 +90,15 @@ public final class Mounts {
         return new NamespaceReads(view, number(view, name), name);
     }
 
-    /** MOUNT_NOT_FOUND; OVERLOADED when another store has its rows by now. */
+    /** Returns the number of a mount. MOUNT_NOT_FOUND. */
     public long number(View view, String name) {
-        long number = anyNumber(view, name);
-        if (!isHere(view, number)) {
-            throw new NamespaceException(Reason.OVERLOADED, "mount " + name + " is in another region now; ask again");
-        }
-        return number;
-    }
-
-    public static boolean isHere(View view, long mount) {
-        return view.covers(Keys.mountPrefix(mount));
-    }
-
-    /** Also of a mount whose rows another store has. MOUNT_NOT_FOUND. */
-    public long anyNumber(View view, String name) {
         Known cached = known.get(name);
         if (cached != null && cached.since <= view.version()) {
             counters.mountCacheHits.increment();
             return cached.mount;
         }
         counters.mountCacheMisses.increment();
-        if (names != null) {
-            return numberFromElsewhere(view, name);
-        }
+
         byte[] key = Keys.registry(name.getBytes(StandardCharsets.UTF_8));
         View.Versioned row = key.length > 1_024 ? null : registration(view, key);
         if (row == null) {
@@ -140,24 +125,6 @@ public final class Mounts {
             }
             return row;
         }
-    }
-
-    /** A mount is there once this store has its rows, too. */
-    private long numberFromElsewhere(View view, String name) {
-        long number = names.number(name);
-        byte[] key = Keys.mount(number);
-        if (number != 0 && !isHere(view, number)) {
-            return number;
-        }
-        byte[] row = number == 0 ? null : view.get(key);
-        if (row == null) {
-            counters.mountRejects.increment();
-            throw new NamespaceException(Reason.MOUNT_NOT_FOUND, "there is no mount " + name);
-        }
-        long since = NamespaceReads.decoded(key, row, MountRecord::decode)
-                .registeredAtMillis() << TxnRunner.LOGICAL_BITS;
-        known.putIfAbsent(name, new Known(number, since));
-        return number;
     }
 
     public static State state(View view, long mount, String name) {
@@ -227,27 +194,12 @@ public final class Mounts {
     /** A registered name and its number. */
     public record Registered(String name, long mount) {}
 
-    /** Those that are in this store, in name order. */
+    /** Returns all mounts in name order, from the cache if possible. */
     public List<Registered> own(View view) {
-        if (names == null) {
-            return registry.get(view.version(), () -> registered(view)).stream()
-                    .filter(mount -> isHere(view, mount.mount))
-                    .toList();
-        }
-        return names.all().entrySet().stream()
-                .map(named -> new Registered(named.getKey(), named.getValue()))
-                .filter(mount -> isHere(view, mount.mount) && view.get(Keys.mount(mount.mount)) != null)
-                .toList();
+        return registry.get(view.version(), () -> List.copyOf(registered(view)));
     }
 
-    /** Returns the names that this store has registered for mounts of other stores. */
-    public List<String> remote(View view) {
-        return names != null
-                ? List.of()
-                : registered(view).stream().filter(mount -> !isHere(view, mount.mount)).map(Registered::name).toList();
-    }
-
-    /** All of the database, of a store that has their names; in name order. */
+    /** Reads all mounts, in name order. */
     public static List<Registered> registered(View view) {
         byte[] prefix = Keys.registryPrefix();
         List<Registered> out = new ArrayList<>();
@@ -271,7 +223,6 @@ public final class Mounts {
         return mounts;
     }
 
-    /** Null when the mount has its name now, and another store is to have its rows: it makes them when it is asked the same. */
     public Mount register(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new NamespaceException(Reason.INVALID_NAME,
@@ -282,16 +233,12 @@ public final class Mounts {
     }
 
     private Mount register(Txn txn, String name) {
-        if (names != null) {
-            return found(txn, name);
-        }
+
         byte[] registryKey = Keys.registry(name.getBytes(StandardCharsets.UTF_8));
         byte[] registered = txn.get(registryKey);
         if (registered != null) {
             long number = NamespaceReads.decoded(registryKey, registered, RegistryRecord::decode).mount();
-            if (!isHere(txn, number)) {
-                return null;
-            }
+
             MountRecord existing = state(txn, number, name).record;
             if (existing.state() == Mount.State.RETIRED) {
                 throw retired(name);
@@ -303,23 +250,7 @@ public final class Mounts {
         long number = fence == null ? 1 : NamespaceReads.decoded(fenceKey, fence, FenceRecord::decode).next();
         txn.put(fenceKey, new FenceRecord(number + 1).encode());
         txn.insert(registryKey, new RegistryRecord(number).encode());
-        return isHere(txn, number) ? found(txn, number, name) : null;
-    }
-
-    /** Makes the mount that has a name already, unless that is done. */
-    private Mount found(Txn txn, String name) {
-        long number = names.number(name);
-        if (number == 0) {
-            throw new NamespaceException(Reason.MOUNT_NOT_FOUND, "there is no mount " + name);
-        }
-        if (txn.get(Keys.mount(number)) == null) {
-            return found(txn, number, name);
-        }
-        MountRecord existing = state(txn, number, name).record;
-        if (existing.state() == Mount.State.RETIRED) {
-            throw retired(name);
-        }
-        return describe(name, existing);
+        return found(txn, number, name);
     }
 
     private Mount found(Txn txn, long number, String name) {

@@ -17,7 +17,7 @@ final class GuardedSteps {
     private final ChangeSet changes;
     private final Function<View, NamespaceView> views;
     private final @Nullable StepGuard guard;
-    private @Nullable NamespaceView local;
+    private @Nullable NamespaceView view;
 
     GuardedSteps(ChangeSet changes, Function<View, NamespaceView> views) {
         Actor actor = CallContext.current().actor();
@@ -26,17 +26,13 @@ final class GuardedSteps {
         this.guard = actor == null ? null : actor.newGuard();
     }
 
-    /** Runs a resolved step under the guard, which reads the transaction of the store that has the step's mount. */
+    /** Runs a resolved step under the guard, which reads the transaction. */
     MutationResult run(Operation step, Supplier<MutationResult> action) {
         if (guard == null) {
             return action.get();
         }
-        NamespaceView view = changes.elsewhere(step.mount());
         if (view == null) {
-            if (local == null) {
-                local = views.apply(changes.txn);
-            }
-            view = local;
+            view = views.apply(changes.txn);
         }
         return guard.run(view, step, action);
     }

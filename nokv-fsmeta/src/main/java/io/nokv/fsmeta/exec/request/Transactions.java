@@ -9,7 +9,6 @@ import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.Operation;
@@ -99,7 +98,7 @@ public final class Transactions {
             Consumer<List<MutationResult>> early) {
         byte[] digest = id == null ? null : RequestDigest.of(steps, subtree);
         Done<Answers> done = run(changes -> answer(changes, steps, subtree, id, digest),
-                answers -> answers.earlierVersion != 0, changes -> changes.commit(steps),
+                answers -> answers.earlierVersion != 0,
                 early == null
                         ? null
                         : (answers, version) -> early.accept(ResultCodec.committed(answers.results, version)));
@@ -113,7 +112,7 @@ public final class Transactions {
 
     /** Runs {@code body} in one transaction after the other until one commits. */
     public <T> Done<T> run(Function<ChangeSet, T> body) {
-        return run(body, _ -> false, ChangeSet::commit, null);
+        return run(body, _ -> false, null);
     }
 
     /**
@@ -121,7 +120,7 @@ public final class Transactions {
      * @param early is told an answer with the version of its commit, which is not durable yet; null for nobody
      */
     private <T> Done<T> run(Function<ChangeSet, T> body, Predicate<T> known,
-            Function<ChangeSet, CommitOutcome> commit, ObjLongConsumer<T> early) {
+            ObjLongConsumer<T> early) {
         for (int attempt = 1;; attempt++) {
             Txn txn = CallContext.current().asyncLeader() == asyncLeader
                     ? runner.beginOrdered()
@@ -145,7 +144,7 @@ public final class Transactions {
                         }
                     });
                 }
-                outcome = commit.apply(changes);
+                outcome = changes.commit();
                 if (outcome instanceof CommitOutcome.Committed committed) {
                     return new Done<>(value, committed.version());
                 }
@@ -196,11 +195,8 @@ public final class Transactions {
     private MutationResult step(ChangeSet changes, GuardedSteps guarded, int steps, Operation step, boolean subtree,
             List<MutationResult> before) {
         try {
-            NamespaceTxn other = changes.elsewhere(step.mount());
+
             Operation resolved = StepReferences.resolve(step, before);
-            if (other != null) {
-                return ElsewhereStep.run(other, guarded, resolved, before);
-            }
             return switch (resolved) {
                 case Mutation mutation -> guarded.run(mutation, () -> changes.applyOfClient(mutation, subtree));
                 case MayFail m -> attempt(changes, guarded, m.mutation(), before);

@@ -62,7 +62,7 @@ public final class Attempts {
         String tried = attempts > 1 ? " after " + attempts + " attempts" : "";
         String what = switch (outcome) {
             case CommitOutcome.Committed _ -> "committed";
-            case CommitOutcome.NotYet _ -> "a commit over several regions";
+
             case CommitOutcome.Outdated _ -> "a change of the settings";
             case CommitOutcome.Conflict c -> "another change of " + RowKey.describe(c.key());
             case CommitOutcome.AlreadyExists e -> "another change made " + RowKey.describe(e.key());

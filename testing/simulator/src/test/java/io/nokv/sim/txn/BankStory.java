@@ -211,7 +211,7 @@ final class BankStory {
             case CommitOutcome.AlreadyExists exists -> throw new AssertionError("nobody inserts: " + exists);
             case CommitOutcome.Missing missing -> throw new AssertionError("the counter is there: " + missing);
             case CommitOutcome.OutOfBounds outOfBounds -> throw new AssertionError("without bounds: " + outOfBounds);
-            case CommitOutcome.NotYet notYet -> throw new AssertionError("there is one store: " + notYet);
+
             case CommitOutcome.Outdated outdated -> throw new AssertionError("no topic is required: " + outdated);
         }
     }
