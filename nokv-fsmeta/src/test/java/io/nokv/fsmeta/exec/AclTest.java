@@ -65,7 +65,7 @@ class AclTest {
     private void storeRaw(XattrName name, byte[] value) {
         set(d, name, ModelAcls.granting(9, fs.stat(d).mode()));
         try (Txn txn = fs.runner.begin()) {
-            txn.put(Keys.xattr(fs.namespace().names().number(MOUNT), d, name), new XattrRecord(value).encode());
+            txn.put(Keys.xattr(fs.namespace().cachedMountNumber(MOUNT), d, name), new XattrRecord(value).encode());
             assertTrue(txn.commit() instanceof CommitOutcome.Committed);
         }
     }

@@ -139,7 +139,7 @@ class InodeNumbersTest {
     @Test
     void severalGatewaysNumberTheDirectoriesOfOneMount() throws Exception {
         NamespaceParts[] gateways = new NamespaceParts[3];
-        Arrays.setAll(gateways, _ -> new NamespaceParts(fs.runner, fs.ports, ExecutorOptions.DEFAULT, null));
+        Arrays.setAll(gateways, _ -> new NamespaceParts(fs.runner, fs.ports, ExecutorOptions.DEFAULT));
         List<Set<Long>> numbers = Together.run(6, i -> {
             Set<Long> mine = new HashSet<>();
             for (int n = 0; n < 2_000; n++) {
