@@ -21,6 +21,7 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
+import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Quota;
@@ -30,13 +31,13 @@ import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
-import io.nokv.fsmeta.fsck.Fsck;
-import io.nokv.fsmeta.record.Inodes;
-import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrValues;
+import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.txn.SeededEntropy;
+import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,8 +49,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -60,6 +64,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag(Tier.INTEGRATION)
 class RandomOperationsTest {
     private static final int OPERATIONS = 50_000;
+    private static final int NODES = 3;
     private static final int RECENT = 40;
     /** Of so many comparisons of a tree one is of the counters, too. */
     private static final int TREES_PER_COUNT = 8;
@@ -80,6 +85,15 @@ class RandomOperationsTest {
                 new Run(store, fs, entropy).operations(store == TestStore.KV
                         ? Tier.size(OPERATIONS / 5, OPERATIONS / 2)
                         : Tier.size(OPERATIONS / 20, OPERATIONS / 5));
+            }
+        });
+    }
+
+    @Test
+    void severalExecutorsDoTheSameWhileRegionsAndLeadersChange() throws Exception {
+        Replay.run(getClass(), "severalExecutorsDoTheSameWhileRegionsAndLeadersChange", entropy -> {
+            try (NamespaceUnderTest fs = NamespaceUnderTest.spread(TestStore.KV::open, NODES)) {
+                new Run(TestStore.KV, fs, entropy).operations(Tier.size(OPERATIONS / 20, OPERATIONS / 2));
             }
         });
     }
@@ -118,12 +132,27 @@ class RandomOperationsTest {
             this.model = ModelFs.of(fs.clock.wallNanos());
         }
 
+        private void onAllNodes(Consumer<NamespaceExecutor> action) {
+            IntStream.range(0, NODES).mapToObj(fs::node).forEach(action);
+        }
+
+        /** Collects garbage. With several executors, the collector must ask for the oldest snapshot. */
+        private void collect() {
+            long oldest = fs.spread == null ? Long.MAX_VALUE : fs.namespace().oldestSnapshot();
+            try (TxnRunner.Retention _ = oldest == Long.MAX_VALUE ? null : fs.runner.retain(oldest, "snapshots")) {
+                store.collect(fs);
+            }
+        }
+
         void operations(int count) {
             OWNERS.forEach(owner -> fs.namespace().setQuota(MOUNT, owner, 1L << 60, 0));
             try {
                 for (int i = 0; i < count; i++) {
                     if (i == count / 2) {
                         meetRareRefusals();
+                    }
+                    if (fs.spread != null && i % 25 == 0) {
+                        fs.spread.shuffle(entropy);
                     }
                     step();
                     if (i % 2_500 == 2_499) {
@@ -243,7 +272,7 @@ class RandomOperationsTest {
 
         /** What is removed for good is gone before anything else happens. */
         private void reclaimed() {
-            fs.namespace().awaitReclaimed();
+            onAllNodes(NamespaceExecutor::awaitReclaimed);
             model.reclaim(fs.clock.wallNanos());
         }
 
@@ -259,7 +288,7 @@ class RandomOperationsTest {
             }
             long session = sessions.removeFirst();
             fs.namespace().destroySession(MOUNT, session);
-            fs.namespace().awaitSessionsEnded();
+            onAllNodes(NamespaceExecutor::awaitSessionsEnded);
             model.endSession(session);
             mutations.session(session, false);
             note("ended session " + session);
@@ -275,7 +304,7 @@ class RandomOperationsTest {
             } else {
                 fs.namespace().createIndex(MOUNT, attribute.toString(), attribute);
             }
-            fs.namespace().awaitIndexes();
+            onAllNodes(NamespaceExecutor::awaitIndexes);
         }
 
         private void emptyTrash() {
@@ -390,7 +419,7 @@ class RandomOperationsTest {
                 compareTree(snapshots.remove(oldest), view);
             }
             fs.namespace().retireSnapshot(MOUNT, oldest.rootInode(), oldest.readVersion());
-            store.collect(fs);
+            collect();
             note("retired " + oldest.readVersion());
         }
 

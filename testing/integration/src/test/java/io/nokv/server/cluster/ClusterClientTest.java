@@ -15,7 +15,6 @@ import io.nokv.fsmeta.client.ClientCases;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.fsmeta.grpc.wire.WireResponseLimit;
-import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tests of the gRPC client at a node that does not lead the first region. Every other mount has a region of its own. */
+/** The tests of the gRPC client at a node that does not lead the first region. Every other mount is spread over four regions. */
 @Tag(Tier.INTEGRATION)
 class ClusterClientTest extends ClientCases {
     private static TestCluster cluster;
@@ -81,7 +80,7 @@ class ClusterClientTest extends ClientCases {
     @Override
     protected void place(String registered) {
         if (mounts++ % 2 == 1) {
-            cluster.ask(node -> node.splitMount(SplitMountRequest.newBuilder().setMount(registered).build()));
+            MountCuts.spread(cluster, registered, 2);
         }
     }
 }
