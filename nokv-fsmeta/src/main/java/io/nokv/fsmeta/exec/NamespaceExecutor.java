@@ -125,6 +125,7 @@ public final class NamespaceExecutor implements LocalNamespace {
             if (!runner.isReadOnly()) {
                 executor.resume(options);
             }
+            executor.parts.users.start();
             return executor;
         } catch (RuntimeException e) {
             if (executor != null) {

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.exec.session.FileLocks;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.Txn;
 import io.nokv.testing.Await;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +98,20 @@ class SharedSessionsTest {
         pass(TTL_MILLIS - 1);
         assertEquals(List.of(session), sessions());
         pass(1);
+        assertEquals(List.of(), sessions());
+    }
+
+    @Test
+    void anOutageOfTheTimestampServiceResetsTheTtl() {
+        long session = session(0);
+        try (Txn txn = nodes.store.begin()) {
+            txn.put(Keys.mountFence(), txn.get(Keys.mountFence()));
+            txn.announce(Topic.RESTARTS.of(Keys.SYSTEM_MOUNT));
+            txn.commit();
+        }
+        pass(TTL_MILLIS);
+        assertEquals(List.of(session), sessions());
+        pass(TTL_MILLIS);
         assertEquals(List.of(), sessions());
     }
 

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Test;
 class TableReadsTest {
     /** A store that counts the rows asked for, but for those of transactions. */
     private static final class Counting extends ForwardingTxnRunner {
+        /** Background work reads, too, and does not count. */
+        private final Thread reader = Thread.currentThread();
         private int asked;
 
         Counting(TxnRunner store) {
@@ -37,6 +39,9 @@ class TableReadsTest {
         @Override
         public View viewAt(long version) {
             View view = store.viewAt(version);
+            if (!Thread.currentThread().equals(reader)) {
+                return view;
+            }
             return new View() {
                 @Override
                 public long version() {

@@ -88,6 +88,10 @@ public final class UserTable implements Users {
         long now = ports.clock().monotonicNanos();
         View view = runner.latest();
         this.known = new Known(read(view), view.version(), now);
+    }
+
+    /** Starts renewing the lease, if other nodes change users too. */
+    public void start() {
         if (shared) {
             runner.onChange(() -> {
                 if (isOutdated()) {

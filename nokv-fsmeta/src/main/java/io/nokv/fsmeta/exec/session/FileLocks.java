@@ -76,7 +76,8 @@ public final class FileLocks {
         if (patience <= 0 || wanted.type() == FileLock.Type.NONE) {
             return set(mount, wanted);
         }
-        long number = mounts.number(runner.latest(), mount);
+        long cached = mounts.cachedNumber(mount);
+        long number = cached != 0 ? cached : mounts.number(runner.latest(), mount);
         LockWaits.File file = new LockWaits.File(number, wanted.inode());
         LockWaits.Owner owner = new LockWaits.Owner(number, wanted.session(), wanted.owner());
         while (true) {

@@ -41,6 +41,8 @@ public final class Sessions {
     /** A process whose timers are later was stopped. */
     private static final long LATE_NANOS = 1_000_000_000L;
 
+    private static final long RESTARTS = Topic.RESTARTS.of(Keys.SYSTEM_MOUNT);
+
     private record Key(Mounts.Registered mount, long session) {}
 
     /** A session as it is heard of. */
@@ -73,6 +75,8 @@ public final class Sessions {
     /** Fires when the first session may have run out; null while there is none. */
     private Scheduler.Timer timer;
     private long timerNanos;
+    /** The mark of {@link Topic#RESTARTS} when the TTLs were last reset. */
+    private long lastRestart;
     private boolean closed;
 
     public Sessions(TxnRunner runner, Ports ports, Mounts mounts, LedMounts led, Transactions transactions) {
@@ -83,6 +87,7 @@ public final class Sessions {
         this.transactions = transactions;
         this.ends = new SessionEnds(runner, ports, mounts, led, transactions);
         this.adoption = led.worker("sessions", this::adopt, Topic.SESSION_STARTS);
+        this.lastRestart = runner.lastChange(RESTARTS);
         led.whenLost(this::forgetMount);
     }
 
@@ -211,6 +216,9 @@ public final class Sessions {
                 return true;
             }
             Lease lease = leases.get(key);
+            if (leases.isEmpty()) {
+                lastRestart = runner.lastChange(RESTARTS);
+            }
             if (lease == null) {
                 lease = new Lease(ttlMillis, now);
                 leases.put(key, lease);
@@ -256,12 +264,15 @@ public final class Sessions {
 
     public void expire() {
         List<Key> due = new ArrayList<>();
+        boolean available = isStoreAvailable();
+        long restart = runner.lastChange(RESTARTS);
         long now = ports.clock().monotonicNanos();
         lock.lock();
         try {
             timer = null;
-            // Who stood still heard nobody; what was sent to him meanwhile comes now.
-            if (now - timerNanos > LATE_NANOS) {
+            // No renewal could arrive while this process was stopped, or while the cluster had no timestamp service.
+            if (now - timerNanos > LATE_NANOS || !available || restart != lastRestart) {
+                lastRestart = restart;
                 leases.values().forEach(lease -> lease.heardNanos = now);
             }
             long next = Long.MAX_VALUE;
@@ -281,6 +292,15 @@ public final class Sessions {
             lock.unlock();
         }
         due.forEach(this::expire);
+    }
+
+    /** In a cluster, this also brings the marks of the topics up to date. */
+    private boolean isStoreAvailable() {
+        try {
+            return !runner.isDistributed() || runner.readVersion() > 0;
+        } catch (NokvException e) {
+            return false;
+        }
     }
 
     private void expire(Key key) {

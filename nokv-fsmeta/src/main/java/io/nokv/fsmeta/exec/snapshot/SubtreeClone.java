@@ -42,6 +42,7 @@ public final class SubtreeClone {
     /** A directory that is being copied. */
     private final class Level {
         final long source;
+        final long mtimeNs;
         /** Known when the transaction that makes it has run. */
         long copy;
         private FileName after;
@@ -49,8 +50,9 @@ public final class SubtreeClone {
         private final Deque<Entry> entries = new ArrayDeque<>();
         private boolean more = true;
 
-        Level(long source, long copy) {
-            this.source = source;
+        Level(Attributes source, long copy) {
+            this.source = source.inode();
+            this.mtimeNs = source.mtimeNs();
             this.copy = copy;
         }
 
@@ -68,8 +70,8 @@ public final class SubtreeClone {
             }
             NamespaceReads.Found dentry = page.poll();
             boolean mayHaveXattrs = !(dentry.record() instanceof DentryRecord.Embedded e) || e.body().hasXattrs();
-            return new Item(this, entries.poll(), mayHaveXattrs,
-                    dentry.isDirectory() ? new Level(dentry.inode(), 0) : null);
+            Entry entry = entries.remove();
+            return new Item(this, entry, mayHaveXattrs, dentry.isDirectory() ? new Level(entry.attributes(), 0) : null);
         }
     }
 
@@ -126,7 +128,7 @@ public final class SubtreeClone {
 
     private long build(FileName keeper) {
         long kept = transactions.run(changes -> begin(changes, keeper)).value();
-        levels.push(new Level(from.top(), top));
+        levels.push(new Level(from.reads.getAttr(from.top()), top));
         while (!levels.isEmpty()) {
             progress.accept(copied);
             List<Item> some = some();
@@ -194,7 +196,7 @@ public final class SubtreeClone {
     private void copy(ChangeSet changes, Item item) {
         long in = item.in.copy;
         if (item.entry == null) {
-            long mtime = from.reads.requireDirectory(item.in.source).state().mtimeNs();
+            long mtime = item.in.mtimeNs;
             if (changes.on(mount).reads.requireDirectory(in).state().mtimeNs() != mtime) {
                 changes.apply(new Mutation.SetAttr(mount, in, null, null, null, null, null, mtime, null));
             }

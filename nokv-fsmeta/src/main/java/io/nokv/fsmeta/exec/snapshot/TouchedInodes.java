@@ -153,6 +153,9 @@ public final class TouchedInodes {
     private void addMovedTrees() {
         for (int from = 0; from < count;) {
             int to = Math.min(count, from + Limits.BATCH);
+            List<Long> batch = Arrays.stream(inodes, from, to).boxed().toList();
+            before.readPaths(batch);
+            after.readPaths(batch);
             for (int i = from; i < to; i++) {
                 if (before.hasDirectory(inodes[i]) != after.hasDirectory(inodes[i])) {
                     TreeSide side = before.hasDirectory(inodes[i]) ? before : after;

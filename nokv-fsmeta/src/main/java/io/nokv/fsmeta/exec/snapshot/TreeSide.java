@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongFunction;
 
 /** A directory with everything below at one version, asked about single inodes. Not thread-safe. */
 public final class TreeSide {
@@ -63,15 +64,21 @@ public final class TreeSide {
     List<State> states(List<Long> inodes) {
         List<byte[]> keys = inodes.stream().map(inode -> Keys.inode(reads.mount, inode)).toList();
         List<View.Versioned> rows = reads.view.multiGetVersioned(keys);
+        List<InodeRecord> records = new ArrayList<>(rows.size());
+        for (int i = 0; i < rows.size(); i++) {
+            records.add(rows.get(i) == null
+                    ? null
+                    : NamespaceReads.decoded(keys.get(i), rows.get(i).value(), InodeRecord::decode));
+        }
+        readPaths(records.stream().filter(InodeRecord.Located.class::isInstance)
+                .map(record -> ((InodeRecord.Located) record).parent()).toList());
         List<State> states = new ArrayList<>(inodes.size());
         List<Integer> located = new ArrayList<>();
         List<Place> places = new ArrayList<>();
         List<byte[]> dentries = new ArrayList<>();
         for (int i = 0; i < inodes.size(); i++) {
             View.Versioned row = rows.get(i);
-            InodeRecord record = row == null
-                    ? null
-                    : NamespaceReads.decoded(keys.get(i), row.value(), InodeRecord::decode);
+            InodeRecord record = records.get(i);
             if (record instanceof InodeRecord.Located at) {
                 Place place = inodes.get(i) == top ? Place.TOP : place(at.parent(), at.name());
                 if (place != null) {
@@ -151,8 +158,39 @@ public final class TreeSide {
         return Inodes.mayBeDirectory(inode) && pathOf(inode) != null;
     }
 
+    /** Caches the paths of those {@code inodes} that are directories, with one read per level of the tree. */
+    void readPaths(List<Long> inodes) {
+        Map<Long, FoundInode> rows = new HashMap<>();
+        List<Long> directories = inodes.stream().filter(Inodes::mayBeDirectory).distinct().toList();
+        List<Long> level = directories;
+        while (!level.isEmpty()) {
+            List<Long> unknown = level.stream().distinct()
+                    .filter(at -> at != top && !Inodes.isRoot(at) && !paths.containsKey(at) && !rows.containsKey(at))
+                    .toList();
+            List<byte[]> keys = unknown.stream().map(at -> Keys.inode(reads.mount, at)).toList();
+            List<View.Versioned> found = keys.isEmpty() ? List.of() : reads.view.multiGetVersioned(keys);
+            level = new ArrayList<>();
+            for (int i = 0; i < keys.size(); i++) {
+                View.Versioned row = found.get(i);
+                InodeRecord record = row == null
+                        ? null
+                        : NamespaceReads.decoded(keys.get(i), row.value(), InodeRecord::decode);
+                rows.put(unknown.get(i), row == null ? null : new FoundInode(record, row.version()));
+                if (record instanceof InodeRecord.Located located) {
+                    level.add(located.parent());
+                }
+            }
+        }
+        directories
+                .forEach(directory -> pathOf(directory, at -> rows.containsKey(at) ? rows.get(at) : reads.inode(at)));
+    }
+
     /** Relative to the top, whose own is empty; null when the directory is elsewhere or not there. */
     private byte[] pathOf(long directory) {
+        return pathOf(directory, reads::inode);
+    }
+
+    private byte[] pathOf(long directory, LongFunction<FoundInode> inodes) {
         List<Long> way = new ArrayList<>();
         List<FileName> names = new ArrayList<>();
         long at = directory;
@@ -160,7 +198,7 @@ public final class TreeSide {
         while (path == null) {
             path = at == top ? Bytes.EMPTY : Inodes.isRoot(at) ? ELSEWHERE : paths.get(at);
             if (path == null) {
-                FoundInode found = reads.inode(at);
+                FoundInode found = inodes.apply(at);
                 if (found == null && way.isEmpty()) {
                     path = ELSEWHERE;
                 } else if (found != null && found.record() instanceof InodeRecord.Located located

@@ -25,7 +25,9 @@ public enum Topic {
     /** File locks that a node has released while another node may have waiters. */
     LOCKS(8, true),
     /** The parents of directories. */
-    MOVES(9, false);
+    MOVES(9, false),
+    /** Never announced. Its mark moves only when the timestamp service restarts, that is, after an outage. Of mount 0. */
+    RESTARTS(10, false);
 
     private static final int CODE_BITS = 8;
     /** Sessions are spread over this many topics, so that the end of one disturbs few others. Their codes follow this number. */

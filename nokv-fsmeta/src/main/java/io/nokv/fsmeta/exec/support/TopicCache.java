@@ -13,6 +13,8 @@ public final class TopicCache<T> {
     private final TxnRunner runner;
     private final long topic;
     private final AtomicReference<@Nullable Entry<T>> newest = new AtomicReference<>();
+    /** The last value that was read at a historical version, so that repeated reads of a snapshot hit, too. */
+    private volatile @Nullable Entry<T> historical;
 
     public TopicCache(TxnRunner runner, long topic) {
         this.runner = runner;
@@ -21,7 +23,11 @@ public final class TopicCache<T> {
 
     /** Returns the value at {@code version}, or null if it is not cached. */
     public @Nullable T at(long version) {
-        Entry<T> entry = newest.get();
+        T value = at(newest.get(), version);
+        return value != null ? value : at(historical, version);
+    }
+
+    private @Nullable T at(@Nullable Entry<T> entry, long version) {
         return entry != null && entry.from <= version
                 && (version <= entry.readAt || runner.lastChange(topic) <= entry.readAt) ? entry.value : null;
     }
@@ -42,9 +48,12 @@ public final class TopicCache<T> {
         return entry == null ? null : entry.value;
     }
 
-    /** Caches a value that holds from version {@code from} to {@code readAt}, unless a later one is cached. */
+    /** Caches a value that holds from version {@code from} to {@code readAt}. */
     public void put(T value, long from, long readAt) {
         Entry<T> entry = new Entry<>(value, from, readAt);
-        newest.updateAndGet(old -> old == null || old.readAt <= readAt ? entry : old);
+        Entry<T> before = newest.getAndUpdate(old -> old == null || old.readAt <= readAt ? entry : old);
+        if (before != null && before.readAt > readAt) {
+            historical = entry;
+        }
     }
 }
