@@ -11,6 +11,7 @@ import io.nokv.benchmark.namespace.Start;
 import io.nokv.benchmark.raft.RaftBenchmark;
 import io.nokv.benchmark.scale.ScaleBenchmark;
 import io.nokv.benchmark.sql.ImportBenchmark;
+import io.nokv.benchmark.sql.ReleaseComparison;
 import io.nokv.benchmark.sql.SqlBenchmark;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Command;
         BulkFetch.class, ClusterBenchmark.class,
         EngineBenchmark.class, ImportBenchmark.class, JmhBenchmark.class,
         RaftBenchmark.class,
-        ScaleBenchmark.class, SqlBenchmark.class,
+        ReleaseComparison.class, ScaleBenchmark.class, SqlBenchmark.class,
         Start.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
 public final class Main {
     private Main() {}

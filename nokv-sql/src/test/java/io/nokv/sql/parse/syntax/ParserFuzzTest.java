@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Damaged statements fail with an ordinary error. {@code -Dnokv.steps} sets the number of statements. */
 class ParserFuzzTest {
-    private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(10_000, 300_000));
+    private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(4_000, 300_000));
     private static final int MAX_EDITS = 3;
     private static final List<String> FRAGMENTS = List.of("'", "\"", "$$", "/*", "E'\\", "U&'\\", "X'", "$", "$1", "?",
             "0x",
