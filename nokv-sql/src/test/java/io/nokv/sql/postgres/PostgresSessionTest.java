@@ -123,7 +123,7 @@ class PostgresSessionTest {
         assertEquals("C PREPARE, Z I", query("PREPARE add (text, bigint) AS"
                 + " INSERT INTO entries (parent, name, size) VALUES (INODE_OF('/'), $1, $2)"));
         assertEquals("C INSERT 0 1, Z I", query("EXECUTE add ('n' || 'ew', 6.5)"));
-        query("PREPARE find AS SELECT name, size FROM entries WHERE size >= $1 OR size = -$1 ORDER BY name");
+        query("PREPARE find AS SELECT name, size FROM entries WHERE size >= $1 OR uid > $1 ORDER BY name");
         assertEquals("T, D new 7, C SELECT 1, Z I", query("EXECUTE find ('7')"));
         assertEquals("T, C SELECT 0, Z I", query("EXECUTE find (NULL)"));
         assertEquals("1, 2, D keep 0, D new 7, C SELECT 2, Z I", extended("EXECUTE find (0)"));
