@@ -2,43 +2,99 @@ package io.nokv.jdbc;
 
 import java.lang.reflect.Array;
 import java.sql.ResultSet;
+import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Timestamp;
-import java.sql.Types;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Calendar;
+import java.util.EnumSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TimeZone;
+import org.apache.calcite.avatica.ColumnMetaData.Rep;
+import org.apache.calcite.avatica.remote.TypedValue;
 
-/** An array for {@code = ANY(?)}. It travels as text, as PostgreSQL writes arrays; the server knows the type of its elements. */
+/** An array of a result or of {@code createArrayOf}. The elements of an array with several dimensions are arrays. */
 final class NokvArray implements java.sql.Array {
+    /** The end of the type name of a column whose values are the texts of arrays. */
+    static final String TYPE_SUFFIX = " ARRAY";
+
+    /** The types whose arrays Avatica's protocol carries without loss. */
+    private static final Set<ArrayElementType> DECLARABLE = EnumSet.of(ArrayElementType.BOOLEAN,
+            ArrayElementType.SMALLINT, ArrayElementType.INTEGER, ArrayElementType.BIGINT, ArrayElementType.DOUBLE,
+            ArrayElementType.TIMESTAMP, ArrayElementType.DATE);
+
+    private final NokvConnection connection;
     private final String typeName;
     private final Object[] elements;
 
-    NokvArray(String typeName, Object[] elements) {
+    NokvArray(NokvConnection connection, String typeName, Object[] elements) {
+        this.connection = connection;
         this.typeName = typeName;
         this.elements = elements.clone();
     }
 
-    /** @param array an array of objects or primitives, or a {@link java.sql.Array}; null for anything else */
-    static String text(Object array) throws SQLException {
-        Object elements = array instanceof java.sql.Array sql ? sql.getArray() : array;
-        if (elements == null || !elements.getClass().isArray() || elements instanceof byte[]) {
-            return null;
-        }
-        StringBuilder out = new StringBuilder("{");
-        for (int i = 0; i < Array.getLength(elements); i++) {
-            out.append(i == 0 ? "" : ",").append(element(Array.get(elements, i)));
-        }
-        return out.append('}').toString();
+    /** Creates the array of a result from its text and the type name of its column. */
+    static NokvArray parse(NokvConnection connection, String columnType, String text) {
+        String typeName = columnType.substring(0, columnType.length() - TYPE_SUFFIX.length());
+        return new NokvArray(connection, typeName, ArrayReader.read(text, ArrayElementType.named(typeName)));
     }
 
-    private static String element(Object value) throws SQLException {
-        if (value == null) {
-            return "NULL";
+    static boolean isArray(Object value) {
+        return value instanceof java.sql.Array
+                || value != null && value.getClass().isArray() && !(value instanceof byte[]);
+    }
+
+    /**
+     * Converts an array to a parameter. It declares its type if the protocol can carry that. Otherwise it is a text, and the
+     * statement determines the type of the elements.
+     */
+    static TypedValue parameter(NokvConnection connection, Object array) throws SQLException {
+        Object[] elements = elements(array);
+        List<Class<?>> classes = Arrays.stream(elements).filter(Objects::nonNull).<Class<?>>map(Object::getClass)
+                .distinct().toList();
+        ArrayElementType type = classes.size() == 1
+                ? ArrayElementType.of(classes.get(0))
+                : classes.isEmpty() && array instanceof NokvArray own
+                        ? ArrayElementType.named(own.typeName)
+                        : ArrayElementType.OTHER;
+        if (!DECLARABLE.contains(type)) {
+            return TypedValue.ofSerial(Rep.STRING, text(elements, new StringBuilder()).toString());
         }
-        if (value.getClass().isArray() || value instanceof java.sql.Array) {
-            throw Errors.unsupported("an array of arrays or of bytes");
+        TimeZone zone = type == ArrayElementType.DATE ? TimeZone.getDefault() : TimeZone.getTimeZone("UTC");
+        return TypedValue.ofJdbc(Rep.ARRAY, new NokvArray(connection, type.name(), elements),
+                Calendar.getInstance(zone, Locale.ROOT));
+    }
+
+    private static Object[] elements(Object array) throws SQLException {
+        Object source = array instanceof java.sql.Array sql ? sql.getArray() : array;
+        Object[] elements = new Object[Array.getLength(source)];
+        Arrays.setAll(elements, i -> Array.get(source, i));
+        return elements;
+    }
+
+    private static StringBuilder text(Object[] elements, StringBuilder out) throws SQLException {
+        out.append('{');
+        for (int i = 0; i < elements.length; i++) {
+            Object value = elements[i];
+            out.append(i == 0 ? "" : ",");
+            if (value == null) {
+                out.append("NULL");
+            } else if (isArray(value)) {
+                text(elements(value), out);
+            } else {
+                String text = value instanceof Timestamp t
+                        ? t.toInstant().toString()
+                        : value instanceof byte[] bytes ? "\\x" + HexFormat.of().formatHex(bytes) : value.toString();
+                out.append('"').append(text.replace("\\", "\\\\").replace("\"", "\\\"")).append('"');
+            }
         }
-        String text = value instanceof Timestamp t ? t.toInstant().toString() : value.toString();
-        return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+        return out.append('}');
     }
 
     @Override
@@ -48,7 +104,7 @@ final class NokvArray implements java.sql.Array {
 
     @Override
     public int getBaseType() {
-        return Types.OTHER;
+        return ArrayElementType.named(typeName).jdbcType;
     }
 
     @Override
@@ -62,18 +118,22 @@ final class NokvArray implements java.sql.Array {
     }
 
     @Override
-    public Object getArray(long index, int count) throws SQLException {
-        throw Errors.unsupported("a part of an array");
+    public Object[] getArray(long index, int count) throws SQLException {
+        if (index < 1 || index > elements.length + 1L || count < 0) {
+            throw new SQLDataException("cannot read " + count + " elements from index " + index + " of an array of "
+                    + elements.length, "2202E");
+        }
+        return Arrays.copyOfRange(elements, (int) index - 1, (int) Math.min(index - 1 + count, elements.length));
     }
 
     @Override
     public Object getArray(long index, int count, Map<String, Class<?>> map) throws SQLException {
-        throw Errors.unsupported("a part of an array");
+        return getArray(index, count);
     }
 
     @Override
     public ResultSet getResultSet() throws SQLException {
-        throw Errors.unsupported("an array as a result");
+        return getResultSet(1, elements.length);
     }
 
     @Override
@@ -83,14 +143,26 @@ final class NokvArray implements java.sql.Array {
 
     @Override
     public ResultSet getResultSet(long index, int count) throws SQLException {
-        return getResultSet();
+        List<Object> rows = new ArrayList<>();
+        for (Object element : getArray(index, count)) {
+            if (isArray(element)) {
+                throw Errors.unsupported("a result set over an array with several dimensions");
+            }
+            rows.add(Arrays.asList((int) index + rows.size(), element == null ? null : ArrayRows.wireValue(element)));
+        }
+        return connection.result(ArrayRows.signature(ArrayElementType.named(typeName), typeName), rows);
     }
 
     @Override
     public ResultSet getResultSet(long index, int count, Map<String, Class<?>> map) throws SQLException {
-        return getResultSet();
+        return getResultSet(index, count);
     }
 
     @Override
     public void free() {}
+
+    @Override
+    public String toString() {
+        return Arrays.deepToString(elements);
+    }
 }

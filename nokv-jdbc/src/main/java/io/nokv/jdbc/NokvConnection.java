@@ -6,11 +6,13 @@ import java.sql.ResultSet;
 import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Executor;
 import org.apache.calcite.avatica.AvaticaStatement;
 import org.apache.calcite.avatica.InternalProperty;
+import org.apache.calcite.avatica.Meta;
 import org.apache.calcite.avatica.QueryState;
 import org.apache.calcite.avatica.util.Casing;
 import org.apache.calcite.avatica.util.Quoting;
@@ -188,11 +190,18 @@ final class NokvConnection extends RefusingConnection {
         return Errors.call(() -> createResultSet(keys.result(client.createStatement(handle)), new QueryState("")));
     }
 
-    /** @param typeName any; the elements get the type of what they are compared with */
+    /** Returns a result over rows that the driver has. */
+    ResultSet result(Meta.Signature signature, List<Object> rows) throws SQLException {
+        GeneratedKeys holder = new GeneratedKeys();
+        holder.keep(signature, rows);
+        return result(holder);
+    }
+
     @Override
     public Array createArrayOf(String typeName, Object[] elements) throws SQLException {
         checkOpen();
-        return new NokvArray(Errors.given(typeName, "the type of the elements"), Errors.given(elements, "the array"));
+        return new NokvArray(this, Errors.given(typeName, "the type of the elements"),
+                Errors.given(elements, "the array"));
     }
 
     /** Our SQL needs no translation. */

@@ -219,8 +219,9 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
         } else if (x == null || x instanceof String || x instanceof Number || x instanceof Boolean
                 || x instanceof byte[] || x instanceof Character) {
             super.setObject(index, x);
-        } else if (NokvArray.text(x) != null) {
-            setString(index, NokvArray.text(x));
+        } else if (NokvArray.isArray(x)) {
+            getSite(index);
+            slots[index - 1] = NokvArray.parameter(owner, x);
         } else {
             throw Errors.unsupported("a parameter of class " + x.getClass().getName());
         }
@@ -228,7 +229,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
 
     @Override
     public void setArray(int index, Array x) throws SQLException {
-        setString(index, x == null ? null : NokvArray.text(x));
+        setObject(index, x);
     }
 
     /** The server knows the type that the statement wants, and refuses what Avatica's conversions would cut off. */
@@ -247,7 +248,7 @@ final class NokvPreparedStatement extends RefusingPreparedStatement
                     Types.FLOAT, Types.DOUBLE, Types.DECIMAL, Types.NUMERIC, Types.DATE, Types.TIME, Types.TIMESTAMP,
                     Types.TIME_WITH_TIMEZONE, Types.TIMESTAMP_WITH_TIMEZONE ->
                 setObject(index, x);
-            case Types.ARRAY -> setObject(index, x);
+            case Types.ARRAY, Types.OTHER -> setObject(index, x);
             default -> super.setObject(index, x, sqlType);
         }
     }

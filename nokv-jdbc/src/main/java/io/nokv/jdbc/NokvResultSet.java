@@ -2,6 +2,7 @@ package io.nokv.jdbc;
 
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.sql.Array;
 import java.sql.Date;
 import java.sql.ResultSetMetaData;
 import java.sql.SQLDataException;
@@ -269,11 +270,23 @@ final class NokvResultSet extends LabeledResultSet {
     // Objects
 
     @Override
+    public Array getArray(int column) throws SQLException {
+        if (type(column) != Types.ARRAY) {
+            return refuse(column, Array.class);
+        }
+        String text = super.getString(column);
+        return text == null
+                ? null
+                : NokvArray.parse((NokvConnection) statement.connection, getMetaData().getColumnTypeName(column), text);
+    }
+
+    @Override
     public Object getObject(int column) throws SQLException {
         return switch (type(column)) {
             case Types.TIMESTAMP -> getTimestamp(column);
             case Types.DATE -> getDate(column);
             case Types.TIME -> getTime(column);
+            case Types.ARRAY -> getArray(column);
             default -> super.getObject(column);
         };
     }
@@ -324,6 +337,11 @@ final class NokvResultSet extends LabeledResultSet {
             return getTime(column);
         } else if (type == Object.class) {
             return getObject(column);
+        } else if (type == Array.class) {
+            return getArray(column);
+        } else if (type.isArray()) {
+            Array array = getArray(column);
+            return array == null ? null : type.isInstance(array.getArray()) ? array.getArray() : refuse(column, type);
         }
         return javaTime(column, type);
     }

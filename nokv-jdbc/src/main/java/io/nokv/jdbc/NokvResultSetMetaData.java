@@ -1,6 +1,8 @@
 package io.nokv.jdbc;
 
+import java.sql.Array;
 import java.sql.SQLException;
+import java.sql.Types;
 import org.apache.calcite.avatica.AvaticaResultSetMetaData;
 import org.apache.calcite.avatica.AvaticaStatement;
 import org.apache.calcite.avatica.Meta;
@@ -107,7 +109,8 @@ final class NokvResultSetMetaData extends AvaticaResultSetMetaData {
 
     @Override
     public int getColumnType(int column) throws SQLException {
-        return super.getColumnType(known(column));
+        int type = super.getColumnType(known(column));
+        return type == Types.OTHER && getColumnTypeName(column).endsWith(NokvArray.TYPE_SUFFIX) ? Types.ARRAY : type;
     }
 
     @Override
@@ -132,6 +135,6 @@ final class NokvResultSetMetaData extends AvaticaResultSetMetaData {
 
     @Override
     public String getColumnClassName(int column) throws SQLException {
-        return super.getColumnClassName(known(column));
+        return getColumnType(column) == Types.ARRAY ? Array.class.getName() : super.getColumnClassName(column);
     }
 }

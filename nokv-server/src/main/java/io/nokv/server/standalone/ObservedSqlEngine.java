@@ -6,6 +6,7 @@ import io.nokv.fsmeta.grpc.Admission;
 import io.nokv.server.access.UserQuotas;
 import io.nokv.server.console.Statements;
 import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
@@ -100,9 +101,14 @@ final class ObservedSqlEngine implements SqlEngine {
 
         @Override
         public PreparedSql prepare(String sql) {
+            return prepare(sql, List.of());
+        }
+
+        @Override
+        public PreparedSql prepare(String sql, List<Column.Type> declared) {
             long start = System.nanoTime();
             try {
-                return session.prepare(sql);
+                return session.prepare(sql, declared);
             } catch (SqlFailure e) {
                 observer.ended(sql, options, System.nanoTime() - start, e);
                 throw e;

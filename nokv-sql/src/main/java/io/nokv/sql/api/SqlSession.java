@@ -12,6 +12,16 @@ public interface SqlSession extends AutoCloseable {
     /** Parses, validates and plans, or finds the plan in the cache. */
     PreparedSql prepare(String sql);
 
+    /**
+     * Prepares a statement whose parameters have declared types. Where a declared type fits no operator or function, the
+     * inferred type is used, and the value is converted to it.
+     *
+     * @param declared the types of the first parameters; {@link Column.Type#NULL} leaves one to be inferred
+     */
+    default PreparedSql prepare(String sql, List<Column.Type> declared) {
+        return prepare(sql);
+    }
+
     /** Fails with 42601 if the statement has a syntax error. An implementation need not resolve names or plan. */
     default void checkSyntax(String sql) {
         prepare(sql);

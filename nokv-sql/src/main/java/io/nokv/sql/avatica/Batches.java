@@ -18,11 +18,25 @@ final class Batches {
         return prepared;
     }
 
-    static long[] update(ClientConnection c, OpenStatement s, List<List<Object>> rows) {
+    /** Executes each run of rows that need the same plan as one batch. */
+    static long[] update(ClientConnection c, OpenStatement s, List<Parameters> rows) {
+        long[] counts = new long[rows.size()];
+        for (int from = 0, to = 0; from < counts.length; from = to) {
+            PreparedSql plan = s.plans.planFor(rows.get(to++).types(), c.session);
+            while (to < counts.length && s.plans.planFor(rows.get(to).types(), c.session) == plan) {
+                to++;
+            }
+            System.arraycopy(update(c, s, plan, rows.subList(from, to).stream().map(Parameters::values).toList()), 0,
+                    counts, from, to - from);
+        }
+        return counts;
+    }
+
+    static long[] update(ClientConnection c, OpenStatement s, PreparedSql plan, List<List<Object>> rows) {
         c.serves(s.id);
         s.closeCursor();
         long timeout = RequestContext.current().timeoutMillis();
-        return c.session.executeBatch(s.prepared, rows, s.id,
+        return c.session.executeBatch(plan, rows, s.id,
                 timeout > 0 ? timeout : c.options.statementTimeoutMillis());
     }
 

@@ -305,9 +305,10 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     @Override
     public StatementHandle prepare(ConnectionHandle ch, String sql, long maxRowCount) {
         return on(ch.id, c -> {
-            PreparedSql prepared = c.session.prepare(sql);
+            TypedStatement plans = TypedStatement.prepare(c.session, sql);
             OpenStatement s = c.create(c.nextStatementId());
-            adopt(c, s, prepared, maxRowCount);
+            adopt(c, s, plans.inferred(), maxRowCount);
+            s.plans = plans;
             return new StatementHandle(c.id, s.id, s.signature);
         });
     }
@@ -336,7 +337,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             OpenStatement s = known != null ? known : c.create(h.id);
             c.serves(h.id);
             try {
-                adopt(c, s, c.session.prepare(sql), maxRowCount);
+                TypedStatement plans = TypedStatement.prepare(c.session, sql);
+                adopt(c, s, plans.inferred(), maxRowCount);
+                s.plans = plans;
                 return execute(c, s, List.of(), maxRowsInFirstFrame);
             } finally {
                 dropWhenFinished(c, s);
@@ -354,20 +357,27 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     public ExecuteResult execute(StatementHandle h, List<TypedValue> values, int maxRowsInFirstFrame) {
         return on(h.connectionId, c -> {
             OpenStatement s = prepared(c, h.id);
+            Parameters parameters = parameters(c, s, values);
             if (!c.needsNoWait(s)) {
                 WaitFree.refuse();
             }
-            return execute(c, s, parameters(c, s, values), maxRowsInFirstFrame);
+            c.serves(s.id);
+            PreparedSql plan = s.plans.planFor(parameters.types(), c.session);
+            if (plan != s.prepared) {
+                WaitFree.refuse();
+                adopt(c, s, plan, s.maxRows);
+            }
+            return execute(c, s, parameters.values(), maxRowsInFirstFrame);
         });
     }
 
-    private static List<Object> parameters(ClientConnection c, OpenStatement s, List<TypedValue> values) {
+    private static Parameters parameters(ClientConnection c, OpenStatement s, List<TypedValue> values) {
         return Parameters.of(s.prepared.parameters().size(), values, c.options.instants());
     }
 
     private static OpenStatement prepared(ClientConnection c, int id) {
         OpenStatement s = c.find(id);
-        if (s == null || s.prepared == null) {
+        if (s == null || s.plans == null) {
             throw Failures.of("26000", "UNKNOWN_STATEMENT", "statement " + id + " is not prepared on this connection");
         }
         return s;
@@ -465,7 +475,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             OpenStatement s = new OpenStatement(h.id);
             return Batches.run(c, () -> commands.stream().mapToLong(command -> {
                 adopt(c, s, Batches.change(c.session.prepare(command)), 0);
-                return Batches.update(c, s, List.of(List.of()))[0];
+                return Batches.update(c, s, s.prepared, List.of(List.of()))[0];
             }).toArray());
         });
     }

@@ -7,6 +7,8 @@ import org.apache.calcite.avatica.Meta;
 final class OpenStatement {
     final int id;
     /** Null until prepared. */
+    TypedStatement plans;
+    /** The plan of the last execution. */
     PreparedSql prepared;
     /** Of {@link #prepared}. */
     Meta.Signature signature;

@@ -1,6 +1,9 @@
 package io.nokv.sql.avatica;
 
-import io.nokv.sql.expr.ArrayText;
+import io.nokv.sql.api.Column;
+import io.nokv.sql.array.ArrayValue;
+import io.nokv.sql.expr.DataTypes;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -8,36 +11,92 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import org.apache.calcite.avatica.ColumnMetaData.Rep;
 import org.apache.calcite.avatica.remote.TypedValue;
 import org.apache.calcite.avatica.util.ByteString;
 
-/** Bound values as plain Java values; the engine converts them to what the statement expects. */
-final class Parameters {
+/**
+ * The parameters of one execution.
+ *
+ * @param values plain Java values; an array is its text
+ * @param types the types that the client's setters declare; NULL for a NULL
+ */
+record Parameters(List<Object> values, List<Column.Type> types) {
     private static final int DAY_MILLIS = 86_400_000;
-
-    private Parameters() {}
 
     /**
      * @param count parameters of the statement
-     * @param values one per parameter; a null element means that the client did not bind it
+     * @param bound one per parameter; a null element means that the client did not bind it
      * @param instants whether the client sends timestamps as instants, and not as its clocks show them
      */
-    static List<Object> of(int count, List<TypedValue> values, boolean instants) {
-        int given = values == null ? 0 : values.size();
+    static Parameters of(int count, List<TypedValue> bound, boolean instants) {
+        int given = bound == null ? 0 : bound.size();
         if (given != count) {
             throw Failures.of("07001", "PARAMETER_COUNT",
                     "the statement has " + count + " parameters, " + given + " values were bound");
         }
-        List<Object> out = new ArrayList<>(given);
+        List<Object> values = new ArrayList<>(given);
+        List<Column.Type> types = new ArrayList<>(given);
         for (int i = 0; i < given; i++) {
-            TypedValue value = values.get(i);
-            if (value == null) {
+            TypedValue typed = bound.get(i);
+            if (typed == null) {
                 throw Failures.of("07002", "PARAMETER_NOT_SET", "parameter " + (i + 1) + " is not set");
             }
-            out.add(value.value == null ? null : plain(value, instants));
+            Object value = typed.value == null ? null : plain(typed, instants);
+            if (value instanceof List<?> elements) {
+                values.add(text(elements));
+                types.add(arrayType(typed.componentType, elements));
+            } else {
+                values.add(value);
+                types.add(typed.type == Rep.JAVA_UTIL_DATE && instants ? Column.Type.LOCAL_TIMESTAMP : typeOf(value));
+            }
         }
-        return out;
+        return new Parameters(values, types);
+    }
+
+    private static Column.Type typeOf(Object value) {
+        return switch (value) {
+            case Long _ -> Column.Type.BIGINT;
+            case String _ -> Column.Type.VARCHAR;
+            case Integer _ -> Column.Type.INTEGER;
+            case Short _,Byte _ -> Column.Type.SMALLINT;
+            case Double _ -> Column.Type.DOUBLE;
+            case Float _ -> Column.Type.REAL;
+            case BigDecimal _ -> Column.Type.DECIMAL;
+            case Boolean _ -> Column.Type.BOOLEAN;
+            case byte[] _ -> Column.Type.VARBINARY;
+            case Instant _,LocalDateTime _ -> Column.Type.TIMESTAMP;
+            case LocalDate _ -> Column.Type.DATE;
+            case LocalTime _ -> Column.Type.TIME;
+            case null, default -> Column.Type.NULL;
+        };
+    }
+
+    /** JSON carries no type for the elements, and gives each number the smallest class that holds it. */
+    private static Column.Type arrayType(Rep component, List<?> elements) {
+        List<Column.Type> types = elements.stream().filter(Objects::nonNull).map(Parameters::typeOf).distinct()
+                .toList();
+        Column.Type element = switch (component) {
+            case LONG -> Column.Type.BIGINT;
+            case INTEGER -> Column.Type.INTEGER;
+            case DOUBLE -> Column.Type.DOUBLE;
+            case null, default -> types.size() == 1 ? types.getFirst() : Column.Type.NULL;
+        };
+        return element == Column.Type.NULL ? element : element.array();
+    }
+
+    private static String text(List<?> elements) {
+        List<String> texts = elements.stream().map(element -> switch (element) {
+            case null -> null;
+            case byte[] bytes -> "\\x" + HexFormat.of().formatHex(bytes);
+            case List<?> _ -> throw Failures.of("0A000", "NOT_SUPPORTED",
+                    "an array parameter with several dimensions must be sent as its text");
+            default -> element.toString();
+        }).toList();
+        return ArrayValue.of(DataTypes.of(Column.Type.TEXT), texts).toString();
     }
 
     private static Object plain(TypedValue typed, boolean instants) {
@@ -50,9 +109,8 @@ final class Parameters {
             default -> switch (local) {
                 case ByteString bytes -> bytes.getBytes();
                 case Character c -> c.toString();
-                case BigInteger i -> new java.math.BigDecimal(i);
-                case List<?> elements -> ArrayText.of(elements.stream().map(each -> element(typed, each, instants))
-                        .toList());
+                case BigInteger i -> new BigDecimal(i);
+                case List<?> elements -> elements.stream().map(each -> element(typed, each, instants)).toList();
                 default -> local;
             };
         };

@@ -40,7 +40,8 @@ final class WireTypes {
                 DataType other = DataTypes.of(type);
                 yield other.jdbcCarrier() != Column.Type.VARCHAR || other.jdbcType() == Types.VARCHAR
                         ? wire(other.jdbcCarrier())
-                        : new Wire(other.jdbcType(), type.name(), Rep.STRING, "java.lang.String", 0, false);
+                        : new Wire(other.jdbcType(), type.name().replace("_ARRAY", " ARRAY"), Rep.STRING,
+                                "java.lang.String", 0, false);
             }
         };
     }

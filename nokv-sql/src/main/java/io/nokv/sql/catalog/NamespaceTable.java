@@ -184,4 +184,19 @@ public enum NamespaceTable {
         }
         return all;
     }
+
+    /** Returns the type of the columns with this name, which is the same in every table, or null if there is none. */
+    public static SqlTypeName typeOfColumn(String name) {
+        for (NamespaceTable table : values()) {
+            int index = table.column(name.toLowerCase(Locale.ROOT));
+            if (index >= 0) {
+                return table.columns().get(index).type();
+            }
+        }
+        return null;
+    }
+
+    public static boolean isColumn(String name) {
+        return typeOfColumn(name) != null;
+    }
 }

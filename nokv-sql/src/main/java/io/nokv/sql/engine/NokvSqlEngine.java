@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlSession;
@@ -134,25 +135,26 @@ public final class NokvSqlEngine implements SqlEngine {
     public void warmUp() {
         warmingUp = true;
         try {
-            TYPICAL.forEach(sql -> planAlone(sql, Dialect.NOKV, () -> closed));
+            TYPICAL.forEach(sql -> planAlone(sql, List.of(), Dialect.NOKV, () -> closed));
         } finally {
             warmingUp = false;
         }
     }
 
-    private PlannedStatement planAlone(String sql, Dialect dialect, BooleanSupplier cancelled) {
+    private PlannedStatement planAlone(String sql, List<Column.Type> declared, Dialect dialect,
+            BooleanSupplier cancelled) {
         coldPlanner.lock();
         try {
-            return plans.get(sql, dialect, cancelled);
+            return plans.get(sql, declared, dialect, cancelled);
         } finally {
             coldPlanner.unlock();
         }
     }
 
     /** @param cancelled asked while planning, which then fails with 57014 */
-    PlannedStatement plan(String sql, Dialect dialect, BooleanSupplier cancelled) {
+    PlannedStatement plan(String sql, List<Column.Type> declared, Dialect dialect, BooleanSupplier cancelled) {
         requireOpen();
-        return warmingUp ? planAlone(sql, dialect, cancelled) : plans.get(sql, dialect, cancelled);
+        return warmingUp ? planAlone(sql, declared, dialect, cancelled) : plans.get(sql, declared, dialect, cancelled);
     }
 
     /** Parses a statement without planning it. */

@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
@@ -82,11 +83,18 @@ final class Session implements SqlSession {
 
     @Override
     public PreparedSql prepare(String sql) {
+        return prepare(sql, List.of());
+    }
+
+    @Override
+    public PreparedSql prepare(String sql, List<Column.Type> declared) {
         requireOpen();
         return switch (StatementParser.definition(sql)) {
             case UserStatement statement -> new PreparedUserStatement(statement);
             case IndexStatement statement -> new PreparedIndexStatement(sql, statement);
-            case null, default -> new Prepared(engine.plan(sql, dialect, () -> ending));
+            case null, default -> new Prepared(engine.plan(sql,
+                    declared.stream().allMatch(Column.Type.NULL::equals) ? List.of() : List.copyOf(declared), dialect,
+                    () -> ending));
         };
     }
 

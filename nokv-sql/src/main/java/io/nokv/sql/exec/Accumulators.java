@@ -1,6 +1,7 @@
 package io.nokv.sql.exec;
 
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Values;
 import java.math.BigDecimal;
 import java.util.HashSet;
@@ -40,7 +41,17 @@ public final class Accumulators {
             throw new AssertionError("not mergeable");
         }
 
+        /** Returns whether rows with a NULL argument are added too. */
+        default boolean takesNulls() {
+            return false;
+        }
+
         Object result();
+
+        /** Returns the result for a statement. Operators call this method, because some results depend on the session. */
+        default Object result(Frame frame) {
+            return result();
+        }
     }
 
     /** COUNT(*) and COUNT(x). */
@@ -359,6 +370,11 @@ public final class Accumulators {
         @Override
         public Object result() {
             return inner.result();
+        }
+
+        @Override
+        public Object result(Frame frame) {
+            return inner.result(frame);
         }
     }
 }

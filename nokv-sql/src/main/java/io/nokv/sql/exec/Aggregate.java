@@ -157,7 +157,7 @@ public final class Aggregate implements Operator {
                         accumulate(i, each, x);
                     }
                 }
-                row[group.length + i] = states[i] == null ? calls.get(i).perSet[set] : states[i].result();
+                row[group.length + i] = states[i] == null ? calls.get(i).perSet[set] : states[i].result(x);
             }
             return row;
         }

@@ -27,6 +27,7 @@ final class EntrySource implements Source {
     private final String mount;
     private final List<KeyRanges.Longs> parents;
     private final List<KeyRanges.Names> names;
+    private final EntryEdge.Window window;
     private final KeyRanges.Names wanted;
     private final BlockReader reader;
     private final List<Condition> conditions;
@@ -53,10 +54,11 @@ final class EntrySource implements Source {
      * @param conditions of scans: entries that are looked up by name are not asked
      */
     EntrySource(NamespaceView view, String mount, List<KeyRanges.Longs> parents, List<KeyRanges.Names> names,
-            KeyRanges.Names wanted, BlockReader reader, List<Condition> conditions) {
+            EntryEdge.Window window, KeyRanges.Names wanted, BlockReader reader, List<Condition> conditions) {
         this.view = view;
         this.mount = mount;
-        this.parents = parents;
+        this.parents = window.clip(parents);
+        this.window = window;
         this.names = names;
         this.wanted = wanted;
         this.reader = reader;
@@ -172,7 +174,7 @@ final class EntrySource implements Source {
 
     /** The same scan of directories that were {@linkplain #handOver handed over}. */
     EntrySource over(NamespaceView other, KeyRanges.Longs range) {
-        return new EntrySource(other, mount, List.of(range), names, wanted, reader, conditions);
+        return new EntrySource(other, mount, List.of(range), names, window, wanted, reader, conditions);
     }
 
     /** Goes to the next block. */
@@ -194,7 +196,7 @@ final class EntrySource implements Source {
             return;
         }
         KeyRanges.Longs range = parents.get(parentAt);
-        KeyRanges.Names name = names.get(nameAt);
+        KeyRanges.Names name = window.equals(EntryEdge.Window.ALL) ? names.get(nameAt) : window.names(range);
         long afterParent = range.to() == Long.MAX_VALUE ? 0 : range.to() + 1;
         scan = view.scanBlocks(mount, new EntryRange(range.from(), name.from(),
                 name.to() == null ? afterParent : range.to(), name.to(), wanted.from(), wanted.to(), wantedNumbers()),

@@ -325,6 +325,14 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     @Override
+    public Object once(Expr constant) {
+        if (!states.containsKey(constant)) {
+            states.put(constant, constant.eval(null, this));
+        }
+        return states.get(constant);
+    }
+
+    @Override
     public Object parameter(int index) {
         return parameters[index];
     }

@@ -109,7 +109,7 @@ public final class FunctionScans {
             requireDirectory(view, mount, parent);
         }
         return new Located(mount, new EntrySource(view, mount, List.of(new KeyRanges.Longs(parent, parent)),
-                KeyRanges.names(call.names, 2, null, x), KeyRanges.Names.ALL,
+                KeyRanges.names(call.names, 2, null, x), EntryEdge.Window.ALL, KeyRanges.Names.ALL,
                 new BlockReader(call.function.columns(), call.columns), List.of()));
     }
 

@@ -6,9 +6,16 @@ import java.util.List;
 /**
  * Which part of a table to read: for each leading key column a union of spans; all but the last part are points, or
  * every mount. No parts: everything. The expressions see the row of the other side of a join, or none.
+ *
+ * @param edges where a scan of entries starts and ends within the parts
+ * @param pairs if not empty, the only combinations of parent and name to look up
  */
-public record KeyBounds(List<Part> parts) {
+public record KeyBounds(List<Part> parts, List<EntryEdge> edges, List<KeyBounds> pairs) {
     public static final KeyBounds ALL = new KeyBounds(List.of());
+
+    public KeyBounds(List<Part> parts) {
+        this(parts, List.of(), List.of());
+    }
 
     /** A union; no spans: nothing at all; null: every value, which only the mount may be. */
     public record Part(List<Span> spans) {

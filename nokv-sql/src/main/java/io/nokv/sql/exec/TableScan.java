@@ -138,9 +138,11 @@ public final class TableScan implements Operator {
     private Source byKey(Execution x, NamespaceView view, String mount) {
         return switch (table) {
             case MOUNTS -> throw new AssertionError(table);
-            case DENTRIES, ENTRIES -> new EntrySource(view, mount, KeyRanges.longs(bounds, 1, null, x),
-                    KeyRanges.names(bounds, NAME, null, x), KeyRanges.around(KeyRanges.names(wanted, NAME, null, x)),
-                    blocks, conditions);
+            case DENTRIES, ENTRIES -> bounds.pairs().isEmpty()
+                    ? new EntrySource(view, mount, KeyRanges.longs(bounds, 1, null, x),
+                            KeyRanges.names(bounds, NAME, null, x), EntryEdge.window(bounds.edges(), mount, x),
+                            KeyRanges.around(KeyRanges.names(wanted, NAME, null, x)), blocks, conditions)
+                    : new ListedEntrySource(view, mount, bounds.pairs(), x);
             case INODES -> new InodeSource(view, mount, KeyRanges.longs(bounds, 1, null, x));
             case XATTRS -> XattrSource.byInode(view, mount, KeyRanges.longs(bounds, 1, null, x));
             case INDEXES -> SmallTables.indexes(view, mount);

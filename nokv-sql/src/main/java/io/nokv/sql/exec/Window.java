@@ -4,6 +4,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Accumulators.Accumulator;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.type.Datum;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -242,7 +243,11 @@ public final class Window implements Operator {
                     x.tick();
                     add(call, state, added);
                 }
-                rows.get(i).output[at] = state.result();
+                Object result = state.result(x);
+                if (result instanceof Datum datum && (i == 0 || result != rows.get(i - 1).output[at])) {
+                    x.budget().charge(datum.weight());
+                }
+                rows.get(i).output[at] = result;
             }
         }
 
@@ -250,7 +255,7 @@ public final class Window implements Operator {
             Object[] values = new Object[call.arguments.size()];
             for (int a = 0; a < values.length; a++) {
                 values[a] = argument(call, a, row);
-                if (values[a] == null) {
+                if (values[a] == null && !state.takesNulls()) {
                     return;
                 }
             }

@@ -2,7 +2,11 @@ package io.nokv.sql.expr;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.json.JsonType;
+import io.nokv.sql.json.JsonValue;
+import io.nokv.sql.json.Jsonb;
 import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.Interval;
@@ -132,16 +136,24 @@ public final class Casts {
                     ? (value, _) -> toBytes((String) value)
                     : (value, zone) -> target.parse((String) value, zone);
         }
+        if (from.getComponentType() != null && to.getComponentType() != null) {
+            Cast element = of(from.getComponentType(), to.getComponentType(), dialect);
+            DataType elementType = DataTypes.of(target.id().element());
+            return (value, zone) -> ((ArrayValue) value).map(elementType, each -> element.of(each, zone));
+        }
         return source.id() == target.id() ? (value, _) -> value : between(source, target, to);
     }
 
     private static Cast between(DataType source, DataType target, RelDataType to) {
         Column.Type from = source.id();
-        if (from.element() != null || from == Column.Type.JSON || from == Column.Type.JSONB) {
-            return SqlTypeUtil.isIntType(to)
-                    ? (value, zone) -> Arithmetic.fit(to,
-                            toWhole(toDecimal(source.format(value, zone)), target.id().name()))
-                    : (value, zone) -> target.parse(source.format(value, zone), zone);
+        if (from == Column.Type.JSON || from == Column.Type.JSONB) {
+            if (target instanceof JsonType json) {
+                return (value, _) -> json.parse(value.toString());
+            }
+            boolean truth = target.id() == Column.Type.BOOLEAN;
+            Cast scalar = between(DataTypes.of(truth ? Column.Type.BOOLEAN : Column.Type.DECIMAL), target, to);
+            return (value, zone) -> scalar
+                    .of(((Jsonb) value).as(truth ? JsonValue.Kind.BOOLEAN : JsonValue.Kind.NUMBER), zone);
         }
         return switch (target.id()) {
             case SMALLINT, INTEGER, BIGINT, OID -> (value, _) -> Arithmetic.fit(to, toWhole(value, target.id().name()));

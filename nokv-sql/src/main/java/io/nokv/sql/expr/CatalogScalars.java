@@ -8,10 +8,8 @@ import io.nokv.sql.error.SqlState;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Functions of PostgreSQL's catalog. Most take an OID, as a number or as a text, and give NULL for NULL. */
 final class CatalogScalars {
@@ -54,20 +52,9 @@ final class CatalogScalars {
         of(into, "TO_REGCLASS", v -> relation(v[0]));
         of(into, "TO_REGTYPE", v -> existing(PostgresCatalog.typeOid(v[0].toString()), "type", v[0]));
         of(into, "NOKV_PROCEDURE_NAME", v -> v[0].toString().replaceFirst("^pg_catalog\\.", ""));
-        of(into, "NOKV_ELEMENT", v -> ArrayText.element(v[0].toString()));
-        of(into, "NOKV_ITEM", v -> element(v, ArrayText.isVector(v[0].toString()) ? 0 : 1));
-        of(into, "NOKV_MEMBER", v -> element(v, 1));
-        for (String name : List.of("ARRAY_LENGTH", "ARRAY_LOWER", "ARRAY_UPPER")) {
-            of(into, name, v -> bound(name, v));
-        }
-        of(into, "STRING_TO_ARRAY", ArrayText::split);
-        of(into, "PARSE_IDENT", v -> ArrayText.identifiers(v[0].toString()));
         of(into, "QUOTE_IDENT", v -> quoted(v[0].toString()));
         of(into, "FORMAT", CatalogScalars::formatted);
         of(into, "PG_SIZE_PRETTY", v -> size(Values.whole(v[0])));
-        of(into, "ARRAY_TO_STRING", v -> ArrayText.elements(v[0].toString()).stream()
-                .map(element -> element != null ? element : v.length > 2 ? (String) v[2] : null)
-                .filter(Objects::nonNull).collect(Collectors.joining(v[1].toString())));
         into.accept(ShownSchema.NAME, (_, a) -> (row, frame) -> schema((String) a[0].eval(row, frame), frame));
         into.accept("CURRENT_SCHEMA", (_, _) -> (_, _) -> "nokv");
         into.accept("CURRENT_SCHEMAS", (_, _) -> (_, _) -> "{pg_catalog,nokv}");
@@ -135,27 +122,6 @@ final class CatalogScalars {
             });
         }
         return out.toString();
-    }
-
-    /** Of an array and a dimension, of which there is one; NULL for an empty array. */
-    private static Integer bound(String function, Object[] arrayAndDimension) {
-        String array = arrayAndDimension[0].toString();
-        int length = ArrayText.elements(array).size();
-        int first = ArrayText.isVector(array) ? 0 : 1;
-        return length == 0 || arrayAndDimension.length < 2 || oid(arrayAndDimension[1]) != 1
-                ? null
-                : switch (function) {
-                    case "ARRAY_LENGTH" -> (Integer) length;
-                    case "ARRAY_LOWER" -> (Integer) first;
-                    default -> (Integer) (first + length - 1);
-                };
-    }
-
-    /** @param first the number of the first element */
-    private static String element(Object[] arrayAndNumber, int first) {
-        List<String> elements = ArrayText.elements(arrayAndNumber[0].toString());
-        int at = arrayAndNumber[1] == null ? -1 : oid(arrayAndNumber[1]) - first;
-        return at < 0 || at >= elements.size() ? null : elements.get(at);
     }
 
     private static void ofOid(BiConsumer<String, ScalarFunctions.Maker> into, String name, Function<Integer, ?> f) {

@@ -4,7 +4,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.array.ArrayType;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.json.JsonType;
 import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.IntervalType;
 import io.nokv.sql.type.NamedType;
@@ -39,7 +41,15 @@ public final class DataTypes {
         add(new ScalarType(Column.Type.TIME, 1083, 8));
         add(new ScalarType(Column.Type.NULL, 25, -1));
         add(IntervalType.INSTANCE);
-        // bpchar and unknown
+        add(JsonType.JSON);
+        add(JsonType.JSONB);
+        for (Column.Type array : Column.Type.values()) {
+            if (array.element() != null) {
+                add(new ArrayType(of(array.element())));
+            }
+        }
+        // bpchar[], bpchar and unknown
+        BY_OID.put(1014, of(Column.Type.VARCHAR_ARRAY));
         BY_OID.put(1042, of(Column.Type.VARCHAR));
         BY_OID.put(705, of(Column.Type.VARCHAR));
     }

@@ -16,6 +16,11 @@ public interface Frame {
     /** The current row of the outer query that has this slot. */
     Object[] outer(int slot);
 
+    /** Returns the value of an expression that reads no row. An execution evaluates it only once. */
+    default Object once(Expr constant) {
+        return constant.eval(null, this);
+    }
+
     /** Time at which the statement began: the same for the whole statement. */
     long nowMillis();
 

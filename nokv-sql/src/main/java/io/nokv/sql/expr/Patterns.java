@@ -16,7 +16,7 @@ public final class Patterns {
     public static final class Cache {
         private volatile Compiled last;
 
-        Pattern get(String pattern, String flags) {
+        public Pattern get(String pattern, String flags) {
             Compiled known = last;
             if (known == null || !known.pattern.equals(pattern) || !known.flags.equals(flags)) {
                 known = new Compiled(pattern, flags, compile(pattern, flags));

@@ -2,6 +2,7 @@ package io.nokv.sql.function;
 
 import static io.nokv.sql.api.Column.Type.VARCHAR;
 
+import io.nokv.sql.composite.CompositeFunctions;
 import io.nokv.sql.expr.PostgresScalars;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.FunctionTable;
@@ -27,6 +28,7 @@ public final class Builtins {
         PatternFunctions.register(table);
         TimeOperators.register(table);
         TimeFunctions.register(table);
+        CompositeFunctions.register(table);
         table.addTotal("VERSION", VARCHAR, List.of(), _ -> "NoKV " + PostgresScalars.VERSION);
         return table;
     }

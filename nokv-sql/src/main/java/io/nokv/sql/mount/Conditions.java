@@ -334,6 +334,8 @@ final class Conditions {
         for (int i = 0; i < operands.size(); i++) {
             all = all.and(isFirstChoice(call, i) ? operands.get(i) : operands.get(i).computed());
         }
-        return SqlTypeUtil.isBoolean(call.getType()) ? all.onlyMounts() : text ? all : all.withoutPaths();
+        return SqlTypeUtil.isBoolean(call.getType())
+                ? all.onlyMounts()
+                : Paths.canHoldPath(call.getType()) ? all : all.withoutPaths();
     }
 }

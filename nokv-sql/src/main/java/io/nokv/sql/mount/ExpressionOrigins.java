@@ -149,7 +149,7 @@ final class ExpressionOrigins {
             return Value.plain(term);
         }
         Value result = Value.anyOf(term, operands);
-        if (!text) {
+        if (!Paths.canHoldPath(call.getType())) {
             return new Value(term, result.origins().stream().filter(origin -> !origin.isPath())
                     .map(origin -> selecting && origin.kind() == Origin.Kind.ROOT
                             ? origin
@@ -162,7 +162,9 @@ final class ExpressionOrigins {
             if (origin.isPath()) {
                 return selecting && !plainBranch ? origin : origin.as(Origin.Kind.PATH_TEXT);
             }
-            return !selecting && spells(term, origin.under(known).mounts()) ? origin.as(Origin.Kind.LABELLED) : origin;
+            return text && !selecting && spells(term, origin.under(known).mounts())
+                    ? origin.as(Origin.Kind.LABELLED)
+                    : origin;
         });
     }
 

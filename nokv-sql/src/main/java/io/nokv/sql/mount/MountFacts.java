@@ -3,6 +3,7 @@ package io.nokv.sql.mount;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.unnest.Unnest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -283,6 +284,12 @@ final class MountFacts {
 
     /** Its mount is a value like any other; its numbers are of the mount that its arguments name. */
     private List<Field> function(LogicalTableFunctionScan scan) {
+        if (scan.getCall() instanceof RexCall sets && sets.getOperator() instanceof Unnest) {
+            Conditions operands = new Conditions(this, List.of(), scan);
+            return padded(
+                    new ArrayList<>(sets.getOperands().stream().map(set -> operands.field(set).computed()).toList()),
+                    scan);
+        }
         if (!(scan.getCall() instanceof RexCall call && call.getOperator() instanceof FunctionOperator operator)) {
             return padded(new ArrayList<>(), scan);
         }

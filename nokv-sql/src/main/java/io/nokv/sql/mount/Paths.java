@@ -1,7 +1,9 @@
 package io.nokv.sql.mount;
 
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.sql.api.Column;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -174,5 +176,12 @@ final class Paths {
             }
         });
         return !rows[0];
+    }
+
+    /** Returns whether a value of this type can contain a path: a text, JSON, or an array of either. */
+    static boolean canHoldPath(RelDataType type) {
+        RelDataType scalar = type.getComponentType() == null ? type : type.getComponentType();
+        return SqlTypeUtil.inCharFamily(scalar) || NamedType.idOf(scalar) == Column.Type.JSON
+                || NamedType.idOf(scalar) == Column.Type.JSONB;
     }
 }

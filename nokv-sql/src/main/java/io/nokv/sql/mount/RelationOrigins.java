@@ -4,6 +4,7 @@ import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.unnest.Unnest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -100,6 +101,9 @@ final class RelationOrigins {
                     && call.getOperator() instanceof FunctionOperator operator ->
                 new FunctionCall(analysis, call, operator.function(),
                         new Scope(scan, List.of(), Set.of(), context.outer), context.equalities).rows(scan);
+            case LogicalTableFunctionScan scan when scan.getCall() instanceof RexCall call
+                    && call.getOperator() instanceof Unnest ->
+                unnest(scan, call, context);
             case LogicalValues values -> values(values, context);
             case LogicalFilter filter -> filtered(filter, filter.getCondition(), filterable(filter.getInput(), context),
                     context);
@@ -149,6 +153,20 @@ final class RelationOrigins {
                 .value(snapshot.getPeriod(), context.equalities).term(), true);
         return new Rows(input.columns().stream().map(column -> column.map(o -> o.in(o.mounts(), version))).toList(),
                 input.equalities(), Set.of(version));
+    }
+
+    /** An element has the origins of its set. The ordinality has none. */
+    private Rows unnest(RelNode scan, RexCall call, Context context) {
+        ExpressionOrigins expressions = new ExpressionOrigins(analysis,
+                new Scope(scan, List.of(), Set.of(), context.outer), analysis.nextId());
+        List<Value> columns = new ArrayList<>();
+        for (var field : scan.getRowType().getFieldList()) {
+            Term term = analysis.column(SqlTypeUtil.inCharFamily(field.getType()));
+            columns.add(field.getIndex() < call.getOperands().size()
+                    ? expressions.value(call.getOperands().get(field.getIndex()), context.equalities).with(term)
+                    : Value.plain(term));
+        }
+        return new Rows(columns, context.equalities, Set.of(), expressions.pending());
     }
 
     private Rows values(LogicalValues values, Context context) {

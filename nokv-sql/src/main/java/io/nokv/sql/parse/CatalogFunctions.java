@@ -27,14 +27,12 @@ final class CatalogFunctions {
                     "SHOBJ_DESCRIPTION", "COL_DESCRIPTION", "PG_GET_INDEXDEF", "PG_GET_CONSTRAINTDEF",
                     "PG_GET_VIEWDEF", "PG_GET_TRIGGERDEF", "PG_GET_FUNCTION_RESULT", "PG_GET_FUNCTION_ARGUMENTS",
                     "PG_GET_FUNCTION_IDENTITY_ARGUMENTS", "PG_GET_STATISTICSOBJDEF_COLUMNS", "PG_GET_PARTKEYDEF",
-                    "CURRENT_SCHEMA", "CURRENT_SETTING", "ARRAY_TO_STRING", "STRING_TO_ARRAY", "PARSE_IDENT",
+                    "CURRENT_SCHEMA", "CURRENT_SETTING",
                     "QUOTE_IDENT", "FORMAT", "PG_SIZE_PRETTY",
-                    "PG_VERSION", "CURRENT_DATABASE", "CURRENT_SCHEMAS", ArrayQuery.ITEM, ArrayQuery.ELEMENT,
-                    ExpandedArray.MEMBER,
+                    "PG_VERSION", "CURRENT_DATABASE", "CURRENT_SCHEMAS",
                     CatalogNames.CLASS_NAME, CatalogNames.TYPE_NAME,
                     CatalogNames.SCHEMA_NAME, CatalogNames.PROCEDURE_NAME),
-            SqlTypeName.INTEGER, List.of(CatalogNames.CLASS_OID, CatalogNames.TYPE_OID, "ARRAY_LENGTH", "ARRAY_LOWER",
-                    "ARRAY_UPPER"),
+            SqlTypeName.INTEGER, List.of(CatalogNames.CLASS_OID, CatalogNames.TYPE_OID),
             SqlTypeName.BIGINT, List.of("PG_TABLE_SIZE", "PG_TOTAL_RELATION_SIZE", "PG_RELATION_SIZE",
                     "PG_INDEXES_SIZE", "PG_DATABASE_SIZE", "PG_STAT_GET_NUMSCANS"));
 

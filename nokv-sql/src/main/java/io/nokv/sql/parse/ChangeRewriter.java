@@ -14,12 +14,14 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDelete;
+import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlInsert;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlOrderBy;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUpdate;
 import org.apache.calcite.sql.SqlWith;
@@ -66,7 +68,7 @@ public final class ChangeRewriter {
                 if (!tree.isA(SqlKind.QUERY)) {
                     throw SqlState.NOT_SUPPORTED.failure(tree.getKind().sql + " is not supported");
                 }
-                yield new Rewritten(rewriter.apply(ParameterTypes.ofResult(tree)), null);
+                yield new Rewritten(rewriter.apply(tree), null);
             }
         };
     }
@@ -139,6 +141,7 @@ public final class ChangeRewriter {
     /** SELECT CAST(c0 AS ...), ... FROM (source) AS source (c0, ...). */
     private static SqlNode selected(SqlNode source, List<TableColumn> columns) {
         SqlParserPos pos = source.getParserPosition();
+        typeParameters(source, columns);
         List<SqlNode> alias = new ArrayList<>(List.of(source, new SqlIdentifier("source", pos)));
         SqlNodeList typed = new SqlNodeList(pos);
         for (int i = 0; i < columns.size(); i++) {
@@ -147,6 +150,28 @@ public final class ChangeRewriter {
             typed.add(TreeRewriter.cast(name, columns.get(i).type(), 0));
         }
         return select(pos, typed, SqlStdOperatorTable.AS.createCall(pos, alias), null);
+    }
+
+    /** Gives a parameter that is a whole column of the source the type of its target. */
+    private static void typeParameters(SqlNode source, List<TableColumn> columns) {
+        switch (source) {
+            case SqlOrderBy ordered -> typeParameters(ordered.query, columns);
+            case SqlWith with -> typeParameters(with.body, columns);
+            case SqlSelect select -> {
+                SqlNodeList items = select.getSelectList();
+                for (int i = 0; i < Math.min(items.size(), columns.size()) && !ColumnName.isStar(items.get(i)); i++) {
+                    if (items.get(i) instanceof SqlDynamicParam parameter) {
+                        items.set(i, TreeRewriter.cast(parameter, columns.get(i).type(), 0));
+                    } else if (items.get(i) instanceof SqlCall named && named.getKind() == SqlKind.AS
+                            && named.operand(0) instanceof SqlDynamicParam parameter) {
+                        named.setOperand(0, TreeRewriter.cast(parameter, columns.get(i).type(), 0));
+                    }
+                }
+            }
+            default -> {
+                // The operands of a set operation type each other.
+            }
+        }
     }
 
     private static SqlSelect select(SqlParserPos pos, SqlNodeList list, SqlNode from, SqlNode where) {

@@ -1,6 +1,8 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.row.Trees;
 import java.util.Locale;
+import java.util.Set;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -20,6 +22,14 @@ public final class ColumnName {
             case SqlIdentifier name when !name.names.getLast().startsWith(UNNAMED) -> name.names.getLast();
             case SqlCall call when call.getKind() == SqlKind.CAST -> ofCast(call);
             case SqlCall call when call.getKind() == SqlKind.CASE -> "case";
+            case SqlCall call when call.getKind() == SqlKind.DOT -> of(call.operand(1));
+            case SqlCall call when Set.of("nokv_subscript", "nokv_slice").contains(Trees.name(call)) ->
+                of(call.operand(0));
+            case SqlCall call when call.getKind() == SqlKind.ARRAY_VALUE_CONSTRUCTOR
+                    || call.getKind() == SqlKind.ARRAY_QUERY_CONSTRUCTOR
+                    || Trees.name(call).equals("nokv_typed_array") ->
+                "array";
+            case SqlCall call when Trees.name(call).equals("nokv_unnest") -> "unnest";
             case SqlCall call when call.getKind() == SqlKind.OVER || call.getKind() == SqlKind.FILTER
                     || call.getKind() == SqlKind.WITHIN_GROUP ->
                 of(call.operand(0));

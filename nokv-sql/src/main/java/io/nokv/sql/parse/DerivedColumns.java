@@ -1,5 +1,6 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.catalog.NamespaceTable;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -102,7 +103,7 @@ final class DerivedColumns {
             }
             String name = ColumnName.of(item);
             name = name == null && !star ? "column" + (i + 1) : name;
-            if (name != null && !(star && ParameterTypes.isColumn(name)) && taken.add(name.toLowerCase(Locale.ROOT))) {
+            if (name != null && !(star && NamespaceTable.isColumn(name)) && taken.add(name.toLowerCase(Locale.ROOT))) {
                 SqlParserPos pos = item.getParserPosition();
                 items.set(i, SqlStdOperatorTable.AS.createCall(pos, item, new SqlIdentifier(name, pos)));
             }

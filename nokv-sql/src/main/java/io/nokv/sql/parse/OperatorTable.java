@@ -1,6 +1,6 @@
 package io.nokv.sql.parse;
 
-import io.nokv.sql.expr.ArrayComparison;
+import io.nokv.sql.composite.CollectingAggregate;
 import io.nokv.sql.function.Aggregates;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,7 +83,7 @@ public final class OperatorTable extends ReflectiveSqlOperatorTable {
         operators.add(NTH_VALUE);
 
         operators.addAll(CatalogFunctions.all());
-        operators.addAll(ArrayComparison.all());
+        operators.addAll(CollectingAggregate.ALL);
         operators.addAll(Percentiles.all());
 
         return operators;

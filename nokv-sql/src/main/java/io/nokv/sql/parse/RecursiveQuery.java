@@ -1,7 +1,9 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.catalog.NamespaceTable;
 import java.util.List;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlCharStringLiteral;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
@@ -46,9 +48,13 @@ final class RecursiveQuery {
     }
 
     private static SqlNode text(SqlNode value) {
-        return ParameterTypes.known(List.of(value)) == SqlTypeName.VARCHAR
-                || value instanceof SqlCall call && ParameterTypes.isTextFunction(call)
-                        ? TreeRewriter.cast(value, SqlTypeName.VARCHAR, 0)
-                        : value;
+        boolean bounded = switch (value) {
+            case SqlCharStringLiteral _ -> true;
+            case SqlIdentifier name -> NamespaceTable.typeOfColumn(name.names.getLast()) == SqlTypeName.VARCHAR;
+            case SqlCall cast when cast.getKind() == SqlKind.CAST ->
+                cast.operand(1).toString().matches("VARCHAR\\(\\d+\\)");
+            default -> false;
+        };
+        return bounded ? TreeRewriter.cast(value, SqlTypeName.VARCHAR, 0) : value;
     }
 }

@@ -1,12 +1,14 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TypeSystem;
+import io.nokv.sql.composite.WholeRows;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.function.Builtins;
+import io.nokv.sql.parameter.ParameterValidator;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.TypeFactory;
-import io.nokv.sql.typing.TypedValidator;
 import java.util.List;
 import java.util.Properties;
 import org.apache.calcite.config.CalciteConnectionConfigImpl;
@@ -66,21 +68,22 @@ public final class SqlGrammar {
     /**
      * One validator per statement.
      *
+     * @param declared the types that the client declared for the first parameters
      * @param deadline throws when the statement has had its time
      */
-    public SqlValidator validator(Runnable deadline) {
-        return new TimedValidator(catalog, types, deadline);
+    public ParameterValidator validator(List<Column.Type> declared, Runnable deadline) {
+        return new TimedValidator(catalog, types, declared, deadline);
     }
 
-    private static final class TimedValidator extends TypedValidator {
-
+    private static final class TimedValidator extends ParameterValidator {
         private final Runnable deadline;
 
-        TimedValidator(CalciteCatalogReader catalog, RelDataTypeFactory types, Runnable deadline) {
+        TimedValidator(CalciteCatalogReader catalog, RelDataTypeFactory types, List<Column.Type> declared,
+                Runnable deadline) {
             super(OperatorTable.INSTANCE, catalog, types,
                     SqlValidator.Config.DEFAULT.withConformance(SqlConformanceEnum.LENIENT)
                             .withIdentifierExpansion(true).withDefaultNullCollation(NullCollation.HIGH),
-                    Builtins.of(Dialect.of(types)));
+                    Builtins.of(Dialect.of(types)), declared);
             this.deadline = deadline;
         }
 
@@ -88,6 +91,7 @@ public final class SqlGrammar {
         @Override
         protected void validateWhereClause(SqlSelect select) {
             CommonColumns.qualify(select, this);
+            WholeRows.convert(select, this);
             validateCount(select.getOffset());
             validateCount(select.getFetch() instanceof SqlCall choice && choice.getOperator() == RowChoice.OF_SORTED
                     ? choice.operand(2)

@@ -1,11 +1,18 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableFunction;
+import io.nokv.sql.composite.ArrayExpressions;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.row.RowPredicates;
+import io.nokv.sql.unnest.ScalarAliases;
+import io.nokv.sql.unnest.SetElement;
+import io.nokv.sql.unnest.SetFunctions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 import org.apache.calcite.sql.SqlAbstractDateTimeLiteral;
 import org.apache.calcite.sql.SqlBasicTypeNameSpec;
 import org.apache.calcite.sql.SqlCall;
@@ -35,14 +42,16 @@ import org.apache.calcite.util.NlsString;
 
 /**
  * Makes a parsed tree ready for the validator: calls of table functions get all their parameters in order,
- * subqueries that group may name outer columns ({@link OuterColumns}), long chains of AND, OR,
- * || and UNION become balanced trees.
+ * subqueries that group may name outer columns ({@link OuterColumns}), long chains of AND, OR
+ * and UNION become balanced trees.
  */
 final class TreeRewriter extends SqlShuttle {
     private static final int MAX_TREE_DEPTH = 450;
     private static final Set<String> VERSIONS = Set.of("snapshot", "version", "to_version", "cursor");
     private static final Set<SqlOperator> ASSOCIATIVE = Set.of(SqlStdOperatorTable.AND, SqlStdOperatorTable.OR,
-            SqlStdOperatorTable.CONCAT, SqlStdOperatorTable.UNION, SqlStdOperatorTable.UNION_ALL);
+            SqlStdOperatorTable.UNION, SqlStdOperatorTable.UNION_ALL);
+    private static final List<Function<SqlCall, SqlNode>> COMPOSITE_VALUES = List.of(SetFunctions::rewrite,
+            ArrayExpressions::rewrite, RowPredicates::rewrite);
     private SqlNode root;
 
     /** 54001 when the tree is too deep. */
@@ -55,25 +64,23 @@ final class TreeRewriter extends SqlShuttle {
 
     @Override
     public SqlNode visit(SqlCall written) {
-        SqlCall parsed = ListedRows.joined(ExpandedArray.joined(CommaJoins.flattened(OutputNames.resolved(written))));
+        ScalarAliases.resolve(written, NamespaceTable::isColumn);
+        SqlCall parsed = CommaJoins.flattened(OutputNames.resolved(written));
         SqlNode recursive = RecursiveQuery.rewritten(parsed, this);
         if (recursive != null) {
             return recursive;
         }
-        if (parsed.getKind() == SqlKind.ARRAY_QUERY_CONSTRUCTOR) {
-            return ArrayQuery.text(parsed).accept(this);
+        for (Function<SqlCall, SqlNode> rewriting : COMPOSITE_VALUES) {
+            SqlNode replacement = rewriting.apply(parsed);
+            if (replacement != null) {
+                return replacement.accept(this);
+            }
         }
-        if (parsed.getKind() == SqlKind.DOT && ExpandedArray.isElement(parsed)) {
-            return parsed.operand(0).accept(this);
-        }
-        if (parsed.getOperator().getName().equals("ITEM")) {
-            return ArrayQuery.item(parsed).accept(this);
-        }
-        SqlCall call = Percentiles.withoutGroup(ArrayOperands.listed(RowChoice.marked(ZonedTimes.directed(parsed))));
+        SqlCall call = Percentiles.withoutGroup(RowChoice.marked(ZonedTimes.directed(parsed)));
         if (isAssociative(call)) {
             return balanced(call);
         }
-        if (call.getOperator() instanceof SqlFunction function) {
+        if (call.getOperator() instanceof SqlFunction function && !(function instanceof SetElement)) {
             FunctionOperator ours = FunctionOperator.find(function.getName());
             if (ours != null) {
                 return withAllParameters(ours, call);

@@ -1,6 +1,7 @@
 package io.nokv.sql.plan;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.composite.CollectingAggregate;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Accumulators;
 import io.nokv.sql.exec.Accumulators.Accumulator;
@@ -21,6 +22,7 @@ import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.type.SqlTypeName;
+import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /** GROUP BY: streaming when the input is grouped already, hashing otherwise. */
@@ -48,7 +50,7 @@ final class AggregateLowering {
         List<String> shown = new ArrayList<>();
         List<String> names = input.type().getFieldNames();
         for (AggregateCall call : functions) {
-            calls.add(call(call, group, sets));
+            calls.add(call(call, group, sets, input.type()));
             shown.add(call.getAggregation().getName() + "(" + (call.isDistinct() ? "distinct " : "")
                     + (call.getArgList().isEmpty()
                             ? "*"
@@ -94,7 +96,7 @@ final class AggregateLowering {
         return needed.build();
     }
 
-    private static Aggregate.Call call(AggregateCall call, int[] group, List<boolean[]> sets) {
+    private static Aggregate.Call call(AggregateCall call, int[] group, List<boolean[]> sets, RelDataType row) {
         int[] arguments = call.getArgList().stream().mapToInt(Integer::intValue).toArray();
         RowOrder order = call.getCollation().getFieldCollations().isEmpty()
                 ? null
@@ -112,6 +114,12 @@ final class AggregateLowering {
         };
         if (perSet != null) {
             return new Aggregate.Call(null, arguments, false, -1, false, null, perSet, true);
+        }
+        if (call.getAggregation() instanceof CollectingAggregate collecting) {
+            return new Aggregate.Call(collecting.accumulator(SqlTypeUtil.projectTypes(row, call.getArgList()),
+                    call.isDistinct() && order == null), arguments, call.isDistinct(), call.filterArg, true, order,
+                    null,
+                    false);
         }
         boolean takesNulls = call.getAggregation().getKind() == SqlKind.SINGLE_VALUE;
         return new Aggregate.Call(function(call), arguments, call.isDistinct(), call.filterArg, takesNulls, order,

@@ -1,6 +1,6 @@
 package io.nokv.sql.plan;
 
-import io.nokv.sql.expr.ArrayComparison;
+import io.nokv.sql.composite.ArrayQuantifier;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.Conditions;
 import io.nokv.sql.expr.ExprCompiler;
@@ -8,6 +8,7 @@ import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
+import io.nokv.sql.row.RowComparison;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.apache.calcite.sql.SqlSyntax;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.util.Sarg;
+import org.apache.calcite.util.Util;
 
 /** Expressions as people write them, for EXPLAIN. */
 final class ExprText {
@@ -79,7 +81,11 @@ final class ExprText {
         if (call.getOperator() instanceof SubPlan subPlan) {
             return subPlan.form(o.stream().map(this::of).toList());
         }
-        if (call.getOperator() instanceof ArrayComparison comparison) {
+        if (call.getOperator() instanceof RowComparison rows) {
+            return "(" + all(Util.quotientList(o, 2, 0), ", ") + ") " + rows.comparison().sql + " ("
+                    + all(Util.quotientList(o, 2, 1), ", ") + ")";
+        }
+        if (call.getOperator() instanceof ArrayQuantifier comparison) {
             return of(o.get(0)) + " " + comparison.getName().toLowerCase(java.util.Locale.ROOT) + "(" + of(o.get(1))
                     + ")";
         }

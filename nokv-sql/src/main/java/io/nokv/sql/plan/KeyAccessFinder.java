@@ -1,16 +1,17 @@
 package io.nokv.sql.plan;
 
 import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.composite.ArrayQuantifier;
 import io.nokv.sql.exec.KeyBounds;
 import io.nokv.sql.exec.KeyBounds.Part;
 import io.nokv.sql.exec.KeyBounds.Span;
 import io.nokv.sql.exec.TableScan.Way;
-import io.nokv.sql.expr.ArrayComparison;
 import io.nokv.sql.expr.Conditions;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.Like;
 import io.nokv.sql.expr.OuterValue;
+import io.nokv.sql.row.RowComparison;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.plan.RelOptUtil;
@@ -103,6 +104,16 @@ final class KeyAccessFinder {
         return new KeyAccess(Way.KEY, new KeyBounds(List.copyOf(parts)), parts.size(), points, single.build(),
                 List.copyOf(residual), estimate(parts.size(), points + (everyMount ? 1 : 0), combinations),
                 String.join(" and ", shown));
+    }
+
+    /** Returns the fewest points that the conditions leave for a column, or null. Removes the condition if they decide it. */
+    Part takePoints(int column, List<RexNode> conditions, List<String> shown) {
+        Candidate chosen = points(candidates(column, conditions));
+        if (chosen == null) {
+            return null;
+        }
+        take(chosen, conditions, shown);
+        return new Part(chosen.spans);
     }
 
     /** Everything is read, and the conditions are checked. */
@@ -283,21 +294,36 @@ final class KeyAccessFinder {
             case SEARCH -> search(column, call);
             case OR -> anyOf(column, call);
             case LIKE -> like(column, call);
-            case OTHER_FUNCTION -> array(column, call);
+            case OTHER_FUNCTION -> call.getOperator() instanceof RowComparison rows
+                    ? firstField(column, call, rows)
+                    : array(column, call);
             default -> null;
         };
     }
 
+    /** Returns the inclusive bound that a row comparison puts on its first field. */
+    private Candidate firstField(int column, RexCall call, RowComparison operator) {
+        int side = isColumn(column, call.getOperands().get(0)) ? 0 : 1;
+        RexNode value = call.getOperands().get(1 - side);
+        if (!isColumn(column, call.getOperands().get(side)) || !isValue(column, value)) {
+            return null;
+        }
+        Expr bound = compiler.compile(value);
+        Span span = operator.isGreater() == (side == 0)
+                ? new Span(bound, true, null, false)
+                : new Span(null, false, bound, true);
+        return new Candidate(call, List.of(span), false, false, text.of(call));
+    }
+
     /** column = ANY(array) */
     private Candidate array(int column, RexCall call) {
-        if (!(call.getOperator() instanceof ArrayComparison operator) || !operator.isMembership()
+        if (!(call.getOperator() instanceof ArrayQuantifier operator) || !operator.isMembership()
                 || !isColumn(column, call.getOperands().get(0))
                 || RelOptUtil.InputFinder.bits(call.getOperands().get(1)).nextSetBit(offset) >= 0) {
             return null;
         }
         RexNode array = call.getOperands().get(1);
-        Expr values = ArrayComparison.elements(compiler.compile(array), call.getOperands().get(0).getType(),
-                array.getType());
+        Expr values = ArrayQuantifier.keys(compiler.compile(array));
         return new Candidate(call, List.of(Span.points(values)), true, true, text.of(call));
     }
 
@@ -364,17 +390,20 @@ final class KeyAccessFinder {
         return bound instanceof String s && s.indexOf('\\') >= 0;
     }
 
-    /** column = a OR column = b OR ... with values known at run time. */
+    /** column = a OR (column = b AND ...) OR ... with values known at run time. */
     private Candidate anyOf(int column, RexCall call) {
         List<Span> spans = new ArrayList<>();
+        boolean exact = true;
         for (RexNode term : RelOptUtil.disjunctions(call)) {
-            Candidate candidate = candidate(column, term);
-            if (candidate == null || !candidate.points) {
+            List<RexNode> factors = RelOptUtil.conjunctions(term);
+            Candidate candidate = points(candidates(column, factors));
+            if (candidate == null) {
                 return null;
             }
+            exact &= factors.size() == 1 && candidate.exact;
             spans.addAll(candidate.spans);
         }
-        return new Candidate(call, spans, true, true, text.of(call));
+        return new Candidate(call, spans, true, exact, text.of(call));
     }
 
     private Candidate like(int column, RexCall call) {

@@ -67,6 +67,10 @@ final class LeafLowering {
     private PlanNode table(LeafQuery query, LeafQuery.TableLeaf leaf) {
         ExprText text = ExprText.of(leaf.rowType().getFieldNames());
         KeyAccess access = anyAccess(leaf.table(), query.conditions(), 0, text);
+        if (!plain && leaf.table().hasEntries() && access.way() == TableScan.Way.KEY) {
+            access = RowKeys.refine(access, query.conditions(),
+                    new KeyAccessFinder(leaf.table(), 0, ExprCompiler.plain(), text), text);
+        }
         PlanNode node = table(query, leaf, access, text);
         if (plain || leaf.table() != NamespaceTable.XATTRS || access.points() > 1) {
             return node;

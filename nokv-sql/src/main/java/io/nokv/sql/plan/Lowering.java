@@ -14,6 +14,7 @@ import io.nokv.sql.exec.SetOperation;
 import io.nokv.sql.exec.Sort;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.unnest.Unnest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.apache.calcite.rel.RelFieldCollation;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.core.RepeatUnion;
 import org.apache.calcite.rel.core.SetOp;
+import org.apache.calcite.rel.core.TableFunctionScan;
 import org.apache.calcite.rel.core.TableScan;
 import org.apache.calcite.rel.core.TableSpool;
 import org.apache.calcite.rel.logical.LogicalAggregate;
@@ -39,6 +41,7 @@ import org.apache.calcite.rel.logical.LogicalUnion;
 import org.apache.calcite.rel.logical.LogicalValues;
 import org.apache.calcite.rel.logical.LogicalWindow;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.SqlKind;
@@ -47,6 +50,7 @@ import org.apache.calcite.util.ImmutableBitSet;
 /** One pass from logical to physical operators, and one for each subquery. One instance per statement. */
 final class Lowering {
     private static final double WORK_TABLE_ROWS = 16;
+    private static final double SET_ROWS = 16;
 
     private final RelDataTypeFactory types;
     private final UnaryOperator<RelNode> optimiser;
@@ -153,6 +157,11 @@ final class Lowering {
             case LogicalIntersect intersect -> setOperation(intersect, "Intersect");
             case LogicalMinus minus -> setOperation(minus, "Except");
             case LogicalValues values -> values(values);
+            case TableFunctionScan scan when scan.getCall() instanceof RexCall call
+                    && call.getOperator() instanceof Unnest unnest ->
+                new PlanNode("Unnest", ExprText.of(List.of()).all(call.getOperands(), ", "), List.of(),
+                        scan.getRowType(), SET_ROWS, RowOrdering.NONE,
+                        unnest.scan(compiler().compileAll(call.getOperands())));
             case RepeatUnion recursion -> recursion(recursion);
             case TableSpool spool -> lower(spool.getInput());
             case TableScan scan when WorkTables.isOne(scan) -> workTable(scan);

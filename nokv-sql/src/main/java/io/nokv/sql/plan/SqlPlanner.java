@@ -9,6 +9,7 @@ import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.mount.MountScope;
+import io.nokv.sql.parameter.ParameterValidator;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ChangeRewriter;
 import io.nokv.sql.parse.ControlStatement;
@@ -36,7 +37,6 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.SqlWithItem;
-import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.apache.calcite.util.CancelFlag;
 
@@ -64,19 +64,20 @@ public final class SqlPlanner {
         this.plain = plain;
     }
 
-    /** As {@link #plan(String, BooleanSupplier)}, to the end. */
+    /** As {@link #plan(String, List, BooleanSupplier)}, to the end. */
     public PlannedStatement plan(String sql) {
-        return plan(sql, () -> false);
+        return plan(sql, List.of(), () -> false);
     }
 
     /**
      * Every failure is a SqlFailure.
      *
+     * @param declared the types that the client declared for the first parameters; NULL for one that it did not
      * @param cancelled asked now and then; then planning fails with 57014
      */
-    public PlannedStatement plan(String sql, BooleanSupplier cancelled) {
+    public PlannedStatement plan(String sql, List<Column.Type> declared, BooleanSupplier cancelled) {
         try {
-            OneStatement statement = new OneStatement(sql, cancelled);
+            OneStatement statement = new OneStatement(sql, declared, cancelled);
             PlannedStatement planned = LargeStack.call(statement::plan);
             if (planned.control() == null) {
                 warm = true;
@@ -129,9 +130,11 @@ public final class SqlPlanner {
 
     private final class OneStatement {
         private final String sql;
+        private final List<Column.Type> declared;
         private final Deadline deadline;
 
-        OneStatement(String sql, BooleanSupplier cancelled) {
+        OneStatement(String sql, List<Column.Type> declared, BooleanSupplier cancelled) {
+            this.declared = declared;
             this.sql = sql;
             this.deadline = new Deadline(cancelled);
         }
@@ -140,6 +143,9 @@ public final class SqlPlanner {
             return switch (StatementParser.parse(sql, deadline::check)) {
                 case ParsedStatement.Planned parsed -> {
                     int unused = parsed.parameters().nextClearBit(0);
+                    while (unused < declared.size() && declared.get(unused) != Column.Type.NULL) {
+                        unused = parsed.parameters().nextClearBit(unused + 1);
+                    }
                     if (unused < parsed.parameters().length()) {
                         throw SqlState.INDETERMINATE_PARAMETER
                                 .failure("could not determine data type of parameter $" + (unused + 1));
@@ -172,9 +178,9 @@ public final class SqlPlanner {
                 return new PlannedStatement(sql, List.of(), converted.parameters, operator, converted.lowering.slots(),
                         change, null, null, converted.brief);
             }
-            Converted row = convert(ReturningClause.query(returning, tree, parameterCount));
-            List<Column.Type> parameters = ParameterTypes.merged(converted.parameters,
-                    row.parameters.subList(0, parameterCount));
+            Converted row = convert(ReturningClause.query(returning, tree, parameterCount),
+                    declared.subList(0, Math.min(declared.size(), parameterCount)), converted.parameters);
+            List<Column.Type> parameters = row.parameters.subList(0, parameterCount);
             List<Column> columns = columns(row, returning);
             return new PlannedStatement(sql, columns, List.copyOf(parameters), operator, converted.lowering.slots(),
                     change, ResultColumns.conform(row.plan.operator(), columns, row.type), null,
@@ -229,18 +235,27 @@ public final class SqlPlanner {
                     ? new Converted(null, new Lowering(grammar.types(), rel -> rel, plain), null, List.of(), List.of(),
                             false)
                     : convert(rewritten);
-            return new Converted(GivenValues.plan(rows, shared.plan, grammar.types()), shared.lowering, null, List.of(),
-                    GivenValues.parameters(rows, shared.parameters, grammar.types()), false);
+            List<Column.Type> parameters = GivenValues.parameters(rows, shared.parameters, declared, grammar.types());
+            return new Converted(GivenValues.plan(rows, shared.plan, parameters, grammar.types()), shared.lowering,
+                    null, List.of(),
+                    parameters, false);
         }
 
         private Converted convert(ChangeRewriter.Rewritten rewritten) {
+            return convert(rewritten, declared, List.of());
+        }
+
+        /** @param fixed the types that another part of the statement has given to parameters */
+        private Converted convert(ChangeRewriter.Rewritten rewritten, List<Column.Type> given,
+                List<Column.Type> fixed) {
             deadline.check();
-            SqlValidator validator = grammar.validator(deadline::check);
+            ParameterValidator validator = grammar.validator(given, deadline::check);
+            validator.parameters().fix(fixed);
             SqlNode validated = validator.validate(rewritten.query());
             if (!validated.isA(SqlKind.QUERY)) {
                 throw SqlState.NOT_SUPPORTED.failure(validated.getKind().sql + " is not supported");
             }
-            List<Column.Type> parameters = ParameterTypes.of(validated, validator);
+            List<Column.Type> parameters = validator.parameters().list();
             RelDataType type = validator.getValidatedNodeType(validated);
             List<List<String>> origins = validator.getFieldOrigins(validated);
             deadline.check();

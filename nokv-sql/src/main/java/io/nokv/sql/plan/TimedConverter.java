@@ -1,11 +1,14 @@
 package io.nokv.sql.plan;
 
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parameter.ParameterTypes;
+import io.nokv.sql.parameter.ParameterValidator;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.RowChoice;
 import io.nokv.sql.parse.RowCounts;
 import io.nokv.sql.typing.Coercions;
 import io.nokv.sql.typing.TypedCall;
+import io.nokv.sql.unnest.SetProjections;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,6 +28,7 @@ import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
@@ -34,7 +38,6 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
-import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.apache.calcite.tools.RelBuilderFactory;
 
@@ -47,21 +50,31 @@ final class TimedConverter extends SqlToRelConverter {
             .withInSubQueryThreshold(Integer.MAX_VALUE);
 
     private final Runnable deadline;
+    private final ParameterTypes parameters;
     private int choices;
 
     /** @param deadline throws when the statement has had its time */
-    TimedConverter(SqlValidator validator, CalciteCatalogReader catalog, RelOptCluster cluster,
+    TimedConverter(ParameterValidator validator, CalciteCatalogReader catalog, RelOptCluster cluster,
             RelBuilderFactory builders, Runnable deadline) {
         super((_, _, _, _) -> {
             throw SqlState.NOT_SUPPORTED.failure("views are not supported");
         }, validator, catalog, cluster, TypedCall.CONVERTLETS, CONFIG.withRelBuilderFactory(builders));
         this.deadline = deadline;
+        this.parameters = validator.parameters();
+    }
+
+    @Override
+    protected RexNode convertExtendedExpression(SqlNode node, Blackboard blackboard) {
+        return node instanceof SqlDynamicParam parameter
+                ? parameters.convert(rexBuilder, parameter, blackboard.getValidator().getValidatedNodeTypeIfKnown(node))
+                : null;
     }
 
     @Override
     protected RelRoot convertQueryRecursive(SqlNode query, boolean top, RelDataType targetRowType) {
         deadline.run();
-        return super.convertQueryRecursive(query, top, targetRowType);
+        RelRoot root = super.convertQueryRecursive(query, top, targetRowType);
+        return root.withRel(SetProjections.expand(root.rel));
     }
 
     /** Converts the columns of each input to the common type, which Calcite leaves to the executor. */

@@ -1,5 +1,6 @@
 package io.nokv.sql.plan;
 
+import io.nokv.sql.composite.CollectingAggregate;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.Window;
@@ -11,6 +12,7 @@ import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.logical.LogicalWindow;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.rex.RexWindowBound;
 import org.apache.calcite.rex.RexWindowExclusion;
 import org.apache.calcite.util.ImmutableBitSet;
@@ -86,6 +88,10 @@ final class WindowLowering {
             case NTH_VALUE -> Window.Function.NTH_VALUE;
             default -> Window.Function.AGGREGATE;
         };
+        if (call.getOperator() instanceof CollectingAggregate collecting) {
+            return new Window.Call(function, arguments,
+                    collecting.accumulator(RexUtil.types(call.getOperands()), false));
+        }
         return new Window.Call(function, arguments,
                 function != Window.Function.AGGREGATE
                         ? null

@@ -3,7 +3,7 @@ package io.nokv.sql.postgres;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.expr.ArrayText;
+
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.type.DataType;
 import java.time.Instant;
@@ -29,11 +29,13 @@ final class ParameterReader {
         DataType known = DataTypes.ofOid(type);
         if (!binary) {
             String text = MessageReader.utf8(value, 0, value.length);
+            if (known != null && known.id() == Column.Type.REAL) {
+                // The statement may widen it.
+                return ((Double) known.parse(text, ZoneOffset.UTC)).floatValue();
+            }
             return type == PostgresType.BYTEA.oid() ? bytes(text) : text;
         }
-        if (known == null && PostgresType.ofElements(type) != null) {
-            return array(value);
-        }
+
         if (known == null) {
             throw new SqlFailure("0A000", "NOT_SUPPORTED",
                     "parameter " + number + ": binary values of the type " + type + " are not supported", null);
@@ -60,26 +62,5 @@ final class ParameterReader {
 
     static byte[] bytes(String text) {
         return (byte[]) DataTypes.of(Column.Type.VARBINARY).parse(text, ZoneOffset.UTC);
-    }
-
-    private static String array(byte[] value) {
-        MessageReader in = new MessageReader(value);
-        int dimensions = in.int32();
-        in.int32();
-        DataType type = DataTypes.ofOid(in.int32());
-        if (dimensions > 1 || type == null) {
-            throw new SqlFailure("0A000", "NOT_SUPPORTED", "arrays of arrays are not supported", null);
-        }
-        int count = dimensions == 0 ? 0 : in.int32();
-        if (dimensions == 1) {
-            in.int32();
-        }
-        List<Object> elements = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            byte[] element = in.value();
-            elements.add(element == null ? null : binary(element, type));
-        }
-        in.end();
-        return ArrayText.of(elements);
     }
 }

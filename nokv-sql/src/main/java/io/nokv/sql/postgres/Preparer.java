@@ -12,6 +12,7 @@ import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.type.DataType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -119,14 +120,19 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals, Prepar
 
     private Statement plan(String text, String verb, int[] declared) {
         transaction.applySettings();
-        PreparedSql prepared = sql.prepare(text);
+        PreparedSql prepared = sql.prepare(text, Arrays.stream(declared).mapToObj(Preparer::declaredType).toList());
         int[] types = types(prepared.parameters(), declared);
         if (verb.equals("WITH") && prepared.kind() == PreparedSql.Kind.CHANGE) {
             return new Statement(text, StatementParser.verb(text), null, prepared, prepared.columns(), types, null);
         }
-        ArrayParameters.describe(text, sql.catalog(), declared, types);
+
         return new Statement(text, verb, null, prepared, prepared.returnsRows() ? prepared.columns() : List.of(), types,
                 null);
+    }
+
+    private static Column.Type declaredType(int oid) {
+        DataType type = oid == PostgresType.UNKNOWN.oid() ? null : DataTypes.ofOid(oid);
+        return type == null ? Column.Type.NULL : type.id();
     }
 
     private static int[] types(List<Column.Type> inferred, int[] declared) {

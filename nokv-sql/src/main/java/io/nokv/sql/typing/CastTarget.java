@@ -1,6 +1,7 @@
 package io.nokv.sql.typing;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Arithmetic;
 import io.nokv.sql.expr.Casts;
@@ -65,7 +66,8 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
 
     private static CastTarget of(SqlTypeNameSpec spec, Dialect dialect) {
         if (spec instanceof SqlCollectionTypeNameSpec array) {
-            return of(of(array.getElementTypeName(), dialect).id.array());
+            CastTarget element = of(array.getElementTypeName(), dialect);
+            return new CastTarget(element.id.array(), element.precision, element.scale, element.padded, List.of());
         }
         String name = spec.getTypeName().names.getLast().toUpperCase(Locale.ROOT);
         int precision = spec instanceof SqlBasicTypeNameSpec basic ? basic.getPrecision() : -1;
@@ -118,7 +120,7 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
             return null;
         }
         RelDataType result = resolver.nullable(type(resolver, operand), operand.isNullable());
-        RelDataType plain = padded ? result : NamedType.of(resolver.types(), id);
+        RelDataType plain = padded && id.element() == null ? result : NamedType.of(resolver.types(), id);
         RelDataType source = operand.isUnknown() && operand.text() == null ? plain : resolver.typeOf(operand);
         Dialect dialect = resolver.dialect();
         String text = operand.text();
@@ -143,7 +145,7 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
 
     private RelDataType type(Resolver resolver, Operand operand) {
         RelDataTypeFactory types = resolver.types();
-        if (padded) {
+        if (padded && id.element() == null) {
             return NamedType.of(types, id, NamedType.Variant.PADDED);
         }
         if (id == Column.Type.INTERVAL && resolver.dialect() == Dialect.NOKV) {
@@ -204,6 +206,11 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
 
     /** Returns the function that enforces the length or precision, or null if there is nothing to enforce. */
     private @Nullable UnaryOperator<Object> modifier(Dialect dialect) {
+        if (id.element() != null) {
+            UnaryOperator<Object> each = new CastTarget(id.element(), precision, scale, padded, fields)
+                    .modifier(dialect);
+            return each == null ? null : value -> ((ArrayValue) value).map(((ArrayValue) value).elementType(), each);
+        }
         if (id == Column.Type.INTERVAL && (precision >= 0 || !fields.isEmpty())) {
             return value -> restrict((Interval) value);
         }
@@ -226,7 +233,7 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
     /** Returns the type's name with its modifiers, which distinguishes the casts in a plan. */
     @Override
     public String toString() {
-        return (padded ? "CHAR" : id.name()) + (fields.isEmpty() ? "" : fields.toString())
+        return (padded ? id.name().replace("VARCHAR", "CHAR") : id.name()) + (fields.isEmpty() ? "" : fields.toString())
                 + (precision < 0 ? "" : "(" + precision + (id == Column.Type.DECIMAL ? ", " + scale : "") + ")");
     }
 }

@@ -56,7 +56,7 @@ public final class Coercions {
     }
 
     /** Returns whether CAST converts between two base types. */
-    static boolean isExplicit(Column.Type from, Column.Type to) {
+    public static boolean isExplicit(Column.Type from, Column.Type to) {
         if (from == Column.Type.VARCHAR || to == Column.Type.VARCHAR || isImplicit(from, to)) {
             return true;
         }

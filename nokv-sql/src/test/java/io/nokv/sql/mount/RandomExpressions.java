@@ -140,7 +140,8 @@ final class RandomExpressions {
                 ? "%s"
                 : one("(%s + 0)", "(%s * 1)", "abs(%s)", "(-(-%s))", "CAST(CAST(%s AS VARCHAR) AS BIGINT)",
                         "CAST(CAST(%s AS DECIMAL(19)) AS BIGINT)", "NULLIF(%s, 0)", "bitor(%s, 0)",
-                        "CAST(%s || '' AS BIGINT)",
+                        "CAST(%s || '' AS BIGINT)", "(ARRAY[0] || %s)[2]",
+                        "CAST(jsonb_build_object('n', %s) ->> 'n' AS BIGINT)",
                         "COALESCE(%s, 0)", "GREATEST(%s, 0)", "CASE WHEN CURRENT_USER <> '' THEN %s END");
         boolean zero = form.startsWith("COALESCE") || form.startsWith("GREATEST");
         return new Expression<>(form.replace("%s", number.sql), (b, row) -> {
@@ -232,6 +233,10 @@ final class RandomExpressions {
 
     Expression<Boolean> compared(Expression<Long> left, Expression<Long> right, boolean bySubtraction) {
         String operator = one("=", "=", "=", "<>", "<", ">=");
+        if (random.nextInt(10) == 0) {
+            return new Expression<>("(" + left.sql + ", 0) " + operator + " (" + right.sql + ", 0)",
+                    (b, row) -> compare(left.of(b, row), operator, right.of(b, row)));
+        }
         if (random.nextInt(8) == 0) {
             return new Expression<>(left.sql + " IS DISTINCT FROM " + right.sql,
                     (b, row) -> !Objects.equals(left.of(b, row), right.of(b, row)));
@@ -245,7 +250,8 @@ final class RandomExpressions {
         String form = one("IN", "IN", "IN", "NOT IN", "NOT IN", "= ANY", "<> ALL", "< ANY", ">= ALL");
         String operator = form.equals("IN") ? "=" : form.equals("NOT IN") ? "<>" : form.substring(0, form.indexOf(' '));
         boolean any = form.equals("IN") || form.endsWith("ANY");
-        return new Expression<>(number.sql + " " + form + " (" + set.sql + ")",
+        String operand = form.endsWith("IN") || random.nextBoolean() ? set.sql : "ARRAY(" + set.sql + ")::bigint[]";
+        return new Expression<>(number.sql + " " + form + " (" + operand + ")",
                 (b, row) -> fold(set.of(b, row).stream().map(each -> compare(number.of(b, row), operator, each)), any));
     }
 
@@ -358,7 +364,10 @@ final class RandomExpressions {
                     (b, row) -> source.of(b, row).stream().map(Entry::inode).toList());
             case 5 -> new Expression<>(one("SELECT n FROM (%s) d", "WITH w AS (%s) SELECT n FROM w",
                     "SELECT g FROM (%s) d, LATERAL generate_series(CAST(d.n AS BIGINT), CAST(d.n AS BIGINT)) x (g)",
-                    "SELECT u FROM unnest(CAST(ARRAY(%s) AS BIGINT ARRAY)) u").formatted(plain), all);
+                    "SELECT u FROM unnest(CAST(ARRAY(%s) AS BIGINT ARRAY)) u",
+                    "SELECT unnest(array_agg(n)) FROM (%s) d",
+                    "SELECT CAST(e AS BIGINT) FROM (SELECT json_agg(n) AS j FROM (%s) d) a, json_array_elements_text(j) e")
+                    .formatted(plain), all);
             case 6 -> new Expression<>("SELECT lag(" + column.sql + ") OVER (ORDER BY mount, name) " + source.sql,
                     (b, row) -> {
                         List<Long> values = source.of(b, row).stream()

@@ -79,7 +79,7 @@ final class FunctionParser {
         if (quantifier == null && in.isAhead("*", ")")) {
             arguments.add(SqlIdentifier.star(in.next().position()));
         } else if (quantifier != null || !in.is(")")) {
-            arguments.addAll(in.list(this::argument));
+            arguments.addAll(in.list(() -> argument(name.names.getLast().contains("json"))));
         }
         SqlNodeList order = !arguments.isEmpty() && in.is("ORDER") ? queries.orderBy() : null;
         String simpleName = name.isSimple() ? name.getSimple() : "";
@@ -100,7 +100,7 @@ final class FunctionParser {
                 : SqlStdOperatorTable.WITHIN_GROUP.createCall(in.span(start), call, order);
     }
 
-    private SqlNode argument() {
+    private SqlNode argument(boolean takesRows) {
         if (in.is("VARIADIC") && (in.is(1, "ARRAY") || expressions.operands().startsOperand(1))) {
             throw in.unsupported("VARIADIC");
         }
@@ -111,7 +111,7 @@ final class FunctionParser {
                     expressions.expression(), name);
         }
         SqlNode argument = queries.startsQuery(0) ? queries.query() : expressions.expression();
-        if (ColumnName.isStar(argument)) {
+        if (ColumnName.isStar(argument) && !takesRows) {
             throw in.unsupported("a whole row as an argument", argument.getParserPosition());
         }
         return argument;

@@ -60,16 +60,27 @@ final class OperandParser {
         return operand;
     }
 
+    /** Reads consecutive subscripts, which address the dimensions of one array. If one is a slice, all are. */
     private SqlNode subscript(SqlNode array) {
-        SqlParserPos start = in.next().position();
-        SqlNode lower = in.is(":") ? Calls.integer(Integer.MIN_VALUE, start) : expressions.expression();
-        if (!in.accept(":")) {
+        SqlParserPos start = in.position().withQuoting(false);
+        List<SqlNode> indexes = new ArrayList<>(List.of(array));
+        List<SqlNode> bounds = new ArrayList<>(List.of(array));
+        while (in.is("[")) {
+            in.limit(bounds.size() / 2, ExpressionParser.MAX_OPERATORS, "subscripts in a row");
+            in.next();
+            SqlNode first = in.is(":") ? Calls.integer(Integer.MIN_VALUE, start) : expressions.expression();
+            if (in.accept(":")) {
+                bounds.add(first);
+                bounds.add(in.is("]") ? Calls.integer(Integer.MAX_VALUE, start) : expressions.expression());
+            } else {
+                indexes.add(first);
+                bounds.addAll(List.of(Calls.integer(1, start), first));
+            }
             in.expect("]");
-            return SqlStdOperatorTable.ITEM.createCall(in.span(start), array, lower);
         }
-        SqlNode upper = in.is("]") ? Calls.integer(Integer.MAX_VALUE, start) : expressions.expression();
-        in.expect("]");
-        return Calls.function("nokv_slice", in.span(start), array, lower, upper);
+        return indexes.size() > bounds.size() / 2
+                ? Calls.function("nokv_subscript", in.span(start), indexes.toArray(SqlNode[]::new))
+                : Calls.function("nokv_slice", in.span(start), bounds.toArray(SqlNode[]::new));
     }
 
     private SqlNode field(SqlNode row) {

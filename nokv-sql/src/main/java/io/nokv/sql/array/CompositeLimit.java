@@ -1,0 +1,19 @@
+package io.nokv.sql.array;
+
+import io.nokv.sql.error.SqlState;
+
+/** The size limit of one array or JSON value. */
+public final class CompositeLimit {
+    private static final long MAX_BYTES = 32L << 20;
+
+    private CompositeLimit() {}
+
+    /** Returns the estimated heap size that it is given, or fails with 54000 if that exceeds the limit. */
+    public static long check(long bytes) {
+        if (bytes > MAX_BYTES) {
+            throw SqlState.LIMIT_EXCEEDED
+                    .failure("an array or JSON value exceeds the limit of " + (MAX_BYTES >> 20) + " MiB of memory");
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,2 @@
+/** Array values, with PostgreSQL's dimensions, bounds, text form and binary form. */
+package io.nokv.sql.array;

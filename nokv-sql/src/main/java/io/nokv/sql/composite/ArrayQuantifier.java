@@ -1,0 +1,174 @@
+package io.nokv.sql.composite;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.array.ArrayOperations;
+import io.nokv.sql.array.ArrayValue;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.expr.Expr;
+import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.Like;
+import io.nokv.sql.expr.OuterValue;
+import io.nokv.sql.expr.Patterns;
+import io.nokv.sql.expr.SelfCompiled;
+import io.nokv.sql.expr.Values;
+import io.nokv.sql.type.Dialect;
+import io.nokv.sql.typing.Coercions;
+import io.nokv.sql.typing.ComparisonRules;
+import io.nokv.sql.typing.Operand;
+import io.nokv.sql.typing.Resolution;
+import io.nokv.sql.typing.Resolver;
+import io.nokv.sql.typing.Rule;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Objects;
+
+import java.util.function.BiPredicate;
+import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
+import org.apache.calcite.sql.SqlFunction;
+import org.apache.calcite.sql.SqlFunctionCategory;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.type.OperandTypes;
+import org.jspecify.annotations.Nullable;
+
+/** A comparison or pattern match with the elements of an array: {@code x = ANY(array)}, {@code x NOT LIKE ALL(array)}. */
+public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
+    private final String comparison;
+    private final boolean all;
+    private final boolean escapes;
+
+    /** An array, prepared for many values. {@code decides} tells whether an element makes ANY true or ALL false. */
+    private record Prepared(boolean isEmpty, boolean hasNull, BiPredicate<Object, Frame> decides) {}
+
+    private ArrayQuantifier(String comparison, boolean all, boolean escapes) {
+        super(name(comparison, all), SqlKind.OTHER_FUNCTION, null, null, OperandTypes.VARIADIC,
+                SqlFunctionCategory.SYSTEM);
+        this.comparison = comparison;
+        this.all = all;
+        this.escapes = escapes;
+    }
+
+    static String name(String comparison, boolean all) {
+        return comparison + (all ? " ALL" : " ANY");
+    }
+
+    /** @param comparison the symbol of a comparison or of a regular expression match, or a form of LIKE */
+    static Rule rule(String comparison, boolean all) {
+        return (resolver, operands) -> {
+            List<RelDataType> types = new ArrayQuantifier(comparison, all, false).operandTypes(resolver, operands);
+            if (types == null) {
+                return null;
+            }
+            RelDataType array = resolver.type(DataTypes.of(types.get(1)).id().array());
+            ArrayQuantifier operator = new ArrayQuantifier(comparison, all, resolver.dialect() == Dialect.POSTGRESQL);
+            return new Resolution(
+                    List.of(types.get(0),
+                            operands.get(1).id() == Column.Type.VARCHAR ? resolver.typeOf(operands.get(1)) : array),
+                    resolver.nullable(resolver.type(Column.Type.BOOLEAN), true),
+                    (rex, type, values) -> rex.makeCall(type,
+                            operator, List.of(values.get(0), Polymorphic.asArray(rex, values.get(1), array))));
+        };
+    }
+
+    /** Returns the types of the value and of the elements, or null if they do not fit. */
+    private @Nullable List<RelDataType> operandTypes(Resolver resolver, List<Operand> operands) {
+        if (resolver.lenient() && !Polymorphic.isArray(resolver, operands.get(1))) {
+            throw SqlState.DATATYPE_MISMATCH.failure("ANY and ALL need an array or a subquery");
+        }
+        if (operands.get(0).id().element() != null || !Polymorphic.isArray(resolver, operands.get(1))) {
+            return null;
+        }
+        List<Operand> compared = List.of(operands.get(0), Polymorphic.elementOf(resolver, operands.get(1)));
+        if (!isPattern()) {
+            return ComparisonRules.operandTypes(resolver, compared, false);
+        }
+        RelDataType text = resolver.type(Column.Type.VARCHAR);
+        return resolver.lenient()
+                || compared.stream().allMatch(each -> Coercions.isImplicit(each.id(), Column.Type.VARCHAR))
+                        ? List.of(text, text)
+                        : null;
+    }
+
+    private boolean isPattern() {
+        return comparison.contains("~") || comparison.endsWith("LIKE");
+    }
+
+    /** Returns whether it is {@code = ANY}, which is true only for the elements. */
+    public boolean isMembership() {
+        return comparison.equals("=") && !all;
+    }
+
+    @Override
+    public Expr compile(RexCall call, List<Expr> operands) {
+        RexNode array = call.getOperands().get(1);
+        boolean constant = RelOptUtil.InputFinder.bits(array).isEmpty() && !OuterValue.isIn(array)
+                && RexUtil.isDeterministic(array);
+        Expr prepare = (row, frame) -> operands.get(1).eval(row, frame) instanceof ArrayValue elements
+                ? new Prepared(elements.isEmpty(), elements.elements().contains(null),
+                        isPattern() ? matcher(elements) : comparator(elements, constant))
+                : null;
+        return (row, frame) -> {
+            if (!((constant ? frame.once(prepare) : prepare.eval(row, frame)) instanceof Prepared prepared)) {
+                return null;
+            }
+            Object value = operands.getFirst().eval(row, frame);
+            if (prepared.isEmpty || value == null) {
+                return prepared.isEmpty ? all : null;
+            }
+            return prepared.decides.test(value, frame) ? (Boolean) !all : prepared.hasNull ? null : (Boolean) all;
+        };
+    }
+
+    private BiPredicate<Object, Frame> comparator(ArrayValue array, boolean indexed) {
+        if (!indexed) {
+            return (value, frame) -> {
+                frame.tick();
+                return array.elements().stream().anyMatch(element -> element != null && decides(value, element));
+            };
+        }
+        NavigableSet<Object> sorted = ArrayOperations.distinct(array);
+        return (value, _) -> !sorted.isEmpty() && (decides(value, sorted.first()) || decides(value, sorted.last())
+                || (decides(value, value) && sorted.contains(value)));
+    }
+
+    private boolean decides(Object value, Object element) {
+        int order = Values.compare(value, element);
+        return comparison.contains(order < 0 ? "<" : order > 0 ? ">" : "=") != all;
+    }
+
+    private BiPredicate<Object, Frame> matcher(ArrayValue array) {
+        boolean deciding = (comparison.startsWith("!") || comparison.startsWith("NOT")) == all;
+        List<BiPredicate<String, Frame>> patterns = array.elements().stream().filter(Objects::nonNull)
+                .map(pattern -> pattern((String) pattern)).toList();
+        return (value, frame) -> patterns.stream().anyMatch(pattern -> {
+            frame.tick();
+            return pattern.test((String) value, frame) == deciding;
+        });
+    }
+
+    private BiPredicate<String, Frame> pattern(String pattern) {
+        if (comparison.endsWith("LIKE")) {
+            Like like = Like.of(pattern, escapes ? "\\" : null, comparison.endsWith("ILIKE"));
+            return (text, frame) -> like.matches(text, frame::tick);
+        }
+        Patterns.Cache cache = new Patterns.Cache();
+        return (text, _) -> Patterns.isFound(cache, text, pattern, comparison.endsWith("*") ? "i" : "");
+    }
+
+    /** Returns an expression for the list of the elements that can be keys. Numbers become Longs, and fractions are dropped. */
+    public static Expr keys(Expr array) {
+        return (row, frame) -> array.eval(row, frame) instanceof ArrayValue elements
+                ? elements.elements().stream().map(element -> element instanceof Number number ? key(number) : element)
+                        .filter(Objects::nonNull).toList()
+                : List.of();
+    }
+
+    private static @Nullable Object key(Number number) {
+        Long whole = number.longValue();
+        return Values.compare(number, whole) == 0 ? whole : null;
+    }
+}

@@ -1,0 +1,110 @@
+package io.nokv.sql.composite;
+
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.row.Trees;
+import io.nokv.sql.typing.TypedCall;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.rel.type.RelDataTypeField;
+import org.apache.calcite.sql.SqlBasicCall;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlLiteral;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.parser.SqlParserPos;
+import org.apache.calcite.sql.util.SqlBasicVisitor;
+import org.apache.calcite.sql.validate.SqlNameMatcher;
+import org.apache.calcite.sql.validate.SqlValidator;
+import org.apache.calcite.sql.validate.SqlValidatorScope;
+import org.jspecify.annotations.Nullable;
+
+/** Converts rows that are arguments of JSON functions to JSON objects: {@code json_agg(t)}, {@code to_jsonb(ROW(1, 2))}. */
+public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
+    private static final Set<String> FUNCTIONS = Set.of("row_to_json", "to_json", "to_jsonb", "json_agg", "jsonb_agg",
+            "json_build_object", "jsonb_build_object", "json_build_array", "jsonb_build_array", "json_object_agg",
+            "jsonb_object_agg");
+
+    private final SqlValidatorScope scope;
+
+    private WholeRows(SqlValidatorScope scope) {
+        this.scope = scope;
+    }
+
+    /** Changes the clauses of a query whose FROM has been validated. */
+    public static void convert(SqlSelect select, SqlValidator validator) {
+        WholeRows rows = new WholeRows(validator.getWhereScope(select));
+        for (SqlNode clause : new SqlNode[]{select.getSelectList(), select.getWhere(), select.getGroup(),
+                select.getHaving(), select.getOrderList()}) {
+            if (clause != null) {
+                clause.accept(rows);
+            }
+        }
+    }
+
+    @Override
+    public @Nullable Void visit(SqlCall call) {
+        if (call.isA(SqlKind.QUERY)) {
+            return null;
+        }
+        if (FUNCTIONS.contains(Trees.name(call))) {
+            for (int i = 0; i < call.operandCount(); i++) {
+                SqlNode object = objectOf(call.operand(i));
+                if (object != null) {
+                    call.setOperand(i, object);
+                    if (Trees.name(call).equals("json_agg")) {
+                        ((SqlBasicCall) call).setOperator(
+                                new CollectingAggregate(CollectingAggregate.Form.NOKV_JSON_AGG_ROWS));
+                    }
+                }
+            }
+        }
+        return super.visit(call);
+    }
+
+    private @Nullable SqlNode objectOf(SqlNode operand) {
+        SqlParserPos position = operand.getParserPosition().withQuoting(false);
+        if (operand.getKind() != SqlKind.ROW) {
+            return operand instanceof SqlIdentifier name ? ofTable(name, position) : null;
+        }
+        List<SqlNode> operands = new ArrayList<>(List.of(SqlLiteral.createBoolean(true, position)));
+        for (SqlNode field : ((SqlCall) operand).getOperandList()) {
+            operands.add(SqlLiteral.createCharString("f" + (operands.size() / 2 + 1), position));
+            operands.add(Objects.requireNonNullElse(objectOf(field), field));
+        }
+        return new TypedCall("nokv_row", JsonBuilders.ROW).createCall(position, operands);
+    }
+
+    /** Returns the row of the table that a name denotes, or null if it denotes a column or nothing. */
+    private @Nullable SqlNode ofTable(SqlIdentifier name, SqlParserPos position) {
+        SqlNameMatcher matcher = scope.getValidator().getCatalogReader().nameMatcher();
+        List<String> table = name.isStar() ? name.skipLast(1).names : name.names;
+        if (table.size() != 1
+                || (!name.isStar() && !scope.findQualifyingTableNames(table.getFirst(), name, matcher).isEmpty())) {
+            return null;
+        }
+        SqlValidatorScope.ResolvedImpl resolved = new SqlValidatorScope.ResolvedImpl();
+        scope.resolve(table, matcher, false, resolved);
+        if (resolved.count() != 1) {
+            return null;
+        }
+        RelDataType row = resolved.only().namespace.getRowType();
+        List<SqlNode> operands = new ArrayList<>(List.of(SqlLiteral.createBoolean(true, position)));
+        if (resolved.only().rowType().isNullable()) {
+            // An outer join supplies rows that are NULL as a whole.
+            RelDataTypeField witness = row.getFieldList().stream().filter(field -> !field.getType().isNullable())
+                    .findFirst().orElseThrow(() -> SqlState.NOT_SUPPORTED.failure("the whole row of " + table.getFirst()
+                            + " on the optional side of an outer join needs a column that is never NULL"));
+            operands.set(0, new SqlIdentifier(List.of(table.getFirst(), witness.getName()), position));
+        }
+        for (String column : row.getFieldNames()) {
+            operands.add(SqlLiteral.createCharString(column, position));
+            operands.add(new SqlIdentifier(List.of(table.getFirst(), column), position));
+        }
+        return new TypedCall("nokv_row", JsonBuilders.ROW).createCall(position, operands);
+    }
+}

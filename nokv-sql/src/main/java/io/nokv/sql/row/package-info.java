@@ -1,0 +1,2 @@
+/** Comparisons of rows, such as {@code (parent, name) > (?, ?)} and {@code (parent, name) IN ((?, ?), (?, ?))}. */
+package io.nokv.sql.row;
