@@ -100,11 +100,6 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
-        public PreparedSql prepare(String sql) {
-            return prepare(sql, List.of());
-        }
-
-        @Override
         public PreparedSql prepare(String sql, List<Column.Type> declared) {
             long start = System.nanoTime();
             try {

@@ -10,7 +10,9 @@ import java.util.Map;
  */
 public interface SqlSession extends AutoCloseable {
     /** Parses, validates and plans, or finds the plan in the cache. */
-    PreparedSql prepare(String sql);
+    default PreparedSql prepare(String sql) {
+        return prepare(sql, List.of());
+    }
 
     /**
      * Prepares a statement whose parameters have declared types. Where a declared type fits no operator or function, the
@@ -18,9 +20,7 @@ public interface SqlSession extends AutoCloseable {
      *
      * @param declared the types of the first parameters; {@link Column.Type#NULL} leaves one to be inferred
      */
-    default PreparedSql prepare(String sql, List<Column.Type> declared) {
-        return prepare(sql);
-    }
+    PreparedSql prepare(String sql, List<Column.Type> declared);
 
     /** Fails with 42601 if the statement has a syntax error. An implementation need not resolve names or plan. */
     default void checkSyntax(String sql) {

@@ -82,11 +82,6 @@ final class Session implements SqlSession {
     }
 
     @Override
-    public PreparedSql prepare(String sql) {
-        return prepare(sql, List.of());
-    }
-
-    @Override
     public PreparedSql prepare(String sql, List<Column.Type> declared) {
         requireOpen();
         return switch (StatementParser.definition(sql)) {

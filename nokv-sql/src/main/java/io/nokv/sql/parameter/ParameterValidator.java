@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.sql.SqlCall;
@@ -26,6 +27,7 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlOperatorTable;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUtil;
+import org.apache.calcite.sql.SqlWindow;
 import org.apache.calcite.sql.SqlWithItem;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
@@ -43,7 +45,7 @@ public abstract class ParameterValidator extends TypedValidator {
     private final ParameterTypes parameters;
     /** The types that the surroundings suggest for parameters without a declared one. */
     private final IdentityHashMap<SqlNode, RelDataType> hints = new IdentityHashMap<>();
-    /** The other operand of the set operation that a query belongs to. */
+    /** The first other operand of the set operation that a query belongs to. */
     private final IdentityHashMap<SqlNode, SqlNode> siblings = new IdentityHashMap<>();
     private final List<SqlDynamicParam> occurrences = new ArrayList<>();
 
@@ -124,6 +126,8 @@ public abstract class ParameterValidator extends TypedValidator {
                     && call.operand(0) instanceof SqlDynamicParam tested) {
                 parameters.ignore(tested);
                 assign(tested, unknownType);
+            } else if (call.isA(Set.of(SqlKind.PRECEDING, SqlKind.FOLLOWING))) {
+                inferUnknownTypes(type(Column.Type.BIGINT), scope, call.operand(0));
             } else if (call.getOperator().isAggregator() || call.getKind() == SqlKind.FILTER) {
                 hintArguments(call, scope);
             } else if (call.isA(Set.of(SqlKind.IN, SqlKind.NOT_IN, SqlKind.SOME, SqlKind.ALL))
@@ -243,17 +247,36 @@ public abstract class ParameterValidator extends TypedValidator {
         SqlNode rewritten = super.performUnconditionalRewrites(node, underFrom);
         if (rewritten instanceof SqlCall operation && operation.isA(SqlKind.SET_QUERY)
                 && operation.operandCount() == 2) {
-            siblings.put(operation.operand(0), operation.operand(1));
-            siblings.put(operation.operand(1), operation.operand(0));
+            List<SqlNode> queries = operandsOf(operation).toList();
+            queries.forEach(query -> siblings.put(query, queries.getFirst()));
+            siblings.put(queries.getFirst(), queries.get(1));
         } else if (rewritten instanceof SqlWithItem item && item.recursive.booleanValue()
                 && item.query.isA(SqlKind.SET_QUERY)) {
             // The recursive part takes its types from the first one.
-            siblings.remove(((SqlCall) item.query).operand(0));
+            siblings.remove(operandsOf(item.query).findFirst().orElseThrow());
         }
         return rewritten;
     }
 
-    /** A parameter or a string that is a whole column of a set operation takes the type of that column in the other operand. */
+    private static Stream<SqlNode> operandsOf(SqlNode query) {
+        return query.isA(SqlKind.SET_QUERY)
+                ? ((SqlCall) query).getOperandList().stream().flatMap(ParameterValidator::operandsOf)
+                : Stream.of(query);
+    }
+
+    @Override
+    public void validateWindow(SqlNode windowOrName, SqlValidatorScope scope, @Nullable SqlCall call) {
+        SqlWindow window = resolveWindow(windowOrName, scope);
+        for (SqlNode bound : new SqlNode[]{window.getLowerBound(), window.getUpperBound()}) {
+            if (bound instanceof SqlCall offset && offset.operand(0) instanceof SqlDynamicParam rows
+                    && typeOf(rows) == null) {
+                assign(rows, type(Column.Type.BIGINT));
+            }
+        }
+        super.validateWindow(windowOrName, scope, call);
+    }
+
+    /** A parameter that is a whole column of a set operation takes the type of that column in another operand. */
     @Override
     protected void validateSelect(SqlSelect select, RelDataType target) {
         SqlNode sibling = siblings.remove(select);

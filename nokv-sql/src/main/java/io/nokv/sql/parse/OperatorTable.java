@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.sql.SqlCallBinding;
 import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlOperator;
@@ -16,7 +17,9 @@ import org.apache.calcite.sql.SqlOperatorBinding;
 import org.apache.calcite.sql.SqlOperatorTable;
 import org.apache.calcite.sql.fun.SqlLibraryOperators;
 import org.apache.calcite.sql.fun.SqlNthValueAggFunction;
+import org.apache.calcite.sql.fun.SqlNtileAggFunction;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.type.OperandTypes;
 import org.apache.calcite.sql.util.ReflectiveSqlOperatorTable;
 
 /**
@@ -30,8 +33,16 @@ public final class OperatorTable extends ReflectiveSqlOperatorTable {
             "MATCH_NUMBER",
             "FIRST", "LAST", "PREV", "NEXT", "NEXT_VALUE", "CURRENT_VALUE", "NEXT VALUE", "CURRENT VALUE", "COLLECT",
             "FUSION", "INTERSECTION", "MODE", "PERCENTILE_CONT", "PERCENTILE_DISC", "TABLESAMPLE", "ARG_MAX", "ARG_MIN",
-            "NTH_VALUE", "REGR_COUNT", "REGR_SXX", "REGR_SYY", "COVAR_POP", "COVAR_SAMP", "LEFTSHIFT",
+            "NTH_VALUE", "NTILE", "REGR_COUNT", "REGR_SXX", "REGR_SYY", "COVAR_POP", "COVAR_SAMP", "LEFTSHIFT",
             "BIT_LEFT_SHIFT", "^");
+
+    /** Takes any integer, where Calcite's own takes only a literal. */
+    private static final SqlOperator NTILE = new SqlNtileAggFunction() {
+        @Override
+        public boolean checkOperandTypes(SqlCallBinding binding, boolean throwOnFailure) {
+            return OperandTypes.INTEGER.checkOperandTypes(binding, throwOnFailure);
+        }
+    };
 
     /** NULL where the frame has fewer rows, which Calcite's own denies. */
     private static final SqlOperator NTH_VALUE = new SqlNthValueAggFunction(SqlKind.NTH_VALUE) {
@@ -81,6 +92,7 @@ public final class OperatorTable extends ReflectiveSqlOperatorTable {
 
         operators.add(FunctionOperator.REQUIRED);
         operators.add(NTH_VALUE);
+        operators.add(NTILE);
 
         operators.addAll(CatalogFunctions.all());
         operators.addAll(CollectingAggregate.ALL);

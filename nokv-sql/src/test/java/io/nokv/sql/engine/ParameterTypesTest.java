@@ -110,6 +110,14 @@ final class ParameterTypesTest {
     }
 
     @Test
+    void takesParametersInWindows() {
+        assertEquals(List.of("1|0|-1", "1|10|-1", "1|30|0", "2|50|10", "2|70|20"),
+                sql.lines("SELECT ntile(?) OVER (ORDER BY name), sum(size) OVER w, lag(size, ?, ?) OVER (ORDER BY name)"
+                        + " FROM READDIRPLUS('/a/b') WINDOW w AS (ORDER BY name ROWS ? PRECEDING) ORDER BY name", 2, 2,
+                        -1, 1));
+    }
+
+    @Test
     void looksUpListedKeys() {
         String query = "SELECT name FROM entries WHERE (parent, name) IN (($1, $2), ($3, $4), ($1, $2))";
         Object[] keys = {50331648L, "deep1", 16777216L, "top"};

@@ -1,6 +1,7 @@
 package io.nokv.sql.fake;
 
 import io.nokv.base.system.WaitFree;
+import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
@@ -54,7 +55,7 @@ final class FakeSession implements SqlSession {
     }
 
     @Override
-    public PreparedSql prepare(String sql) {
+    public PreparedSql prepare(String sql, List<Column.Type> declared) {
         return Statements.parse(sql);
     }
 

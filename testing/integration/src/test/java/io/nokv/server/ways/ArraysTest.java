@@ -1,8 +1,10 @@
 package io.nokv.server.ways;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.testing.Tier;
+import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -59,6 +61,20 @@ class ArraysTest {
                 p.setArray(1, c.createArrayOf("TIMESTAMP", new Object[]{new Timestamp(1767323045000L)}));
                 assertEquals(List.of("a"), names(p));
             }
+            try (PreparedStatement p = c
+                    .prepareStatement("SELECT CAST(max(size) / ? AS VARCHAR) FROM entries WHERE name = 'c, d'")) {
+                p.setInt(1, 2);
+                assertEquals(List.of("1"), names(p));
+                p.setDouble(1, 2);
+                assertEquals(List.of("1.5"), names(p), "in the declared type");
+                p.setBigDecimal(1, new BigDecimal("0.5"));
+                assertEquals(0, new BigDecimal(names(p).getFirst()).compareTo(BigDecimal.valueOf(6)));
+            }
+            try (PreparedStatement p = c.prepareStatement("SELECT array_agg(n + ?) FROM unnest(?) n")) {
+                p.setInt(1, 1);
+                p.setArray(2, c.createArrayOf("BIGINT", new Object[]{3L, null}));
+                assertEquals(List.of("{4,NULL}"), names(p));
+            }
         }
     }
 
@@ -74,6 +90,19 @@ class ArraysTest {
             assertEquals(List.of("ln"), names(p));
             p.setNull(1, java.sql.Types.ARRAY);
             assertEquals(List.of(), names(p));
+            try (Statement s = c.createStatement();
+                    ResultSet row = s.executeQuery("SELECT ARRAY['a,\"b', NULL], ARRAY[[1], [2]],"
+                            + " ARRAY[TIMESTAMP '2026-01-02 03:04:05.5Z'], '{\"b\":1,\"a\":2}'::jsonb")) {
+                row.next();
+                assertEquals(java.sql.Types.ARRAY, row.getMetaData().getColumnType(1));
+                assertArrayEquals(new String[]{"a,\"b", null}, (String[]) row.getArray(1).getArray());
+                assertArrayEquals(new Integer[][]{{1}, {2}}, row.getObject(2, Integer[][].class));
+                try (ResultSet elements = row.getArray(3).getResultSet()) {
+                    elements.next();
+                    assertEquals(new Timestamp(1767323045500L), elements.getTimestamp(2));
+                }
+                assertEquals("{\"a\": 2, \"b\": 1}", row.getObject(4));
+            }
         }
     }
 }
