@@ -5,7 +5,7 @@
    has     how many of them a node has on its disk
    term    the newest term that a node has promised to follow, on the same disk
    leads   the term in which a node leads; 0 when it does not, or knows that it does so no more
-   lost    nodes whose disk is gone                                                                                    LostMembers
+   lost    nodes whose disk is gone                                                                                    MemberReplacement
 
    A change counts for a node when it knows that it is committed, so it may still go by the one before. What is not committed is left out. *)
 EXTENDS Naturals, Sequences, FiniteSets

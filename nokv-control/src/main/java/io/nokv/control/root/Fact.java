@@ -38,9 +38,16 @@ public record Fact(Kind kind, String subject, long era, SortedMap<String, String
         return new Fact(kind, subject, era, more);
     }
 
-    /** The attributes for people, as {@code name=value name=value}. */
+    /** Returns the attributes without the internal ones, whose names start with a dot. */
+    public SortedMap<String, String> publicAttributes() {
+        SortedMap<String, String> shown = new TreeMap<>(attributes);
+        shown.keySet().removeIf(name -> name.startsWith("."));
+        return shown;
+    }
+
+    /** Returns the public attributes as {@code name=value name=value}. */
     public String detail() {
-        return attributes.entrySet().stream().map(one -> one.getKey() + "=" + one.getValue())
+        return publicAttributes().entrySet().stream().map(one -> one.getKey() + "=" + one.getValue())
                 .collect(Collectors.joining(" "));
     }
 }

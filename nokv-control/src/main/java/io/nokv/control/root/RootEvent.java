@@ -23,7 +23,7 @@ public record RootEvent(long revision, long recordedAtMillis, Action action, Fac
 
     private static final int FORMAT = 1;
 
-    byte[] encode() {
+    public byte[] encode() {
         ByteWriter out = new ByteWriter().u8(FORMAT).varint(revision).u64(recordedAtMillis).u8(action.ordinal())
                 .u8(fact.kind().ordinal()).bytes(utf8(fact.subject())).varint(fact.era())
                 .varint(fact.attributes().size());
@@ -31,7 +31,7 @@ public record RootEvent(long revision, long recordedAtMillis, Action action, Fac
         return out.toBytes();
     }
 
-    static RootEvent decode(byte[] stored) {
+    public static RootEvent decode(byte[] stored) {
         ByteReader in = new ByteReader(stored);
         int format = in.u8();
         if (format != FORMAT) {

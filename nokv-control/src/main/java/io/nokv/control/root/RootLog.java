@@ -1,63 +1,91 @@
 package io.nokv.control.root;
 
-import io.nokv.lsm.Durability;
+import io.nokv.base.port.Clock;
+import io.nokv.base.port.FairMutex;
+import io.nokv.base.port.Ports;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
-import java.util.Collection;
+import io.nokv.lsm.WriteTicket;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to the root log, for one leadership. It compares observations with the recorded state, so the next leader records what a crash left
- * out, and nothing twice. Not thread-safe; calls wait.
+ * The writer of the root log, for one leadership of the root. It adds events to the batch of the change that they describe, and submits batches in
+ * the order of their revisions. Thread-safe; calls wait.
  */
 public final class RootLog {
     /** How many events the tail of a cluster keeps. */
     public static final int RETAINED_EVENTS = 10_000;
-    private static final int BATCH_EVENTS = 256;
 
-    private final Engine rows;
+    private final Engine root;
     private final int retained;
-    /** Null until it is read, and after a write that failed. */
-    private RootState state;
+    private final Clock clock;
+    /** Guards {@link #state} and the order of submissions. */
+    private final FairMutex mutex;
+    /** Null after a submission that failed, until it is read again. */
+    private @Nullable RootState state;
+    private volatile long revision;
 
     /** @param retained how many events the tail keeps; at least 1 */
-    public RootLog(Engine rows, int retained) {
-        this.rows = rows;
+    public RootLog(Engine root, int retained, Ports ports) {
+        this.root = root;
         this.retained = retained;
+        this.clock = ports.clock();
+        this.mutex = new FairMutex(ports.scheduler());
+        this.revision = reader().revision();
     }
 
-    private RootState state() {
-        if (state == null) {
-            state = new RootReader(range -> rows.cursor(Family.LOCAL, range, null)).state();
-        }
-        return state;
+    /** Returns a reader of the events that are durable. */
+    public RootReader reader() {
+        return new RootReader(RootRows.of(root));
     }
 
-    /** What is recorded of a subject; null when it does not exist. */
-    public Fact get(Fact.Kind kind, String subject) {
-        return state().get(kind, subject);
+    /** Returns the revision of the last event that was submitted. Does not wait. */
+    public long revision() {
+        return revision;
     }
 
-    /**
-     * Records how {@code observed} differs from the log. Writes nothing when it does not.
-     *
-     * @param kinds of which {@code observed} has every subject that exists, each once
-     */
-    public void record(Set<Fact.Kind> kinds, Collection<Fact> observed, long nowMillis) {
-        RootState next = state();
-        List<RootEvent> events = next.changes(kinds, observed, nowMillis);
-        state = null;
-        for (int from = 0; from < events.size(); from += BATCH_EVENTS) {
-            WriteBatch batch = new WriteBatch();
-            for (RootEvent event : events.subList(from, Math.min(from + BATCH_EVENTS, events.size()))) {
-                next.apply(event);
-                add(event, batch);
+    /** Returns the last event of each subject that exists, including events in flight. */
+    public List<RootEvent> checkpoint() {
+        return locked(RootState::checkpoint);
+    }
+
+    /** Adds the events of {@code change} to {@code batch} and submits it. */
+    public WriteTicket submit(WriteBatch batch, RootChange change) {
+        return locked(current -> submit(current, batch, change.events(current, clock.wallMillis())));
+    }
+
+    /** Writes {@code batch} with the events of {@code change}, and waits until it is durable. Writes nothing if there are neither rows nor events. */
+    public void write(WriteBatch batch, RootChange change) {
+        List<WriteTicket> tickets = locked(current -> {
+            List<RootEvent> events = change.events(current, clock.wallMillis());
+            return batch.isEmpty() && events.isEmpty() ? List.of() : List.of(submit(current, batch, events));
+        });
+        tickets.forEach(WriteTicket::awaitDurable);
+    }
+
+    private <T> T locked(Function<RootState, T> action) {
+        mutex.acquire();
+        try {
+            if (state == null) {
+                state = reader().state();
             }
-            rows.write(batch, Durability.FSYNC);
+            return action.apply(state);
+        } finally {
+            mutex.release();
         }
-        state = next;
+    }
+
+    private WriteTicket submit(RootState current, WriteBatch batch, List<RootEvent> events) {
+        events.forEach(event -> add(event, batch));
+        state = null;
+        WriteTicket ticket = root.submit(batch);
+        events.forEach(current::apply);
+        state = current;
+        revision = current.revision();
+        return ticket;
     }
 
     private void add(RootEvent event, WriteBatch batch) {

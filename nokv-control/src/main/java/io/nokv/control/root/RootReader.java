@@ -1,17 +1,14 @@
 package io.nokv.control.root;
 
 import io.nokv.lsm.Cursor;
-import io.nokv.lsm.Range;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 
 /** Reads the root log of a replica, as far as that has applied it. Each answer is of one moment. Thread-safe. */
 public final class RootReader {
-    private final Function<Range, Cursor> rows;
+    private final RootRows rows;
 
-    /** @param rows opens a cursor over family LOCAL of the first region */
-    public RootReader(Function<Range, Cursor> rows) {
+    public RootReader(RootRows rows) {
         this.rows = rows;
     }
 
@@ -22,7 +19,7 @@ public final class RootReader {
 
     /** Of the last event; 0 when there is none. */
     public long revision() {
-        try (Cursor cursor = rows.apply(RootKeys.tailFrom(0))) {
+        try (Cursor cursor = rows.cursor(RootKeys.tailFrom(0))) {
             return last(cursor);
         }
     }
@@ -35,7 +32,7 @@ public final class RootReader {
     /** The checkpoint at the last revision. */
     public RootState state() {
         List<RootEvent> checkpoint = new ArrayList<>();
-        try (Cursor cursor = rows.apply(RootKeys.ALL)) {
+        try (Cursor cursor = rows.cursor(RootKeys.ALL)) {
             for (cursor.seekToFirst(); cursor.isValid() && cursor.key()[1] == RootKeys.CHECKPOINT; cursor.next()) {
                 checkpoint.add(RootEvent.decode(cursor.value()));
             }
@@ -46,7 +43,7 @@ public final class RootReader {
     /** The first {@code limit} retained events above {@code revision}. They begin later than right after it when the tail has been cut since. */
     public List<RootEvent> after(long revision, int limit) {
         List<RootEvent> events = new ArrayList<>();
-        try (Cursor cursor = rows.apply(RootKeys.tailFrom(revision + 1))) {
+        try (Cursor cursor = rows.cursor(RootKeys.tailFrom(revision + 1))) {
             for (cursor.seekToFirst(); cursor.isValid() && events.size() < limit; cursor.next()) {
                 events.add(RootEvent.decode(cursor.value()));
             }

@@ -2,11 +2,9 @@ package io.nokv.control.root;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.control.root.RootEvent.Action;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -69,30 +67,8 @@ public final class RootState {
         return before != null && event.fact().era() < before.era() ? "is older than era " + before.era() : null;
     }
 
-    /**
-     * The events that lead from this state to {@code observed}. A fact of an older era than the recorded one is ignored.
-     *
-     * @param kinds of which {@code observed} has every subject that exists, each once
-     */
-    List<RootEvent> changes(Set<Fact.Kind> kinds, Collection<Fact> observed, long nowMillis) {
-        List<RootEvent> events = new ArrayList<>();
-        Map<Fact.Kind, Set<String>> seen = new EnumMap<>(Fact.Kind.class);
-        for (Fact fact : observed) {
-            seen.computeIfAbsent(fact.kind(), _ -> new HashSet<>()).add(fact.subject());
-            Fact before = get(fact.kind(), fact.subject());
-            if (before == null || fact.era() >= before.era() && !fact.equals(before)) {
-                events.add(new RootEvent(revision + events.size() + 1, nowMillis,
-                        before == null ? Action.CREATED : Action.CHANGED, fact));
-            }
-        }
-        for (Fact.Kind kind : kinds) {
-            Set<String> present = seen.getOrDefault(kind, Set.of());
-            of(kind).forEach((subject, last) -> {
-                if (!present.contains(subject)) {
-                    events.add(new RootEvent(revision + events.size() + 1, nowMillis, Action.REMOVED, last.fact()));
-                }
-            });
-        }
-        return events;
+    /** Returns the subjects of {@code kind} that exist. */
+    Set<String> subjects(Fact.Kind kind) {
+        return of(kind).keySet();
     }
 }

@@ -1,10 +1,10 @@
 /**
- * The root log: the history of a cluster's nodes, regions, leaders, mounts, quotas, snapshots and subtree authorities. It mirrors rows that are
- * stored elsewhere, and no decision rests on it. Start at {@link io.nokv.control.root.RootState}, the reducer; the leader of the first region
- * appends with {@link io.nokv.control.root.RootLog}, and any replica is read with {@link io.nokv.control.root.RootReader}.
+ * The root log: the history of a cluster's nodes, regions, leaders, mounts, quotas, snapshots and subtree authorities. Each event is written in the
+ * batch of its change. The checkpoint of regions and leaders is the stored route table. Start at {@link io.nokv.control.root.RootState}, the
+ * reducer; the leader of the root appends with {@link io.nokv.control.root.RootLog}, and any replica is read with {@link io.nokv.control.root.RootReader}.
  *
  * <pre>
- * rows in family LOCAL of the first region, written together in one batch
+ * rows in family LOCAL of the root, written together in one batch
  * 'e' 01 u8:kind subject   event    the checkpoint: the last event of each subject that exists
  * 'e' 02 u64:revision      event    the tail: the newest events, without gaps, and always the last one
  *

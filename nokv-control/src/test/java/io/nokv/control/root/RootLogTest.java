@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
-import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.control.SteppedClock;
 import io.nokv.control.root.Fact.Kind;
 import io.nokv.control.root.RootEvent.Action;
 import io.nokv.control.root.RootSubscription.Mode;
@@ -18,6 +18,7 @@ import io.nokv.control.root.RootSubscription.Page;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
+import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.vfs.MemVfs;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -35,15 +36,19 @@ class RootLogTest {
     private static final int RETAINED = 40;
 
     private final ThreadScheduler scheduler = new ThreadScheduler(1);
-    private final Engine engine = Engine.open("data", EngineOptions.defaults(),
-            new Ports(new SystemClock(), new SystemEntropy(), scheduler, new MemVfs()));
+    private final Ports ports = new Ports(new SteppedClock(1), new SystemEntropy(), scheduler, new MemVfs());
+    private final Engine engine = Engine.open("data", EngineOptions.defaults(), ports);
     private final RootReader reader = new RootReader(range -> engine.cursor(Family.LOCAL, range, null));
-    private RootLog log = new RootLog(engine, RETAINED);
+    private RootLog log = new RootLog(engine, RETAINED, ports);
 
     @AfterEach
     void close() {
         engine.close();
         scheduler.close();
+    }
+
+    private static void replace(RootLog in, Kind kind, List<Fact> facts) {
+        in.write(new WriteBatch(), new RootChange().removeOthers(kind, _ -> true).putAll(facts));
     }
 
     /** Does with its pages what the service tells subscribers to do. */
@@ -100,9 +105,9 @@ class RootLogTest {
                     .mapToObj(i -> Fact.of(kind, "é" + i, era).with("a", random.nextInt(2))
                             .with("b", random.nextBoolean() ? "" : "x y"))
                     .toList());
-            log.record(EnumSet.of(kind), truth.get(kind), round);
+            replace(log, kind, truth.get(kind));
             if (random.nextInt(10) == 0) {
-                log = new RootLog(engine, RETAINED);
+                log = new RootLog(engine, RETAINED, ports);
                 eager.reconnect();
             }
             if (round > 100 && random.nextInt(4) == 0) {
@@ -122,18 +127,18 @@ class RootLogTest {
     @Test
     void theNextLeaderRecordsNothingTwiceAndNothingOlder() {
         Fact leader = Fact.of(Kind.LEADER, 1, 7).with("node", 2);
-        log.record(EnumSet.of(Kind.LEADER), List.of(leader), 1);
-        RootLog next = new RootLog(engine, RETAINED);
-        next.record(EnumSet.of(Kind.LEADER), List.of(leader), 2);
-        next.record(EnumSet.of(Kind.LEADER), List.of(Fact.of(Kind.LEADER, 1, 6).with("node", 3)), 3);
-        next.record(EnumSet.of(Kind.NODE), List.of(), 4);
+        replace(log, Kind.LEADER, List.of(leader));
+        RootLog next = new RootLog(engine, RETAINED, ports);
+        replace(next, Kind.LEADER, List.of(leader));
+        replace(next, Kind.LEADER, List.of(Fact.of(Kind.LEADER, 1, 6).with("node", 3)));
+        replace(next, Kind.NODE, List.of());
         assertEquals(List.of(new RootEvent(1, 1, Action.CREATED, leader)), reader.after(0, 10));
     }
 
     @Test
     void moreEventsThanTheTailKeepsStayInTheCheckpoint() {
-        log.record(EnumSet.of(Kind.SNAPSHOT),
-                IntStream.range(0, 600).mapToObj(i -> Fact.of(Kind.SNAPSHOT, i, 0)).toList(), 1);
+        replace(log, Kind.SNAPSHOT,
+                IntStream.range(0, 600).mapToObj(i -> Fact.of(Kind.SNAPSHOT, i, 0)).toList());
         assertEquals(600, reader.state().checkpoint().size());
         assertEquals(600 - RETAINED + 1, reader.after(0, 1).getFirst().revision());
     }

@@ -64,6 +64,9 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         /** Returns the oldest version that a snapshot needs, read at a fresh version; {@link Timestamp#MAX} if there is none. */
         Timestamp oldestSnapshot();
 
+        /** Waits briefly until the clock that timestamps follow can be trusted. Called when this node starts to lead the root. */
+        default void checkClock() {}
+
         /** Starts what the root's leader does, and returns what ends it. Timestamps are issued only afterwards, so it runs no transaction itself. */
         AutoCloseable leadRoot(LedRegion root);
     }
@@ -196,6 +199,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     }
 
     private AutoCloseable leadRoot(LedRegion root) {
+        host.checkClock();
         upgrade.run(root, regions.patience(REPORT_NANOS));
         TimestampFence fence = new TimestampFence(root.engine(), rootClock);
         Timestamp before = new Timestamp(fence.load());

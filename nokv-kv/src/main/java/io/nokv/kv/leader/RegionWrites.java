@@ -51,6 +51,7 @@ public final class RegionWrites {
     private final AtomicReference<WriteTicket> lastResolution = new AtomicReference<>();
     private final AtomicReference<WriteTicket> lastWrite = new AtomicReference<>();
     private final LongAdder commits = new LongAdder();
+    private final KeySample sample = new KeySample();
     private volatile CommitWriter writer;
 
     RegionWrites(RegionContext node, Engine engine, KvStore store, LockIndex locks, CommitQueue queue,
@@ -73,6 +74,11 @@ public final class RegionWrites {
     /** Returns how many transactions this leadership has committed as their home. */
     public long commits() {
         return commits.sum();
+    }
+
+    /** Returns one key of each of some recent commits. */
+    public List<byte[]> sampledKeys() {
+        return sample.keys();
     }
 
     /** Runs {@code commit}; meanwhile {@link #status} reports the transaction as running. */
@@ -188,6 +194,7 @@ public final class RegionWrites {
                     ticket = writer.submit(ChangeLog.note(ready.seal(commitTs), commitTs, writes.annotation()),
                             writes.mutations());
                     note(lastWrite, ticket);
+                    sample.add(keys);
                     if (writes.annotation() != null) {
                         node.logged().accept(commitTs);
                     }

@@ -8,6 +8,12 @@ import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.control.coordinator.CoordinatorOptions;
+import io.nokv.control.members.MemberList;
+import io.nokv.control.node.ControlNode;
+import io.nokv.control.node.MajorityClock;
+import io.nokv.control.node.RootFollower;
+import io.nokv.control.regions.Replicas;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.rpc.Rpc;
 import io.nokv.control.time.Timestamp;
@@ -16,20 +22,17 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.fsmeta.grpc.PassedCalls;
+import io.nokv.fsmeta.runtime.ControlPlane;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.cluster.KvNode;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.leader.LedRegion;
-import io.nokv.kv.members.MemberKeeper;
-import io.nokv.kv.members.MemberList;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.kv.replica.WriteApplier;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.EngineStats;
 import io.nokv.lsm.vfs.RealVfs;
-import io.nokv.proto.cluster.v1.ListMembersResponse;
-import io.nokv.proto.cluster.v1.ListOperatorsResponse;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.raft.admin.RaftAdminService;
 import io.nokv.raft.node.RaftNode;
@@ -74,7 +77,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HexFormat;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -90,7 +94,6 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
     private static final String DISK_FULL = "its disk is full";
     private static final Duration DRAIN = Duration.ofSeconds(1);
-    private static final long MEMBERS_NANOS = 200_000_000L;
     private static final int TIMESTAMP_WINDOW_MILLIS = 500;
 
     private final Closer opened = new Closer();
@@ -113,6 +116,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     private GrpcNodeCalls calls;
     private Rpc rpc;
     private KvNode kv;
+    private ControlPlane control;
+    private MajorityClock checkedClock;
     private NodeNamespace namespace;
     private Topology topology;
     private NodeRegions regions;
@@ -122,13 +127,10 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     /** Null until it is known which node this is. */
     private volatile Membership membership;
     private volatile RaftStore store;
-    private volatile RegionKeeper regionKeeper;
-    /** Null unless this node leads the root. */
-    private volatile MemberKeeper serving;
     /** Calls of this node wait for no leader any more. */
     private volatile boolean isStopping;
     private volatile boolean closing;
-    private volatile boolean removed;
+
     private ClusterNode(Path directory, NokvConfig config, Clock clock) {
         this.directory = directory.toAbsolutePath().normalize();
         this.config = config;
@@ -191,20 +193,28 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         if (identity.node() == 0) {
             identity = start.join(identity, nodes);
         }
-        membership = new Membership(identity, config.cluster(), engine, nodes, ports, this::end);
+        RootFollower follower = new RootFollower(range -> ReplicaCopy.localRows(engine, range));
+        membership = new Membership(identity, config.cluster(), follower, engine, nodes, ports, this::end);
         opened.register(membership);
 
-        service = new ClusterService(this, nodes, scheduler);
-        rootEvents = new RootEventsService(this, engine, ports);
+        service = new ClusterService(this, membership, nodes, scheduler);
+        rootEvents = new RootEventsService(this, engine, nodes, ports);
         calls = new GrpcNodeCalls(
                 id -> membership.addressOf(id) instanceof String address ? nodes.channel(address) : null, scheduler);
         rpc = new Rpc(calls, scheduler);
+        checkedClock = new MajorityClock(ports.clock());
         kv = new KvNode(engine, filter,
                 DatabaseOptions.of(config).transactions().withTimestampWindowMillis(TIMESTAMP_WINDOW_MILLIS),
-                ports, ports.clock(), rpc, new KvHost());
+                ports, checkedClock, rpc, new KvHost());
+        control = new ControlPlane(new ControlNode(rpc, kv.router().routes(), follower, checkedClock,
+                CoordinatorOptions.DEFAULT.withReplaceAfterNanos(config.cluster().replaceAfterMillis() * 1_000_000L),
+                ports,
+                new NodeControl(membership, engine, directory.toFile(),
+                        Objects.requireNonNullElse(config.cluster().zone(), ""), this::end)),
+                kv, engine, ports);
         namespace = new NodeNamespace(kv, config, membership, nodes, ports);
-        regions = new NodeRegions(kv, namespace, membership::addressOf);
-        topology = new ClusterTopology(service, rootEvents, () -> regions, membership::addresses, nodes);
+        regions = new NodeRegions(kv, control.node(), follower, namespace, membership::addressOf);
+        topology = new ClusterTopology(service, rootEvents, membership::addresses, nodes);
         health = new NodeHealth(membership, regions, scheduler);
         opened.register(health);
         nodes.belongTo(membership::clusterId, health::isIsolated);
@@ -240,7 +250,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                         listenForNodes();
                     }
                     takePart();
-                    membership.introduce(() -> serving != null);
+                    membership.introduce(() -> isCoordinator());
                 }
             } catch (RuntimeException e) {
                 if (!closing) {
@@ -304,28 +314,26 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
             membership.begun();
         }
         store = opening;
+        control.start(opening);
         regions.start(opening);
         health.joined(opening, new PeerMonitor(membership, nodes, opening, raft.net(), ports));
         opened.register(this::handOver);
         opened.register(kv);
+        opened.register(control.node());
         opened.register(namespace);
         opened.register(() -> isStopping = true);
         ReplicaSync sync = ReplicaSync.start(regions, opening, engine, nodes, ports);
         opened.register(sync);
         namespace.start(Database.copiesOfNode(engine, ports, sync::catchUp), regions::isCutOffFromRoot);
-        regionKeeper = RegionKeeper.start(regions, opening, engine, ports,
-                id -> canLead(nodes.ask(membership.addressOf(id))), new RangeChanges(this, nodes, scheduler));
-        opened.register(regionKeeper);
         opened.register(StorageWatch.start(engine, opening, scheduler, this::handOver));
-        opened.register(LeaderWatch.start(membership.id(),
-                () -> LeaderWatch.leaderOf(opening, opening.status(NodeRegions.FIRST)), scheduler));
+        opened.register(LeaderWatch.start(membership.id(), regions::rootLeader, scheduler));
         if (clients.areListening()) {
             replica = ReplicaServer.start(regions, engine, topology, ports, config, tls, health);
             opened.register(replica);
         }
     }
 
-    /** One region that stays as it is and is always awake, so that its leader always has a lease. */
+    /** The coordinator decides on splits and merges. Regions are always awake, so that their leaders always have a lease. */
     private static RaftStoreOptions regionOptions() {
         return RaftStoreOptions.defaults().withSleepTicks(0).withTopology(new RaftStoreOptions.Topology(0, 0, 100));
     }
@@ -340,7 +348,9 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         @Override
         public void changed(RegionDescriptor region) {
             regions.changed(region);
-            scheduler.execute("members", membership::look);
+            if (region.id() == NodeRegions.FIRST) {
+                scheduler.execute("members", membership::look);
+            }
         }
 
         @Override
@@ -351,10 +361,6 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         @Override
         public void gone(RegionDescriptor region) {
             regions.gone(region);
-            if (region.id() == NodeRegions.FIRST) {
-                removed = true;
-                end("node " + membership.id() + " was removed from the cluster " + membership.clusterId());
-            }
         }
     }
 
@@ -387,7 +393,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     /** Waits until this node, the only one, leads. TIMEOUT when that takes long. */
     void awaitLeadership() {
         Patience patience = Patience.ofClient(ports, () -> false);
-        while (serving == null || namespace.executor().ifOpen() == null) {
+        while (!isCoordinator() || namespace.executor().ifOpen() == null) {
             if (patience.isOver()) {
                 throw new NokvException(FailureCode.TIMEOUT, "this node does not lead yet");
             }
@@ -405,9 +411,13 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         return membership.size();
     }
 
+    private boolean isCoordinator() {
+        return control.node().coordinator() != null;
+    }
+
     @Override
-    public MemberKeeper keeper() {
-        return serving;
+    public ControlPlane control() {
+        return control;
     }
 
     @Override
@@ -416,33 +426,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     }
 
     @Override
-    public String leaderAddress() {
-        return regions.leaderAddress(NodeRegions.FIRST);
-    }
-
-    @Override
-    public ListOperatorsResponse operators() {
-        RegionKeeper keeper = regionKeeper;
-        return keeper == null ? ListOperatorsResponse.getDefaultInstance() : keeper.operators();
-    }
-
-    @Override
     public boolean isClosing() {
         return closing || ended.isDone();
-    }
-
-    @Override
-    public boolean isRemoved() {
-        return removed;
-    }
-
-    @Override
-    public ListMembersResponse members() {
-        RaftStore regions = store;
-        MemberKeeper keeper = keeper();
-        return membership.list(regions == null ? null : regions.status(NodeRegions.FIRST),
-                regions == null ? List.of() : regions.regions(), id -> regions == null ? -1 : regions.silentNanos(id),
-                id -> keeper == null ? "" : keeper.noteOf(id));
     }
 
     // ---- operators -----------------------------------------------------------------------------------------------
@@ -464,14 +449,12 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
     private String metrics() {
         RaftStore replicas = store;
-        RegionKeeper keeper = regionKeeper;
         return ProcessMetrics.text(reasonNotReady() == null) + StoreMetrics.text(engine.stats(), directory)
-                + ClusterMetrics.nodes(ClusterTopology.nodes(members()))
+                + ClusterMetrics.nodes(ClusterTopology.nodes(service.members(true)))
                 + ClusterMetrics.regions(replicas == null ? List.of() : replicas.regions(),
                         region -> LeaderWatch.leaderOf(replicas, region) != 0, id -> regions.ledStore(id) != null)
-                + ClusterMetrics.control(rootEvents.revision(), keeper == null ? Map.of() : keeper.pending(),
-                        keeper == null ? Map.of() : keeper.completed())
-                + clients.metrics(serving != null && reasonNotReady() == null);
+                + NodeControl.metrics(control.node(), rootEvents.revision(), service)
+                + clients.metrics(isCoordinator() && reasonNotReady() == null);
     }
 
     /** What the console shows. */
@@ -505,7 +488,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
         @Override
         public NodesPage nodes() {
-            return MembersPage.of(membership.id(), service.members(false), nodes);
+            return MembersPage.of(membership.id(), service.members(false), service.regions(false, false), nodes);
         }
 
         @Override
@@ -571,24 +554,16 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         }
 
         @Override
+        public void checkClock() {
+            control.node().awaitCheckedClock();
+        }
+
+        @Override
         public AutoCloseable leadRoot(LedRegion root) {
-            MemberKeeper keeper = new MemberKeeper(root.engine(), store, NodeRegions.FIRST, ports, MEMBERS_NANOS,
-                    config.cluster().replaceAfterMillis() * 1_000_000L);
-            keeper.begin(() -> membership.clusterId().isEmpty()
-                    ? HexFormat.of().toHexDigits(ports.entropy().nextLong())
-                    : membership.clusterId(), membership::founders);
-            membership.look();
-            RootRecorder recorder = new RootRecorder(root.engine(), store, regions, ports);
-            keeper.afterWrite(recorder::recordMembers);
-            serving = keeper;
-            recorder.start();
+            AutoCloseable coordinator = control.leadRoot(root);
             scheduler.execute("first-user", () -> namespace.ensureUser(() -> !root.isClosed()));
             LOG.log(System.Logger.Level.INFO, "node {0} leads", membership.id());
-            return () -> {
-                serving = null;
-                recorder.close();
-                keeper.close();
-            };
+            return coordinator;
         }
     }
 
@@ -626,7 +601,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 .setMergesRegions(true)
                 .setMergesWithLearners(true).setDiskFreeBytes(disk.getUsableSpace())
                 .setDiskSizeBytes(disk.getTotalSpace()).setId(membership.id())
-                .setServes(serving != null && !closing && namespace.executor().ifOpen() != null)
+                .setServes(isCoordinator() && !closing && namespace.executor().ifOpen() != null)
                 .setClusterId(membership.clusterId()).setDirectoryId(membership.identity().directory())
                 .setJdbcAddress(jdbcAddress()).setGrpcAddress(grpcAddress()).setPostgresAddress(postgresAddress())
                 .setHttpAddress(http == null ? "" : httpAddress())
@@ -634,14 +609,18 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 .setReplicaGrpcAddress(reads == null ? "" : reads.grpcAddress())
                 .setReplicaPostgresAddress(reads == null ? "" : reads.postgresAddress())
                 .setVersion(String.valueOf(ClusterNode.class.getPackage().getImplementationVersion()));
-        if (status == null) {
+        node.setClockErrorMillis(checkedClock.errorNanos() / 1_000_000).setNotReady(health.lastReasonNotReady());
+        if (status == null && (regions == null || ended.isDone() || this.regions.replicationFactor() == 0)) {
             return node.setProblem(ended.getNow(membership.waitsFor())).build();
         }
-        String problem = status.state() != RegionStatus.State.SERVING && !isEndedByFullDisk()
+        String problem = status != null && status.state() != RegionStatus.State.SERVING && !isEndedByFullDisk()
                 ? status.state().name()
                 : regions.hasSpace() && !isEndedByFullDisk() ? NodeHealth.replicaProblem(regions) : DISK_FULL;
-        return node.setLeaderId(LeaderWatch.leaderOf(regions, status)).setTerm(status.term())
-                .setCommittedIndex(status.committed()).setAppliedIndex(status.applied()).setProblem(problem).build();
+        node.setLeaderId(this.regions.rootLeader()).setProblem(problem);
+        return status == null
+                ? node.setTerm(control.node().tenure()).build()
+                : node.setTerm(status.term()).setCommittedIndex(status.committed()).setAppliedIndex(status.applied())
+                        .build();
     }
 
     /** Lets requests in progress end, hands the leadership over, and closes everything. Idempotent. */
@@ -665,14 +644,18 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
     /** So that the others need not wait until they miss this one. */
     private void handOver() {
-        store.regions().stream().filter(RegionStatus::isLeader).forEach(this::handOver);
-    }
-
-    private void handOver(RegionStatus status) {
-        if (status.region() != null) {
-            status.region().peers().stream().filter(peer -> peer.role() == Peer.Role.VOTER).map(Peer::storeId)
-                    .filter(id -> id != membership.id() && canLead(nodes.ask(membership.addressOf(id)))).findFirst()
-                    .ifPresent(id -> store.transferLeader(status.region().header(), id).await());
+        Map<Long, Boolean> canLead = new HashMap<>();
+        Map<Long, Integer> given = new HashMap<>();
+        for (RegionStatus status : store.regions()) {
+            if (status.isLeader() && status.region() != null) {
+                Replicas.voters(status.region()).stream().filter(id -> id != membership.id())
+                        .sorted(Comparator.comparing(id -> given.getOrDefault(id, 0)))
+                        .filter(id -> canLead.computeIfAbsent(id, _ -> canLead(nodes.ask(membership.addressOf(id)))))
+                        .findFirst().ifPresent(id -> {
+                            given.merge(id, 1, Integer::sum);
+                            store.transferLeader(status.region().header(), id).await();
+                        });
+            }
         }
     }
 }

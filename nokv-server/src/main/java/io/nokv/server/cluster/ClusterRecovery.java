@@ -3,16 +3,18 @@ package io.nokv.server.cluster;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.control.members.Member;
+import io.nokv.control.members.MemberList;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.VersionFilter;
-import io.nokv.kv.members.Member;
-import io.nokv.kv.members.MemberList;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.kv.replica.ReplicaCut;
 import io.nokv.kv.replica.WriteApplier;
+import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
+import io.nokv.lsm.WriteBatch;
 import io.nokv.raft.storage.RaftLogOptions;
 import io.nokv.raft.storage.RaftLogs;
 import io.nokv.raft.store.RaftStore;
@@ -99,7 +101,7 @@ public final class ClusterRecovery {
                 // It is recovered already, and has not started since.
                 return true;
             }
-            MemberList members = MemberList.read(node);
+            MemberList members = MemberList.read(range -> ReplicaCopy.localRows(node, range));
             String lost = members.clusterId().isEmpty() ? identity.cluster() : members.clusterId();
             requireOthersStopped(identity, members, lost);
             remove(BUILT);
@@ -148,13 +150,16 @@ public final class ClusterRecovery {
     /** Turns {@code copy} into the engine of a node that is about to found the cluster {@code cluster} alone. */
     private static Plan rebuild(Engine copy, NodeIdentity identity, String lost, String cluster) {
         int regions = RaftStore.regionsIn(copy).size();
-        MemberList members = MemberList.read(copy);
+        MemberList members = MemberList.read(range -> ReplicaCopy.localRows(copy, range));
         Timestamp version = ReplicaCut.wholeTransactions(copy);
         ReplicaCut.Result cut = ReplicaCut.apply(copy, version == null ? Timestamp.MAX : version);
         ReplicaCopy.detach(copy, version != null && regions > 1);
         ReplicaCopy.adopt(copy);
-        members.writeRecovered(copy, cluster,
-                new Member(identity.node(), identity.address(), identity.directory(), Member.State.ACTIVE));
+        WriteBatch batch = new WriteBatch();
+        members.recovered(cluster,
+                new Member(identity.node(), identity.address(), identity.directory(), Member.State.ACTIVE))
+                .write((key, value) -> ReplicaCopy.putLocalRow(batch, key, value));
+        copy.write(batch, Durability.FSYNC);
         return new Plan(identity.node(), lost, regions, cut.newest(), cut.droppedRows(), version != null);
     }
 

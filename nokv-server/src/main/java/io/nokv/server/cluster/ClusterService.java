@@ -1,15 +1,20 @@
 package io.nokv.server.cluster;
 
+import static io.nokv.server.cluster.CoordinatorCalls.done;
+
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Scheduler;
+import io.nokv.control.coordinator.Coordinator;
+import io.nokv.control.members.Member;
+import io.nokv.control.route.Route;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.runtime.ControlPlane;
+import io.nokv.kv.layout.LockRecord;
+import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.leader.LedRegion;
-import io.nokv.kv.members.Member;
-import io.nokv.kv.members.MemberAnswer;
-import io.nokv.kv.members.MemberKeeper;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeBlockingStub;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeImplBase;
 import io.nokv.proto.cluster.v1.DrainMemberRequest;
@@ -36,21 +41,19 @@ import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.proto.cluster.v1.SetSchedulingResponse;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.proto.cluster.v1.SplitMountResponse;
+import io.nokv.proto.cluster.v1.TransactionLock;
 import io.nokv.proto.cluster.v1.TransferLeaderRequest;
 import io.nokv.proto.cluster.v1.TransferLeaderResponse;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
-/**
- * What a node is asked by others and by operators. Calls arrive on the event loops of connections, which must not wait, so those that do go on
- * in flows of their own.
- */
+/** The service that a node offers to other nodes and to operators. Calls arrive on event loops, so those that wait continue in tasks of their own. */
 final class ClusterService extends ClusterNodeImplBase {
-    /** How long the leader may take; a removal waits for a majority, and for the next leader when it takes this one out. */
+    /** How long the coordinator may take; a removal waits for a majority, and for the next coordinator when it takes this one out. */
     static final long CALL_MILLIS = 30_000;
-    private static final long PATIENCE_NANOS = 15_000_000_000L;
-    private static final long RETRY_NANOS = 50_000_000L;
+    private static final long LISTING_MILLIS = 6_000;
     private static final System.Logger LOG = System.getLogger(ClusterService.class.getName());
 
     /** The node that answers. */
@@ -58,45 +61,27 @@ final class ClusterService extends ClusterNodeImplBase {
         /** Null until its ports are open. Does not wait. */
         Node describe();
 
-        /** Null when this node does not serve as the leader. */
-        MemberKeeper keeper();
+        ControlPlane control();
 
-        /** Null when it takes no part yet. */
         NodeRegions regions();
 
-        /** Where the node that leads is reached; null when that is this one, or nobody knows. */
-        String leaderAddress();
-
-        /** All members, as this node sees them. */
-        ListMembersResponse members();
-
-        /** Those that this node carries out. */
-        ListOperatorsResponse operators();
-
         boolean isClosing();
-
-        /** Whether this node is out of the cluster. */
-        boolean isRemoved();
-    }
-
-    /** What the leader does; null when it leads no more. */
-    private interface AtLeader<A> {
-        A ask(MemberKeeper keeper, boolean again);
-    }
-
-    /** The same, asked of another node. */
-    private interface PassedOn<A> {
-        A ask(ClusterNodeBlockingStub leader, boolean again);
     }
 
     private final Host host;
+    private final Membership membership;
     private final Nodes nodes;
     private final Scheduler scheduler;
+    private final CoordinatorCalls calls;
+    private final RangeCalls ranges;
 
-    ClusterService(Host host, Nodes nodes, Scheduler scheduler) {
+    ClusterService(Host host, Membership membership, Nodes nodes, Scheduler scheduler) {
         this.host = host;
+        this.membership = membership;
         this.nodes = nodes;
         this.scheduler = scheduler;
+        this.calls = new CoordinatorCalls(host, nodes, scheduler);
+        this.ranges = new RangeCalls(host, calls);
     }
 
     @Override
@@ -120,52 +105,26 @@ final class ClusterService extends ClusterNodeImplBase {
 
     @Override
     public void listRegions(ListRegionsRequest request, StreamObserver<ListRegionsResponse> out) {
-        answer(out, () -> {
-            NodeRegions regions = host.regions();
-            return regions == null ? ListRegionsResponse.getDefaultInstance() : regions.list();
-        });
+        answer(out, () -> regions(request.getPassedOn(), !request.getWithoutPaths()));
     }
 
-    @Override
-    public void listLocks(ListLocksRequest request, StreamObserver<ListLocksResponse> out) {
-        answer(out, () -> {
-            ListLocksResponse.Builder all = ListLocksResponse.newBuilder();
-            for (LedRegion region : host.regions().leaderships().open()) {
-                Map<Timestamp, Integer> rows = new TreeMap<>();
-                region.locks().within(region.keys()).values()
-                        .forEach(lock -> rows.merge(lock.startTs(), 1, Integer::sum));
-                rows.forEach((startTs, count) -> all.addLocksBuilder().setRegionId(region.region().id())
-                        .setTransaction(startTs.value()).setVersion(startTs.value()).setRegions(2).setRows(count));
-            }
-            return all.build();
-        });
+    /** Returns the regions and stores as the coordinator sees them, or as this node does when there is none. */
+    ListRegionsResponse regions(boolean isForwarded, boolean withPaths) {
+        return listAtRoot(isForwarded, leader -> leader
+                .listRegions(ListRegionsRequest.newBuilder().setPassedOn(true).setWithoutPaths(!withPaths).build()),
+                () -> {
+                    Coordinator coordinator = host.control().node().coordinator();
+                    RegionListing listing = new RegionListing(names(withPaths && coordinator != null),
+                            coordinator == null ? membership.members() : coordinator.members().list(), scheduler);
+                    return coordinator == null
+                            ? listing.of(host.regions().routes(), host.regions().replicationFactor())
+                            : listing.of(coordinator);
+                });
     }
 
-    @Override
-    public void splitMount(SplitMountRequest request, StreamObserver<SplitMountResponse> out) {
-        answer(out, () -> SplitMountResponse.newBuilder().setRegionId(new RangeChanges(host, nodes, scheduler)
-                .split(request.getMount(), request.getPassedOn())).build());
-    }
-
-    @Override
-    public void mergeRegion(MergeRegionRequest request, StreamObserver<MergeRegionResponse> out) {
-        answer(out, () -> MergeRegionResponse.newBuilder().setRegionId(new RangeChanges(host, nodes, scheduler)
-                .merge(request.getRegionId(), request.getPassedOn())).build());
-    }
-
-    @Override
-    public void listOperators(ListOperatorsRequest request, StreamObserver<ListOperatorsResponse> out) {
-        answer(out, () -> request.getPassedOn() ? host.operators() : OperatorCalls.ofAll(host, nodes));
-    }
-
-    @Override
-    public void setScheduling(SetSchedulingRequest request, StreamObserver<SetSchedulingResponse> out) {
-        answer(out, () -> lead(request.getPassedOn(), false,
-                (keeper, _) -> done(
-                        keeper.schedule(before -> OperatorCalls.changed(before, request, host.regions().all()))) == null
-                                ? null
-                                : SetSchedulingResponse.getDefaultInstance(),
-                (leader, _) -> leader.setScheduling(request.toBuilder().setPassedOn(true).build())));
+    private BoundaryNames names(boolean withPaths) {
+        return new BoundaryNames(host.control().mountNames(),
+                withPaths ? host.regions().namespace().executor().ifOpen() : null);
     }
 
     @Override
@@ -173,37 +132,86 @@ final class ClusterService extends ClusterNodeImplBase {
         answer(out, () -> members(request.getPassedOn()));
     }
 
-    /** All members as the leader sees them, or as this node does when there is none. @param isPassedOn another node asks */
-    ListMembersResponse members(boolean isPassedOn) {
-        String leader = isPassedOn ? null : host.leaderAddress();
-        if (leader != null) {
-            try {
-                return nodes.at(leader, CALL_MILLIS / 5)
-                        .listMembers(ListMembersRequest.newBuilder().setPassedOn(true).build());
-            } catch (StatusRuntimeException e) {
-                // It may just have died, which is worth showing.
-                return host.members();
-            }
+    /** Returns the members as the coordinator sees them, or as this node does when there is none or the call {@code isForwarded}. */
+    ListMembersResponse members(boolean isForwarded) {
+        return listAtRoot(isForwarded,
+                leader -> leader.listMembers(ListMembersRequest.newBuilder().setPassedOn(true).build()),
+                () -> MemberListing.of(membership, host.regions(), host.control().node().coordinator(), nodes));
+    }
+
+    private <A> A listAtRoot(boolean isForwarded, Function<ClusterNodeBlockingStub, A> remote, Supplier<A> local) {
+        String leader = isForwarded ? null : host.regions().rootLeaderAddress();
+        try {
+            return leader == null ? local.get() : remote.apply(nodes.at(leader, LISTING_MILLIS));
+        } catch (StatusRuntimeException e) {
+            // The leader may just have died, which is worth showing.
+            return local.get();
         }
-        return host.members();
+    }
+
+    @Override
+    public void listLocks(ListLocksRequest request, StreamObserver<ListLocksResponse> out) {
+        answer(out, () -> {
+            ListLocksResponse.Builder all = ListLocksResponse.newBuilder();
+            for (LedRegion region : host.regions().leaderships().open()) {
+                Map<Timestamp, TransactionLock.Builder> byTransaction = new TreeMap<>();
+                for (LockRecord lock : region.locks().within(region.keys()).values()) {
+                    TransactionLock.Builder row = byTransaction.computeIfAbsent(lock.startTs(),
+                            _ -> describe(lock, region));
+                    row.setLockedRows(row.getLockedRows() + 1).setRows(row.getRows() + (lock.changesRow() ? 1 : 0));
+                }
+                byTransaction.values().forEach(all::addLocks);
+            }
+            return all.build();
+        });
+    }
+
+    private TransactionLock.Builder describe(LockRecord lock, LedRegion region) {
+        Route primary = host.regions().kv().router().routes().get(VersionedKey.prefix(lock.primary()));
+        return TransactionLock.newBuilder().setRegionId(region.region().id()).setTransaction(lock.startTs().value())
+                .setVersion(lock.age().value()).setPrimaryRegionId(primary == null ? 0 : primary.region().id());
+    }
+
+    @Override
+    public void splitMount(SplitMountRequest request, StreamObserver<SplitMountResponse> out) {
+        answer(out, () -> SplitMountResponse.newBuilder().setRegionId(ranges.split(request)).build());
+    }
+
+    @Override
+    public void mergeRegion(MergeRegionRequest request, StreamObserver<MergeRegionResponse> out) {
+        answer(out, () -> MergeRegionResponse.newBuilder().setRegionId(ranges.merge(request)).build());
+    }
+
+    @Override
+    public void listOperators(ListOperatorsRequest request, StreamObserver<ListOperatorsResponse> out) {
+        answer(out,
+                () -> calls.call(request.getPassedOn(),
+                        (coordinator, _) -> SchedulingMessages.operators(coordinator, names(true)),
+                        (leader, _) -> leader.listOperators(request.toBuilder().setPassedOn(true).build())));
+    }
+
+    @Override
+    public void setScheduling(SetSchedulingRequest request, StreamObserver<SetSchedulingResponse> out) {
+        answer(out, () -> calls.call(request.getPassedOn(), (coordinator, _) -> {
+            done(coordinator.schedule(before -> SchedulingMessages.changed(before, request, coordinator)));
+            return SetSchedulingResponse.getDefaultInstance();
+        }, (leader, _) -> leader.setScheduling(request.toBuilder().setPassedOn(true).build())));
     }
 
     @Override
     public void join(JoinRequest request, StreamObserver<JoinResponse> out) {
-        answer(out, () -> lead(request.getPassedOn(), false, (keeper, _) -> {
-            if (!request.getDirectoryId().isEmpty() && request.getProtocol() < Releases.PROTOCOL) {
-                throw Status.FAILED_PRECONDITION
-                        .withDescription("it runs release 0.2.0 or earlier, and the cluster a later one; upgrade it")
-                        .asRuntimeException();
-            }
-            MemberAnswer answer = keeper.join(request.getDirectoryId(), request.getAddress(), request.getId(),
-                    request.getGateway()
-                            ? Member.State.GATEWAY
-                            : request.getSpare() ? Member.State.SPARE : Member.State.ACTIVE);
-            return done(answer) instanceof MemberAnswer.Done(var member)
-                    ? JoinResponse.newBuilder().setId(member.id()).setClusterId(keeper.members().clusterId())
-                            .addAllMembers(host.members().getMembersList()).build()
-                    : null;
+        if (!request.getDirectoryId().isEmpty() && request.getProtocol() < Releases.PROTOCOL) {
+            out.onError(Status.FAILED_PRECONDITION
+                    .withDescription("it runs release 0.2.0 or earlier, and the cluster a later one; upgrade it")
+                    .asRuntimeException());
+            return;
+        }
+        Member.State role = request.getSpare() ? Member.State.SPARE : Member.State.ACTIVE;
+        answer(out, () -> calls.call(request.getPassedOn(), (coordinator, _) -> {
+            long id = done(coordinator.members().join(request.getDirectoryId(), request.getAddress(), request.getId(),
+                    request.getGateway() ? Member.State.GATEWAY : role));
+            return JoinResponse.newBuilder().setId(id).setClusterId(coordinator.members().list().clusterId())
+                    .addAllMembers(members(true).getMembersList()).build();
         }, (leader, _) -> leader.join(request.toBuilder().setPassedOn(true).build())));
     }
 
@@ -211,15 +219,14 @@ final class ClusterService extends ClusterNodeImplBase {
     public void removeMember(RemoveMemberRequest request, StreamObserver<RemoveMemberResponse> out) {
         answer(out, () -> {
             try {
-                return lead(request.getPassedOn(), request.getAgain(),
-                        (keeper, again) -> done(keeper.remove(request.getId(), again)) == null
-                                ? null
-                                : RemoveMemberResponse.getDefaultInstance(),
-                        (leader, again) -> leader
-                                .removeMember(request.toBuilder().setPassedOn(true).setAgain(again).build()));
+                return calls.call(request.getPassedOn(), (coordinator, again) -> {
+                    done(coordinator.members().remove(request.getId(), again || request.getAgain()));
+                    return RemoveMemberResponse.getDefaultInstance();
+                }, (leader, again) -> leader.removeMember(
+                        request.toBuilder().setPassedOn(true).setAgain(again || request.getAgain()).build()));
             } catch (StatusRuntimeException e) {
-                if (host.isRemoved() && request.getId() == host.describe().getId()) {
-                    // It was this node, which hears no more of the others.
+                if (request.getId() == membership.id() && membership.isRemoved()) {
+                    // This node has been removed and is closing.
                     return RemoveMemberResponse.getDefaultInstance();
                 }
                 throw e;
@@ -229,67 +236,19 @@ final class ClusterService extends ClusterNodeImplBase {
 
     @Override
     public void drainMember(DrainMemberRequest request, StreamObserver<DrainMemberResponse> out) {
-        answer(out, () -> lead(request.getPassedOn(), false,
-                (keeper, _) -> done(keeper.drain(request.getId(), request.getDrained())) == null
-                        ? null
-                        : DrainMemberResponse.getDefaultInstance(),
-                (leader, _) -> leader.drainMember(request.toBuilder().setPassedOn(true).build())));
+        Member.State drained = request.getReplicas() ? Member.State.EVACUATED : Member.State.DRAINED;
+        answer(out, () -> calls.call(request.getPassedOn(), (coordinator, _) -> {
+            done(coordinator.members().drain(request.getId(), request.getDrained() ? drained : Member.State.ACTIVE));
+            return DrainMemberResponse.getDefaultInstance();
+        }, (leader, _) -> leader.drainMember(request.toBuilder().setPassedOn(true).build())));
     }
 
     @Override
     public void transferLeader(TransferLeaderRequest request, StreamObserver<TransferLeaderResponse> out) {
-        answer(out, () -> lead(request.getPassedOn(), false,
-                (keeper, _) -> done(keeper.transferLeader(request.getId())) == null
-                        ? null
-                        : TransferLeaderResponse.getDefaultInstance(),
-                (leader, _) -> leader.transferLeader(request.toBuilder().setPassedOn(true).build())));
-    }
-
-    private static MemberAnswer.Done done(MemberAnswer answer) {
-        return switch (answer) {
-            case MemberAnswer.Done done -> done;
-            case MemberAnswer.NotLeader _ -> null;
-            case MemberAnswer.Later(String why) -> throw Status.ABORTED.withDescription(why).asRuntimeException();
-            case MemberAnswer.Refused(String why) ->
-                throw Status.FAILED_PRECONDITION.withDescription(why).asRuntimeException();
-        };
-    }
-
-    /**
-     * Has the leader do something, be it this node or another one. Asks again for some seconds when there is none, or it changes meanwhile.
-     *
-     * @param isPassedOn another node asks, which tries again itself
-     * @param askedBefore and may have had its way
-     */
-    private <A> A lead(boolean isPassedOn, boolean askedBefore, AtLeader<A> here, PassedOn<A> there) {
-        boolean again = askedBefore;
-        long end = System.nanoTime() + PATIENCE_NANOS;
-        while (true) {
-            MemberKeeper keeper = host.keeper();
-            String leader = keeper != null || isPassedOn ? null : host.leaderAddress();
-            try {
-                A answer = keeper != null
-                        ? here.ask(keeper, again)
-                        : leader != null ? there.ask(nodes.at(leader, CALL_MILLIS), again) : null;
-                if (answer != null) {
-                    return answer;
-                }
-                again |= keeper != null;
-            } catch (NokvException e) {
-                // It leads no more, and may have written what was asked for.
-                again = true;
-            } catch (StatusRuntimeException e) {
-                if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION
-                        || e.getStatus().getCode() == Status.Code.ABORTED) {
-                    throw e;
-                }
-                again = true;
-            }
-            if (isPassedOn || host.isClosing() || System.nanoTime() - end > 0) {
-                throw Status.UNAVAILABLE.withDescription("no node leads at the moment").asRuntimeException();
-            }
-            scheduler.pause(RETRY_NANOS);
-        }
+        answer(out, () -> calls.call(request.getPassedOn(), (_, _) -> {
+            done(host.control().node().transferRoot(request.getId()));
+            return TransferLeaderResponse.getDefaultInstance();
+        }, (leader, _) -> leader.transferLeader(request.toBuilder().setPassedOn(true).build())));
     }
 
     private <A> void answer(StreamObserver<A> out, Supplier<A> work) {

@@ -1,10 +1,23 @@
 package io.nokv.server.cluster;
 
+import io.nokv.control.node.MajorityClock;
+import io.nokv.proto.cluster.v1.ListRegionsResponse;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.Node;
+import io.nokv.proto.cluster.v1.Region;
+import io.nokv.proto.cluster.v1.RegionHealth;
+import io.nokv.proto.cluster.v1.StoreUsage;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * What the answers of the nodes mean for those who depend on the cluster. Its text is a sentence.
@@ -15,6 +28,8 @@ import java.util.Set;
  */
 public record ClusterSummary(boolean serves, long answering, long needed) {
     private static final String FOREIGN = "belongs to another cluster: ";
+    private static final int MAX_NAMED = 3;
+
     /**
      * @param nodes by id; null for one that does not answer
      * @param voters those of which a majority must run
@@ -24,6 +39,66 @@ public record ClusterSummary(boolean serves, long answering, long needed) {
         return new ClusterSummary(serves, voters.stream().map(nodes::get)
                 .filter(node -> node != null && (serves ? takesPart(node) : mayVote(node))).count(),
                 voters.size() / 2 + 1);
+    }
+
+    /** As {@link #of(Map, Set)}. With a replication factor, the region with the fewest answering voters decides, or the root while none serves. */
+    public static <I extends Number> ClusterSummary of(Map<I, Node> nodes, Set<I> voters, ListRegionsResponse regions) {
+        ClusterSummary all = of(nodes, voters);
+        if (regions.getReplicas() == 0) {
+            return all;
+        }
+        Map<Long, Node> byId = new HashMap<>();
+        nodes.forEach((id, node) -> byId.put(id.longValue(), node));
+        return regions.getRegionsList().stream().limit(all.serves ? Long.MAX_VALUE : 1)
+                .map(region -> region.getMembersList().stream().filter(id -> !region.getLearnersList().contains(id))
+                        .collect(Collectors.toSet()))
+                .distinct().map(ofRegion -> of(byId, ofRegion))
+                .min(Comparator.comparingLong(summary -> summary.answering - summary.needed)).orElse(all);
+    }
+
+    /** Returns the replicas of a node; zeros if {@code regions} does not list it. */
+    public static StoreUsage storeOf(ListRegionsResponse regions, long node) {
+        return regions.getStoresList().stream().filter(store -> store.getId() == node).findFirst()
+                .orElse(StoreUsage.getDefaultInstance());
+    }
+
+    /** Returns sentences about the regions, and about nodes that take part and still need attention. */
+    public static <I> List<String> findings(Map<I, Node> nodes, ListRegionsResponse regions) {
+        List<String> lines = new ArrayList<>();
+        list(regions, region -> region.getHealth() == RegionHealth.REGION_HEALTH_UNAVAILABLE, _ -> "")
+                .ifPresent(list -> lines.add("Unavailable regions: " + list + "."));
+        list(regions, region -> region.getHealth() == RegionHealth.REGION_HEALTH_UNDER_REPLICATED, _ -> "")
+                .ifPresent(list -> lines.add("Under-replicated regions: " + list + "."));
+        list(regions, region -> regions.getRegionsCount() > 1 && region.getCommitsPerSecond() > 0,
+                region -> " with " + region.getCommitsPerSecond() + " commits/s")
+                .ifPresent(list -> lines.add("Busiest regions: " + list + "."));
+        int moves = regions.getStoresList().stream().mapToInt(StoreUsage::getIncoming).sum();
+        if (moves > 0) {
+            lines.add("Replicas being copied: " + moves + ". See nokv cluster operators.");
+        }
+        nodes.forEach((id, node) -> {
+            if (node != null && takesPart(node) && !node.getNotReady().isEmpty()) {
+                lines.add("Node " + id + " is not ready: " + node.getNotReady() + ".");
+            }
+            if (node != null && node.getClockErrorMillis() != 0) {
+                lines.add("The clock of node " + id + " is "
+                        + MajorityClock.describe(node.getClockErrorMillis() * 1_000_000L) + ".");
+            }
+        });
+        return lines;
+    }
+
+    /** Names the busiest few of the matching regions. */
+    private static Optional<String> list(ListRegionsResponse regions, Predicate<Region> matches,
+            Function<Region, String> detail) {
+        List<Region> found = regions.getRegionsList().stream().filter(matches)
+                .sorted(Comparator.comparingLong(Region::getCommitsPerSecond).reversed()).toList();
+        String named = found.stream().limit(MAX_NAMED).map(region -> region.getId() + " ("
+                + (region.getStart().isEmpty() ? "root" : "from " + region.getStart()) + ")" + detail.apply(region))
+                .collect(Collectors.joining(", "));
+        return found.isEmpty()
+                ? Optional.empty()
+                : Optional.of(named + (found.size() > MAX_NAMED ? " and " + (found.size() - MAX_NAMED) + " more" : ""));
     }
 
     /** Returns {@code nodes} with each node of another cluster than {@code clusterId} marked, so that it counts as neither leader nor voter. */
@@ -65,6 +140,10 @@ public record ClusterSummary(boolean serves, long answering, long needed) {
 
     @Override
     public String toString() {
+        if (serves && answering < needed) {
+            return "The cluster serves in part: a region needs " + needed + " of its nodes, and " + answering
+                    + " answer.";
+        }
         if (serves) {
             return "The cluster serves. " + (answering > needed
                     ? answering - needed + " more of its nodes may fail."

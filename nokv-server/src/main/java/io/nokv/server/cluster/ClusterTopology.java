@@ -2,28 +2,34 @@ package io.nokv.server.cluster;
 
 import io.nokv.proto.cluster.v1.ListLocksRequest;
 import io.nokv.proto.cluster.v1.ListMembersResponse;
+import io.nokv.proto.cluster.v1.ListRegionsResponse;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.MemberRole;
+import io.nokv.proto.cluster.v1.RegionHealth;
+import io.nokv.proto.cluster.v1.StoreUsage;
+import io.nokv.proto.cluster.v1.TransactionLock;
 import io.nokv.sql.api.Topology;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** What SQL lists of a cluster: its members as the leader sees them, its regions as this node does, its stores as each tells. Thread-safe. */
+/** What SQL lists of a cluster: its members and regions as the coordinator sees them, and its stores and locks as each node reports them. Thread-safe. */
 final class ClusterTopology implements Topology {
     private final ClusterService service;
     private final RootEventsService rootEvents;
-    private final Supplier<NodeRegions> regions;
     private final Supplier<Map<Long, String>> addresses;
     private final Nodes nodes;
 
     /** @param addresses of all members, by id */
-    ClusterTopology(ClusterService service, RootEventsService rootEvents, Supplier<NodeRegions> regions,
+    ClusterTopology(ClusterService service, RootEventsService rootEvents,
             Supplier<Map<Long, String>> addresses, Nodes nodes) {
         this.service = service;
         this.rootEvents = rootEvents;
-        this.regions = regions;
         this.addresses = addresses;
         this.nodes = nodes;
     }
@@ -53,25 +59,29 @@ final class ClusterTopology implements Topology {
 
     @Override
     public List<Region> regions() {
-        return regions.get().list().getRegionsList().stream()
-                .map(region -> new Region(region.getId(), region.getMountsList(),
-                        region.getLeaderId() == 0 ? null : region.getLeaderId(), region.getTerm(),
-                        region.getMembersList()))
-                .toList();
+        return service.regions(false, true).getRegionsList().stream().map(region -> {
+            boolean isKnown = region.getHealth() != RegionHealth.REGION_HEALTH_UNSPECIFIED;
+            return new Region(region.getId(), region.getMountsList(),
+                    region.getLeaderId() == 0 ? null : region.getLeaderId(), region.getTerm(), region.getMembersList(),
+                    orNull(region.getStart()),
+                    isKnown ? region.getHealth().name().substring("REGION_HEALTH_".length()) : null,
+                    isKnown ? region.getBytes() : null, isKnown ? region.getCommitsPerSecond() : null);
+        }).toList();
     }
 
     @Override
     public List<Store> stores() {
-        List<Region> all = regions();
+        ListRegionsResponse all = service.regions(false, false);
         List<Store> stores = new ArrayList<>();
         nodes.askAll(addresses.get()).forEach((id, said) -> {
-            int replicas = (int) all.stream().filter(region -> region.nodes().contains(id)).count();
-            int leaders = (int) all.stream().filter(region -> id.equals(region.leader())).count();
+            StoreUsage usage = ClusterSummary.storeOf(all, id);
             stores.add(said == null || said.getId() != id
-                    ? new Store(id, replicas, leaders, null, null, null, null, null, null, "it does not answer")
-                    : new Store(id, replicas, leaders, version(said.getVersion()), said.getDiskSizeBytes(),
-                            said.getDiskFreeBytes(), orNull(said.getJdbcAddress()), orNull(said.getGrpcAddress()),
-                            orNull(said.getHttpAddress()), orNull(said.getProblem())));
+                    ? new Store(id, usage.getRegions(), usage.getLeaders(), null, null, null, null, null, null,
+                            "it does not answer", orNull(usage.getZone()), usage.getBytes(), usage.getIncoming())
+                    : new Store(id, usage.getRegions(), usage.getLeaders(), version(said.getVersion()),
+                            said.getDiskSizeBytes(), said.getDiskFreeBytes(), orNull(said.getJdbcAddress()),
+                            orNull(said.getGrpcAddress()), orNull(said.getHttpAddress()), orNull(said.getProblem()),
+                            orNull(usage.getZone()), usage.getBytes(), usage.getIncoming()));
         });
         return stores;
     }
@@ -91,14 +101,17 @@ final class ClusterTopology implements Topology {
 
     @Override
     public List<Lock> locks() {
-        List<Lock> locks = new ArrayList<>();
+        Map<Long, List<TransactionLock>> byNode = new TreeMap<>();
         nodes.askAll(addresses.get(), node -> node.listLocks(ListLocksRequest.getDefaultInstance()))
-                .forEach((id, said) -> {
-                    if (said != null) {
-                        said.getLocksList().forEach(lock -> locks.add(new Lock(lock.getRegionId(), id,
-                                lock.getTransaction(), lock.getVersion(), lock.getRegions(), lock.getRows())));
-                    }
-                });
+                .forEach((id, said) -> byNode.put(id, said == null ? List.of() : said.getLocksList()));
+        Map<Long, Set<Long>> regions = new HashMap<>();
+        byNode.values().stream().flatMap(List::stream)
+                .forEach(lock -> regions.computeIfAbsent(lock.getTransaction(), _ -> new HashSet<>())
+                        .addAll(List.of(lock.getRegionId(), lock.getPrimaryRegionId())));
+        List<Lock> locks = new ArrayList<>();
+        byNode.forEach((id, found) -> found.forEach(lock -> locks.add(new Lock(lock.getRegionId(), id,
+                lock.getTransaction(), lock.getVersion(), regions.get(lock.getTransaction()).size(), lock.getRows(),
+                lock.getLockedRows(), lock.getPrimaryRegionId() == 0 ? null : lock.getPrimaryRegionId()))));
         return locks;
     }
 }

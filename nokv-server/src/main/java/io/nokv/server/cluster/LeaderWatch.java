@@ -1,6 +1,7 @@
 package io.nokv.server.cluster;
 
 import io.nokv.base.port.Scheduler;
+import io.nokv.control.coordinator.CoordinatorOptions;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
 import java.lang.System.Logger.Level;
@@ -46,7 +47,7 @@ final class LeaderWatch implements AutoCloseable {
             return status == null ? 0 : store.storeId();
         }
         long leader = status.leaderStoreId();
-        return leader == 0 || store.silentNanos(leader) >= RegionKeeper.SILENT_NANOS ? 0 : leader;
+        return leader == 0 || store.silentNanos(leader) >= CoordinatorOptions.DEFAULT.silentNanos() ? 0 : leader;
     }
 
     private void look() {

@@ -1,9 +1,11 @@
 package io.nokv.server.cluster;
 
 import io.nokv.proto.cluster.v1.ListMembersResponse;
+import io.nokv.proto.cluster.v1.ListRegionsResponse;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.Node;
+import io.nokv.proto.cluster.v1.StoreUsage;
 import io.nokv.server.console.NodesPage;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +19,7 @@ import java.util.TreeSet;
 final class MembersPage {
     private MembersPage() {}
 
-    static NodesPage of(long self, ListMembersResponse members, Nodes connections) {
+    static NodesPage of(long self, ListMembersResponse members, ListRegionsResponse regions, Nodes connections) {
         Map<Long, String> addresses = new TreeMap<>();
         Set<Long> voters = new TreeSet<>();
         for (Member member : members.getMembersList()) {
@@ -29,14 +31,16 @@ final class MembersPage {
         Map<Long, Node> answers = ClusterSummary.markForeign(connections.askAll(addresses), members.getClusterId());
         List<NodesPage.Node> nodes = new ArrayList<>();
         for (Member member : members.getMembersList()) {
-            nodes.add(node(member, answers.get(member.getId())));
+            nodes.add(node(member, answers.get(member.getId()), ClusterSummary.storeOf(regions, member.getId())));
         }
-        ClusterSummary summary = ClusterSummary.of(answers, voters);
+        ClusterSummary summary = ClusterSummary.of(answers, voters, regions);
         return new NodesPage(self, summary.serves(), summary.toString(), nodes);
     }
 
     /** @param self null when it does not answer */
-    private static NodesPage.Node node(Member member, Node self) {
+    private static NodesPage.Node node(Member member, Node self, StoreUsage usage) {
+        NodesPage.Store store = new NodesPage.Store(usage.getZone(), usage.getRegions(), usage.getLeaders(),
+                usage.getBytes(), usage.getIncoming());
         String role = member.getRole().name().substring("MEMBER_ROLE_".length()).toLowerCase(Locale.ROOT);
         Long behind = member.hasEntriesBehind() ? member.getEntriesBehind() : null;
         Long silent = member.hasSilentMillis() && member.getRole() != MemberRole.MEMBER_ROLE_LEADER
@@ -45,11 +49,11 @@ final class MembersPage {
         return self == null
                 ? new NodesPage.Node(member.getId(), member.getAddress(), null, role, ClusterSummary.stateOf(null),
                         null,
-                        null, behind, silent, member.getDrained(), null, null, null, member.getNote())
+                        null, behind, silent, member.getDrained(), null, null, null, member.getNote(), store)
                 : new NodesPage.Node(member.getId(), member.getAddress(), self.getHttpAddress(), role,
                         ClusterSummary.stateOf(self), self.getTerm(), self.getAppliedIndex(), behind, silent,
                         member.getDrained(), self.getDiskSizeBytes() == 0 ? null : self.getDiskFreeBytes(),
                         self.getDiskSizeBytes() == 0 ? null : self.getDiskSizeBytes(), self.getVersion(),
-                        member.getNote());
+                        member.getNote(), store);
     }
 }

@@ -4,21 +4,19 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
-import io.nokv.kv.members.Member;
-import io.nokv.kv.members.MemberList;
+import io.nokv.control.members.Member;
+import io.nokv.control.members.MemberList;
+import io.nokv.control.node.RootFollower;
 import io.nokv.lsm.Engine;
 import io.nokv.proto.cluster.v1.GetNodeRequest;
 import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.JoinResponse;
-import io.nokv.proto.cluster.v1.ListMembersResponse;
-import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.Node;
-import io.nokv.raft.region.Peer;
-import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.transport.StoreAddresses;
 import io.nokv.server.config.ClusterSection;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -27,9 +25,8 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
-import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** What a node knows of the members of its cluster, itself included, and how it comes to be one of them. Thread-safe. */
 final class Membership implements StoreAddresses, AutoCloseable {
@@ -44,6 +41,7 @@ final class Membership implements StoreAddresses, AutoCloseable {
     private static final long LOOK_NANOS = 500_000_000L;
 
     private final ClusterSection configured;
+    private final RootFollower follower;
     private final Engine engine;
     private final Nodes nodes;
     private final Ports ports;
@@ -53,15 +51,14 @@ final class Membership implements StoreAddresses, AutoCloseable {
     private volatile Map<Long, String> founderDirectories = Map.of();
     private volatile boolean foundersRespond = true;
     private volatile NodeIdentity identity;
-    private volatile MemberList members;
     private volatile boolean closed;
     private volatile String waitsFor = "starting";
 
     /**
-     * @param engine of the node, which has the rows
      * @param onRefused hears why the cluster says that this node is no member
      */
-    Membership(NodeIdentity identity, ClusterSection configured, Engine engine, Nodes nodes, Ports ports,
+    Membership(NodeIdentity identity, ClusterSection configured, RootFollower follower, Engine engine, Nodes nodes,
+            Ports ports,
             Consumer<String> onRefused) {
         this.identity = identity;
         this.configured = configured;
@@ -69,7 +66,7 @@ final class Membership implements StoreAddresses, AutoCloseable {
         this.nodes = nodes;
         this.ports = ports;
         this.onRefused = onRefused;
-        this.members = MemberList.read(engine);
+        this.follower = follower;
         this.fence = new ClusterFence(this::clusterId, ports.vfs(), onRefused);
         lookAgain();
     }
@@ -83,14 +80,26 @@ final class Membership implements StoreAddresses, AutoCloseable {
         });
     }
 
-    /** Reads the rows as they are now. */
+    /** Reads the members in this node's replica of the root, if it has one. */
     void look() {
         try {
-            members = MemberList.read(engine);
+            follower.readReplica();
+            storeAddresses();
         } catch (NokvException e) {
             if (!closed) {
                 throw e;
             }
+        }
+    }
+
+    /** Keeps the addresses in the identity file current: a node without a replica of the root has no others after a restart. */
+    private void storeAddresses() {
+        Map<Long, String> current = new TreeMap<>();
+        members().present().forEach(member -> current.put(member.id(), member.address()));
+        try {
+            keep(stored -> stored.began() && !current.isEmpty() && !closed ? stored.withMembers(current) : stored);
+        } catch (NokvException e) {
+            LOG.log(System.Logger.Level.DEBUG, "cannot store the addresses of the members yet", e);
         }
     }
 
@@ -99,6 +108,15 @@ final class Membership implements StoreAddresses, AutoCloseable {
     /** Of this node. */
     long id() {
         return identity.node();
+    }
+
+    MemberList members() {
+        return follower.members();
+    }
+
+    /** Returns whether the cluster has removed this node. */
+    boolean isRemoved() {
+        return members().get(id()) instanceof Member self && self.isRemoved();
     }
 
     NodeIdentity identity() {
@@ -112,7 +130,7 @@ final class Membership implements StoreAddresses, AutoCloseable {
     /** Returns the id of the cluster that the stored rows belong to, else the one that this node was admitted to; empty while unknown. */
     @Override
     public String clusterId() {
-        String stored = members.clusterId();
+        String stored = members().clusterId();
         return stored.isEmpty() ? identity.cluster() : stored;
     }
 
@@ -120,7 +138,7 @@ final class Membership implements StoreAddresses, AutoCloseable {
     @Override
     public String addressOf(long id) {
         String named = configured.members().get((int) id);
-        Member known = members.get(id);
+        Member known = members().get(id);
         return named != null ? named : known != null ? known.address() : identity.members().get(id);
     }
 
@@ -128,14 +146,14 @@ final class Membership implements StoreAddresses, AutoCloseable {
     Collection<String> hosts() {
         List<String> addresses = new ArrayList<>(identity.members().values());
         addresses.add(identity.address());
-        members.present().forEach(member -> addresses.add(member.address()));
+        members().present().forEach(member -> addresses.add(member.address()));
         return addresses.stream().map(ClusterSection::hostOf).toList();
     }
 
     /** Those that are in, and where. */
     TreeMap<Long, String> addresses() {
         TreeMap<Long, String> addresses = new TreeMap<>();
-        members.present().forEach(member -> addresses.put(member.id(), addressOf(member.id())));
+        members().present().forEach(member -> addresses.put(member.id(), addressOf(member.id())));
         return addresses.isEmpty() ? new TreeMap<>(identity.members()) : addresses;
     }
 
@@ -143,11 +161,13 @@ final class Membership implements StoreAddresses, AutoCloseable {
         return addresses().size();
     }
 
-    /** Who founds the cluster, when this node is the first that leads it. */
-    List<Member> founders() {
-        return identity.members().entrySet().stream().map(founder -> new Member(founder.getKey(), founder.getValue(),
-                founder.getKey() == id() ? identity.directory() : founderDirectories.getOrDefault(founder.getKey(), ""),
-                Member.State.ACTIVE)).toList();
+    /** Returns the id and the members of the cluster, for the case that this node is its first leader. */
+    MemberList founders() {
+        SortedMap<Long, Member> founders = new TreeMap<>();
+        identity.members().forEach((id, address) -> founders.put(id, new Member(id, address,
+                id == id() ? identity.directory() : founderDirectories.getOrDefault(id, ""), Member.State.ACTIVE)));
+        return new MemberList(
+                clusterId().isEmpty() ? HexFormat.of().toHexDigits(ports.entropy().nextLong()) : clusterId(), founders);
     }
 
     // ---- how it becomes a member ---------------------------------------------------------------------------------
@@ -180,7 +200,7 @@ final class Membership implements StoreAddresses, AutoCloseable {
                 JoinResponse answer = introduction(() -> led);
                 if (answer != null) {
                     // The rows come by snapshot: the cluster need not have begun with these members.
-                    keep(NodeStart.joined(identity, answer));
+                    keep(stored -> NodeStart.joined(stored, answer));
                 }
                 return answer != null;
             }
@@ -238,7 +258,7 @@ final class Membership implements StoreAddresses, AutoCloseable {
 
     /** The founder takes part from now on. */
     void begun() {
-        keep(identity.begun(identity.cluster()));
+        keep(stored -> stored.begun(stored.cluster()));
     }
 
     /**
@@ -249,18 +269,20 @@ final class Membership implements StoreAddresses, AutoCloseable {
     void introduce(BooleanSupplier leads) {
         JoinResponse answer = introduction(() -> leads.getAsBoolean() ? List.of(identity.address()) : others());
         if (answer != null) {
-            NodeIdentity introduced = identity.begun(answer.getClusterId());
             // On a full disk the cluster's id is stored when the node is reopened.
-            if (!introduced.equals(identity) && !engine.isEndedByFullDevice()) {
-                keep(introduced);
+            if (!engine.isEndedByFullDevice()) {
+                keep(stored -> stored.begun(answer.getClusterId()));
             }
             look();
         }
     }
 
-    private void keep(NodeIdentity changed) {
-        identity = changed;
-        changed.write(ports.vfs());
+    private synchronized void keep(UnaryOperator<NodeIdentity> change) {
+        NodeIdentity changed = change.apply(identity);
+        if (!changed.equals(identity)) {
+            changed.write(ports.vfs());
+            identity = changed;
+        }
     }
 
     /** Asks until a leader has answered. Null when this node is no member, or this is closed. */
@@ -301,73 +323,9 @@ final class Membership implements StoreAddresses, AutoCloseable {
     /** Where the other members are, as far as this node knows. */
     private List<String> others() {
         TreeSet<Long> ids = new TreeSet<>(identity.members().keySet());
-        members.present().forEach(member -> ids.add(member.id()));
+        members().present().forEach(member -> ids.add(member.id()));
         ids.remove(id());
         return ids.stream().map(this::addressOf).toList();
-    }
-
-    // ---- what it tells -------------------------------------------------------------------------------------------
-
-    /**
-     * Asks all members how they are.
-     *
-     * @param status of the first region here; null when there is none
-     * @param regions all that are here
-     * @param silentNanos for how long a member was not heard; negative when it never was
-     * @param notes what there is to say about a member
-     */
-    ListMembersResponse list(RegionStatus status, List<RegionStatus> regions, LongUnaryOperator silentNanos,
-            LongFunction<String> notes) {
-        look();
-        TreeMap<Long, String> addresses = addresses();
-        Map<Long, Node> answers = nodes.askAll(addresses);
-        ListMembersResponse.Builder all = ListMembersResponse.newBuilder().setClusterId(clusterId())
-                .setToldBy(id());
-        addresses.forEach((id, address) -> {
-            Node answer = answers.get(id);
-            boolean isHere = answer != null && !Releases.isOlder(answer) && answer.getId() == id
-                    && !ClusterIds.differ(clusterId(), answer.getClusterId());
-            Member known = members.get(id);
-            var member = all.addMembersBuilder().setId(id).setAddress(address).setRole(role(id, known, status, regions))
-                    .setNote(Releases.isOlder(answer)
-                            ? Releases.UPGRADE
-                            : isHere && answer.getJdbcAddress().isEmpty() && notes.apply(id).isEmpty()
-                                    ? "is a dedicated store and answers no clients"
-                                    : notes.apply(id))
-                    .setDrained(known != null && known.state() == Member.State.DRAINED);
-            if (isHere && status != null) {
-                member.setEntriesBehind(Math.max(0, status.committed() - answer.getAppliedIndex()));
-            }
-            long silent = isHere ? 0 : silentNanos.applyAsLong(id);
-            if (silent >= 0) {
-                member.setSilentMillis(silent / 1_000_000);
-            }
-        });
-        return all.build();
-    }
-
-    private static MemberRole role(long id, Member known, RegionStatus status, List<RegionStatus> regions) {
-        Peer peer = status == null || status.region() == null ? null : status.region().peerOn(id);
-        Member.State state = known == null ? Member.State.ACTIVE : known.state();
-        if (state == Member.State.LOST || state == Member.State.GATEWAY) {
-            return state == Member.State.LOST ? MemberRole.MEMBER_ROLE_LOST : MemberRole.MEMBER_ROLE_GATEWAY;
-        }
-        return switch (peer == null ? null : peer.role()) {
-            case VOTER -> id == status.leaderStoreId()
-                    ? MemberRole.MEMBER_ROLE_LEADER
-                    : regions.stream().allMatch(region -> votes(id, region))
-                            ? MemberRole.MEMBER_ROLE_FOLLOWER
-                            : MemberRole.MEMBER_ROLE_CHANGING;
-            case LEARNER ->
-                state == Member.State.SPARE ? MemberRole.MEMBER_ROLE_SPARE : MemberRole.MEMBER_ROLE_LEARNER;
-            case null, default -> MemberRole.MEMBER_ROLE_CHANGING;
-        };
-    }
-
-    /** Until it does in all of them, the loss of another node could leave one without a majority. */
-    private static boolean votes(long id, RegionStatus region) {
-        Peer peer = region.region() == null ? null : region.region().peerOn(id);
-        return region.region() == null || peer != null && peer.role() == Peer.Role.VOTER;
     }
 
     @Override

@@ -2,7 +2,9 @@ package io.nokv.server.cluster;
 
 import io.nokv.base.error.NodeIsolated;
 import io.nokv.base.port.Scheduler;
-import io.nokv.raft.region.Peer;
+import io.nokv.control.regions.RegionMap;
+import io.nokv.control.regions.Replicas;
+import io.nokv.control.route.Route;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
@@ -11,12 +13,13 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node can serve clients. It is <i>ready</i> while it can reach the leader of every region. It is <i>isolated</i> once it has been
+ * Decides whether a node can serve clients. It is <i>ready</i> while it can reach the leader of every region; with a replication factor, regions that no node can use do not count. It is <i>isolated</i> once it has been
  * cut off from the cluster for longer than an election takes; requests then fail at once, so that clients move to another node. Thread-safe.
  */
 final class NodeHealth implements AutoCloseable {
@@ -24,6 +27,7 @@ final class NodeHealth implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(NodeHealth.class.getName());
     private static final long CHECK_NANOS = 100_000_000L;
+    private static final int CHECKS_PER_READINESS = 5;
 
     /** Isolation starts after this long without a leader and without a majority. */
     private static final long MINORITY_NANOS = 2_000_000_000L;
@@ -41,6 +45,7 @@ final class NodeHealth implements AutoCloseable {
     /** Null until the node takes part in Raft. */
     private volatile @Nullable Joined joined;
     private volatile boolean isolated;
+    private volatile String lastReasonNotReady = "";
     private volatile boolean closed;
     /** These three belong to the checking task. It counts checks, so a pause of this process isolates nothing. */
     private long cutOffNanos;
@@ -68,8 +73,11 @@ final class NodeHealth implements AutoCloseable {
     /** Starts the periodic check. */
     void start() {
         scheduler.execute("node-health", () -> {
-            while (!closed) {
+            for (long round = 0; !closed; round++) {
                 check();
+                if (round % CHECKS_PER_READINESS == 0) {
+                    lastReasonNotReady = Objects.requireNonNullElse(reasonNotReady(), "");
+                }
                 scheduler.pause(CHECK_NANOS);
             }
         });
@@ -83,26 +91,44 @@ final class NodeHealth implements AutoCloseable {
     /** Returns whether requests are to fail at once instead of waiting for a leader. Does not block. */
     boolean isIsolated() {
         Joined now = joined;
-        return isolated && (now == null || !reachesLeader(now, NodeRegions.FIRST));
+        return isolated && (now == null || !reaches(now, regions.rootLeader()));
     }
 
     /** Returns why the node cannot serve clients, or null if it can. Does not block. */
     @Nullable
     String reasonNotReady() {
         Joined now = joined;
-        if (now == null || !isServed(now, NodeRegions.FIRST)) {
+        if (now == null || !isServed(now, NodeRegions.FIRST, regions.rootLeader())) {
             return "no node leads";
         }
         if (regions.namespace().executor().ifOpen() == null) {
             return "the namespace is not open yet";
         }
-        List<RegionDescriptor> all = regions.all();
-        for (RegionDescriptor region : all) {
-            if (!isServed(now, region.id())) {
-                return "no node that this one can reach leads region " + region.id();
+        List<RegionDescriptor> own = regions.all();
+        if (regions.replicationFactor() == 0 && RegionMap.isWhole(own)) {
+            return own.stream().map(RegionDescriptor::id)
+                    .filter(id -> !isServed(now, id, LeaderWatch.leaderOf(now.store, now.store.status(id)))).findFirst()
+                    .map(NodeHealth::unreachable).orElse(null);
+        }
+        if (regions.replicationFactor() == 0) {
+            return "this node has no replica of some mounts yet";
+        }
+        for (Route route : regions.followedRoutes()) {
+            long leader = route.leader();
+            if (leader != now.store.storeId() && !now.peers.responds(leader) && !regions.control().isSilent(leader)) {
+                return unreachable(route.region().id());
             }
         }
-        return RegionMap.isWhole(all) ? null : "this node has no replica of some mounts yet";
+        return null;
+    }
+
+    private static String unreachable(long region) {
+        return "no node that this one can reach leads region " + region;
+    }
+
+    /** Returns the result of {@link #reasonNotReady} from less than a second ago; empty if the node was ready. */
+    String lastReasonNotReady() {
+        return lastReasonNotReady;
     }
 
     /** Returns why the replicas of this node do not count towards a majority, or an empty string if they do. */
@@ -118,13 +144,11 @@ final class NodeHealth implements AutoCloseable {
         return "";
     }
 
-    private boolean isServed(Joined now, long region) {
-        RegionStatus status = now.store.status(region);
-        return status != null && reachesLeader(now, region) && (!status.isLeader() || regions.ledStore(region) != null);
+    private boolean isServed(Joined now, long region, long leader) {
+        return reaches(now, leader) && (leader != now.store.storeId() || regions.ledStore(region) != null);
     }
 
-    private boolean reachesLeader(Joined now, long region) {
-        long leader = LeaderWatch.leaderOf(now.store, now.store.status(region));
+    private boolean reaches(Joined now, long leader) {
         return leader == now.store.storeId()
                 ? isMajority(now, now.peers::responds)
                 : leader != 0 && now.peers.responds(leader);
@@ -132,11 +156,8 @@ final class NodeHealth implements AutoCloseable {
 
     /** Returns whether this node and the voters that are {@code reachable} form a majority. */
     private boolean isMajority(Joined now, LongPredicate reachable) {
-        RegionStatus first = now.store.status(NodeRegions.FIRST);
-        Collection<Long> voters = first == null || first.region() == null
-                ? membership.addresses().keySet()
-                : first.region().peers().stream().filter(peer -> peer.role() != Peer.Role.LEARNER).map(Peer::storeId)
-                        .toList();
+        Route root = regions.rootRoute();
+        Collection<Long> voters = root == null ? membership.addresses().keySet() : Replicas.voters(root.region());
         return voters.stream().filter(id -> id == now.store.storeId() || reachable.test(id)).count() > voters.size()
                 / 2;
     }
@@ -163,14 +184,15 @@ final class NodeHealth implements AutoCloseable {
 
     /** Returns how long the present state may last before the node is isolated; {@link Long#MAX_VALUE} if there is no limit. */
     private long limitNanos(Joined now) {
-        if (reachesLeader(now, NodeRegions.FIRST)) {
+        if (reaches(now, regions.rootLeader())) {
             hadLeader = true;
             return Long.MAX_VALUE;
         }
         if (!hadLeader) {
             return isMajority(now, now.peers::responds) ? START_NANOS : MINORITY_NANOS;
         }
-        if (!isMajority(now, id -> now.peers.responds(id) && now.peers.isHeard(id))) {
+        if (!isMajority(now,
+                id -> now.peers.responds(id) && (regions.rootReplica() == null || now.peers.isHeard(id)))) {
             return MINORITY_NANOS;
         }
         return now.peers.anyKnowsLeader() ? LEADER_LINK_NANOS : Long.MAX_VALUE;

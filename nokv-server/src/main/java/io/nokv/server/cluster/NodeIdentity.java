@@ -17,7 +17,7 @@ import java.util.Map;
  * @param node its id in the cluster; 0 as long as it has none
  * @param cluster the id of the cluster; empty as long as it is not known
  * @param address where the other nodes reach it, HOST:PORT
- * @param members where the cluster was when the node began, HOST:PORT by id. The rows say it better when they are here
+ * @param members the members as the node last knew them, HOST:PORT by id. The rows say it better when they are here
  * @param began whether the node takes part; else it is one of the founders and has yet to begin with them
  * @param instead the number under which the configuration has it when it took the place of that node; else 0
  */
@@ -53,6 +53,10 @@ record NodeIdentity(String directory, long node, String cluster, String address,
 
     NodeIdentity inCluster(String id) {
         return new NodeIdentity(directory, node, id, address, members, began, instead);
+    }
+
+    NodeIdentity withMembers(Map<Long, String> current) {
+        return new NodeIdentity(directory, node, cluster, address, Map.copyOf(current), began, instead);
     }
 
     NodeIdentity at(String newAddress) {

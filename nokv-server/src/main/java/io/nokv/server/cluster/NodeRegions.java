@@ -1,8 +1,13 @@
 package io.nokv.server.cluster;
 
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.runtime.MountRegions;
+import io.nokv.base.codec.Bytes;
+import io.nokv.control.node.ControlNode;
+import io.nokv.control.node.RootFollower;
+import io.nokv.control.regions.Boundary;
+import io.nokv.control.regions.RegionMap;
+import io.nokv.control.root.RootRows;
+import io.nokv.control.route.Route;
+import io.nokv.control.schedule.Scheduling;
 import io.nokv.kv.cluster.KvNode;
 import io.nokv.kv.leader.Leaderships;
 import io.nokv.kv.leader.LedRegion;
@@ -11,25 +16,29 @@ import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
+import java.util.Comparator;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Objects;
 import java.util.function.LongFunction;
 
-/** The regions of which a node has replicas, and the mounts in them. Thread-safe. */
+/** The regions as one node knows them: from its own replicas, and from the root's events. Thread-safe; no method waits. */
 final class NodeRegions implements ApplyObserver {
     /** The root: the region that a cluster begins with. */
-    static final long FIRST = 1;
+    static final long FIRST = RootRows.REGION;
 
     private final KvNode kv;
+    private final ControlNode control;
+    private final RootFollower follower;
     private final NodeNamespace namespace;
     private final LongFunction<String> addressOf;
-    private final RegionMap known = new RegionMap();
     private volatile RaftStore store;
 
     /** @param addressOf where the other nodes are, by id */
-    NodeRegions(KvNode kv, NodeNamespace namespace, LongFunction<String> addressOf) {
+    NodeRegions(KvNode kv, ControlNode control, RootFollower follower, NodeNamespace namespace,
+            LongFunction<String> addressOf) {
         this.kv = kv;
+        this.control = control;
+        this.follower = follower;
         this.namespace = namespace;
         this.addressOf = addressOf;
     }
@@ -37,23 +46,13 @@ final class NodeRegions implements ApplyObserver {
     /** Begins to work: {@code opened} is open, and has had this for its observer. */
     void start(RaftStore opened) {
         store = opened;
-        look();
         kv.start(opened);
-    }
-
-    /** Sees which regions are here: of those that come back as they were nobody tells. */
-    void look() {
-        for (RegionStatus status : store.regions()) {
-            if (status.region() != null && !status.region().equals(known.get(status.regionId()))) {
-                changed(status.region());
-            }
-        }
     }
 
     @Override
     public void changed(RegionDescriptor region) {
-        known.changed(region);
         kv.changed(region);
+        control.regionsChanged();
     }
 
     @Override
@@ -69,7 +68,6 @@ final class NodeRegions implements ApplyObserver {
 
     @Override
     public void gone(RegionDescriptor region) {
-        known.gone(region);
         kv.gone(region);
     }
 
@@ -77,13 +75,46 @@ final class NodeRegions implements ApplyObserver {
         return kv;
     }
 
+    Leaderships leaderships() {
+        return kv.leaderships();
+    }
+
+    ControlNode control() {
+        return control;
+    }
+
     NodeNamespace namespace() {
         return namespace;
     }
 
-    /** By range. */
+    private List<RegionStatus> replicas() {
+        return store == null ? List.of() : store.regions();
+    }
+
+    /** Returns the regions of which this node has a replica, in key order. */
     List<RegionDescriptor> all() {
-        return known.ordered();
+        return replicas().stream().map(RegionStatus::region).filter(Objects::nonNull)
+                .sorted(Comparator.comparing(Boundary::startOf)).toList();
+    }
+
+    /** Returns the routes in the root's events, in key order; none before the first heartbeat is answered. */
+    List<Route> followedRoutes() {
+        return follower.routes();
+    }
+
+    /** Returns all regions in key order. A replica on this node has the last word on the leader. */
+    List<Route> routes() {
+        RegionMap map = new RegionMap();
+        for (Route route : follower.routes()) {
+            map.put(route.region(), _ -> {});
+            map.setLeader(route.region().id(), route.leader(), route.term());
+        }
+        for (RegionStatus status : replicas()) {
+            if (status.region() != null && map.put(status.region(), _ -> {})) {
+                map.setLeader(status.regionId(), LeaderWatch.leaderOf(store, status), status.term());
+            }
+        }
+        return map.all();
     }
 
     /** Null when this node does not lead it. */
@@ -91,58 +122,44 @@ final class NodeRegions implements ApplyObserver {
         return kv.led(id);
     }
 
-    /** The regions as this node sees them, with their mounts. */
-    ListRegionsResponse list() {
-        return known.list(mounts(), store);
+    /** Returns the replication factor as of the last heartbeat; 0 if every node holds every region, or the factor is not known yet. */
+    int replicationFactor() {
+        Scheduling scheduling = control.scheduling();
+        return scheduling == null ? Scheduling.EVERY_NODE : scheduling.replicas();
     }
 
-    /** Where the node that leads a region is reached; null when that is this one, or nobody knows. */
-    String leaderAddress(long id) {
-        RegionStatus status = store == null ? null : store.status(id);
-        return status == null || status.leaderStoreId() == 0 || status.leaderStoreId() == store.storeId()
-                ? null
-                : addressOf.apply(status.leaderStoreId());
+    /** Returns this node's replica of the root, or null if it has none with data. */
+    RegionStatus rootReplica() {
+        RegionStatus status = store == null ? null : store.status(FIRST);
+        return status == null || status.region() == null ? null : status;
     }
 
-    /** Whether the root's leader is unknown or silent. A node that does not vote never gives its leader up. */
+    /** Returns the cached route of the root, or null. */
+    Route rootRoute() {
+        return kv.router().routes().get(Bytes.EMPTY);
+    }
+
+    /** Returns the leader of the root, or 0 if it is unknown or silent. */
+    long rootLeader() {
+        RegionStatus replica = rootReplica();
+        long leader = replica == null ? 0 : LeaderWatch.leaderOf(store, replica);
+        return leader != 0 || (replica != null && replicationFactor() == Scheduling.EVERY_NODE)
+                ? leader
+                : control.coordinatorNode();
+    }
+
+    /** Returns where the root's leader is reached; null if that is this node, or unknown. */
+    String rootLeaderAddress() {
+        long leader = rootLeader();
+        return leader == 0 || leader == store.storeId() ? null : addressOf.apply(leader);
+    }
+
     boolean isCutOffFromRoot() {
-        RegionStatus status = store.status(FIRST);
-        return !kv.leadsRoot() && (status == null || leaderAddress(FIRST) == null
-                || store.silentNanos(status.leaderStoreId()) >= RegionKeeper.SILENT_NANOS);
+        return !kv.leadsRoot() && rootLeaderAddress() == null;
     }
 
-    Leaderships leaderships() {
-        return kv.leaderships();
-    }
-
-    /** The region that one was merged into; null when it was not. */
-    RegionDescriptor successor(long id) {
-        return known.successor(id);
-    }
-
-    /** By name, with their numbers. */
-    SortedMap<String, Long> mounts() {
-        SortedMap<String, Long> mounts = new TreeMap<>();
-        namespace.executor().get().mountNames().forEach((number, name) -> mounts.put(name, number));
-        return mounts;
-    }
-
-    /** MOUNT_NOT_FOUND. */
-    long number(String mount) {
-        Long number = mounts().get(mount);
-        if (number == null) {
-            throw new NamespaceException(Reason.MOUNT_NOT_FOUND, "there is no mount " + mount);
-        }
-        return number;
-    }
-
-    /** The region that has the first rows of a mount. */
-    RegionDescriptor regionOf(String mount, long number) {
-        for (RegionDescriptor region : known.ordered()) {
-            if (MountRegions.has(region.range(), number)) {
-                return region;
-            }
-        }
-        throw new NamespaceException(Reason.OVERLOADED, "this node has no replica of mount " + mount + " yet");
+    /** As {@link RaftStore#silentNanos}. */
+    long silentNanos(long node) {
+        return store == null ? -1 : store.silentNanos(node);
     }
 }

@@ -2,6 +2,7 @@ package io.nokv.server.cluster;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import io.nokv.control.regions.RegionMap;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.replica.ReplicaCut;
 import io.nokv.lsm.Engine;
@@ -48,6 +49,11 @@ final class ReplicaSync implements AutoCloseable {
      * @throws NokvException OVERLOADED if a replica stays behind or a region has no leader
      */
     long catchUp() {
+        if (regions.replicationFactor() != 0 && !RegionMap.isWhole(regions.all())) {
+            throw NokvException.invalid("a backup needs a node that has every region, and this one has "
+                    + regions.all().size() + " of " + regions.routes().size()
+                    + "; see nokv cluster operators --replicas all");
+        }
         return advance(BACKUP_NANOS).value();
     }
 
@@ -56,8 +62,9 @@ final class ReplicaSync implements AutoCloseable {
             List<RegionStatus> all = store.regions();
             if (all.size() > 1) {
                 // Without a leader for every region, the attempt would only poll the nodes that are busy with an election or a merge.
-                if (all.stream().allMatch(region -> region.state() == RegionStatus.State.SERVING
-                        && LeaderWatch.leaderOf(store, region) != 0)) {
+                if (RegionMap.isWhole(regions.all())
+                        && all.stream().allMatch(region -> region.state() == RegionStatus.State.SERVING
+                                && LeaderWatch.leaderOf(store, region) != 0)) {
                     advance(timeoutNanos);
                 }
             } else {

@@ -1,29 +1,36 @@
 package io.nokv.server.cluster;
 
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import io.nokv.control.root.Fact;
 import io.nokv.control.root.RootEvent;
 import io.nokv.control.root.RootReader;
 import io.nokv.control.root.RootSubscription;
-import io.nokv.kv.members.MemberList;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.lsm.Engine;
 import io.nokv.proto.cluster.v1.Freshness;
 import io.nokv.proto.cluster.v1.RootAction;
+import io.nokv.proto.cluster.v1.RootEventsGrpc;
 import io.nokv.proto.cluster.v1.RootEventsGrpc.RootEventsImplBase;
 import io.nokv.proto.cluster.v1.RootKind;
 import io.nokv.proto.cluster.v1.RootPageMode;
 import io.nokv.proto.cluster.v1.WatchRootEventsRequest;
 import io.nokv.proto.cluster.v1.WatchRootEventsResponse;
+import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
-/** Serves the root log from the replica of this node, also while no node leads. Thread-safe. */
+/** Serves the root log from the replica of this node, also while no node leads. A node without a replica forwards to the root's leader. Thread-safe. */
 final class RootEventsService extends RootEventsImplBase {
     private static final int MAX_SUBSCRIBERS = 64;
     private static final int PAGE_EVENTS = 500;
@@ -33,13 +40,15 @@ final class RootEventsService extends RootEventsImplBase {
 
     private final ClusterService.Host host;
     private final Engine engine;
+    private final Nodes nodes;
     private final Ports ports;
     private final RootReader log;
     private final Semaphore subscribers = new Semaphore(MAX_SUBSCRIBERS);
 
-    RootEventsService(ClusterService.Host host, Engine engine, Ports ports) {
+    RootEventsService(ClusterService.Host host, Engine engine, Nodes nodes, Ports ports) {
         this.host = host;
         this.engine = engine;
+        this.nodes = nodes;
         this.ports = ports;
         this.log = new RootReader(range -> ReplicaCopy.localRows(engine, range));
     }
@@ -51,8 +60,93 @@ final class RootEventsService extends RootEventsImplBase {
 
     /** All that the tail has. */
     List<RootEvent> retained() {
-        catchUp();
-        return log.after(0, Integer.MAX_VALUE);
+        if (hasReplica()) {
+            catchUp();
+            return log.after(0, Integer.MAX_VALUE);
+        }
+        List<RootEvent> events = new ArrayList<>();
+        try {
+            atLeader().withDeadlineAfter(ClusterService.CALL_MILLIS, TimeUnit.MILLISECONDS)
+                    .watchRootEvents(WatchRootEventsRequest.newBuilder().setFromOldest(true).setOnce(true).build())
+                    .forEachRemaining(page -> page.getEventsList().forEach(event -> events.add(eventOf(event))));
+        } catch (StatusRuntimeException e) {
+            throw new NokvException(FailureCode.OVERLOADED,
+                    "cannot read the root's events: " + e.getStatus().getDescription(), e);
+        }
+        return events;
+    }
+
+    private static RootEvent eventOf(io.nokv.proto.cluster.v1.RootEvent event) {
+        return new RootEvent(event.getRevision(), event.getRecordedAtMillis(),
+                RootEvent.Action.valueOf(event.getAction().name().substring("ROOT_ACTION_".length())),
+                new Fact(Fact.Kind.valueOf(event.getKind().name().substring("ROOT_KIND_".length())), event.getSubject(),
+                        0, new TreeMap<>(event.getAttributesMap())));
+    }
+
+    private boolean hasReplica() {
+        return host.regions().rootReplica() != null;
+    }
+
+    private RootEventsGrpc.RootEventsBlockingStub atLeader() {
+        String leader = host.regions().rootLeaderAddress();
+        if (leader == null) {
+            throw Status.UNAVAILABLE.withDescription("this node has no replica of the root and reaches no leader of it")
+                    .asRuntimeException();
+        }
+        return nodes.rootEvents(leader);
+    }
+
+    /** Serves a subscriber from the local replica, or from the root's leader while there is none. It resumes when that leader changes. */
+    private void subscribe(WatchRootEventsRequest first, ServerCallStreamObserver<WatchRootEventsResponse> out) {
+        WatchRootEventsRequest request = first;
+        long failingSince = ports.clock().monotonicNanos();
+        while (!hasReplica()) {
+            requireOpen();
+            List<WatchRootEventsResponse> last = new ArrayList<>(1);
+            try {
+                forward(request, out, last);
+                requireOpen();
+                return;
+            } catch (StatusRuntimeException e) {
+                long now = ports.clock().monotonicNanos();
+                failingSince = last.isEmpty() ? failingSince : now;
+                // Half a checkpoint cannot be continued.
+                if (e.getStatus().getCode() != Status.Code.UNAVAILABLE || now - failingSince > KEEP_ALIVE_NANOS
+                        || last.stream().anyMatch(WatchRootEventsResponse::getMore)) {
+                    throw e;
+                }
+            }
+            for (WatchRootEventsResponse page : last) {
+                request = request.toBuilder().setFromOldest(false).setClusterId(page.getClusterId())
+                        .setAfterRevision(page.getRevision()).build();
+            }
+            ports.scheduler().pause(POLL_NANOS);
+        }
+        serve(request, out);
+    }
+
+    /** Copies the leader's pages, and leaves the newest in {@code last}. Its keep-alive pages bound the time until a subscriber that has left is noticed. */
+    private void forward(WatchRootEventsRequest request, ServerCallStreamObserver<WatchRootEventsResponse> out,
+            List<WatchRootEventsResponse> last) {
+        try (Context.CancellableContext call = Context.ROOT.withCancellation()) {
+            call.run(() -> {
+                Iterator<WatchRootEventsResponse> pages = atLeader().watchRootEvents(request);
+                while (!out.isCancelled() && !host.isClosing() && pages.hasNext()) {
+                    last.clear();
+                    last.add(pages.next());
+                    out.onNext(last.getFirst());
+                    while (!out.isReady() && !out.isCancelled() && !host.isClosing()) {
+                        ports.scheduler().pause(POLL_NANOS / 10);
+                    }
+                }
+            });
+        }
+    }
+
+    private void requireOpen() {
+        if (host.isClosing()) {
+            throw Status.UNAVAILABLE.withDescription("this node is shutting down").asRuntimeException();
+        }
     }
 
     /** Whether this replica now has every event that was recorded before the call. */
@@ -81,7 +175,7 @@ final class RootEventsService extends RootEventsImplBase {
             out.setOnCancelHandler(() -> {});
             ports.scheduler().execute("root-events", () -> {
                 try {
-                    serve(request, out);
+                    subscribe(request, out);
                     out.onCompleted();
                 } catch (StatusRuntimeException e) {
                     out.onError(e);
@@ -96,7 +190,7 @@ final class RootEventsService extends RootEventsImplBase {
 
     private void serve(WatchRootEventsRequest request, ServerCallStreamObserver<WatchRootEventsResponse> out) {
         boolean isCurrent = catchUp();
-        String cluster = MemberList.read(engine).clusterId();
+        String cluster = ReplicaCopy.clusterId(engine);
         if (cluster.isEmpty()) {
             throw Status.UNAVAILABLE.withDescription("this node has no replica yet").asRuntimeException();
         }
@@ -106,8 +200,10 @@ final class RootEventsService extends RootEventsImplBase {
         // The end of the log is told after each question to the leader.
         boolean isEndDue = true;
         while (!out.isCancelled()) {
-            if (host.isClosing()) {
-                throw Status.UNAVAILABLE.withDescription("this node is shutting down").asRuntimeException();
+            requireOpen();
+            if (!hasReplica()) {
+                throw Status.UNAVAILABLE.withDescription("this node no longer has a replica of the root")
+                        .asRuntimeException();
             }
             if (!out.isReady()) {
                 ports.scheduler().pause(POLL_NANOS / 10);
@@ -161,7 +257,7 @@ final class RootEventsService extends RootEventsImplBase {
             response.addEventsBuilder().setRevision(event.revision()).setRecordedAtMillis(event.recordedAtMillis())
                     .setKind(RootKind.valueOf("ROOT_KIND_" + event.fact().kind()))
                     .setAction(RootAction.valueOf("ROOT_ACTION_" + event.action())).setSubject(event.fact().subject())
-                    .putAllAttributes(event.fact().attributes());
+                    .putAllAttributes(event.fact().publicAttributes());
         }
         return response;
     }

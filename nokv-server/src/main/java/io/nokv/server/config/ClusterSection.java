@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * The cluster that a server is a node of; without members, address and nodes to join it works alone. It says where a node begins: a data
@@ -20,9 +21,10 @@ import java.util.TreeMap;
  * @param replaceAfterMillis a node that is silent for so long loses its place to a spare one, or to its own machine when that comes back
  *     with an empty directory; 0: a person has to say so
  * @param role what the node does: {@value #FULL}, {@value #GATEWAY} or {@value #STORE}
+ * @param zone the node's failure domain; null if it has none
  */
 public record ClusterSection(Integer node, Map<Integer, String> members, String address, List<String> join,
-        Boolean spare, Long replaceAfterMillis, String role) {
+        Boolean spare, Long replaceAfterMillis, String role, String zone) {
     /** It has the rows, votes, may lead, and answers clients. */
     public static final String FULL = "full";
 
@@ -35,7 +37,9 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
     static final Bounds REPLACE_AFTER_MILLIS = new Bounds("cluster.replaceAfterMillis", 0, 1_000, 365 * 86_400_000L);
 
     public static final int USUAL_PORT = 7_300;
-    private static final int MOST_MEMBERS = 7;
+    /** The founders all vote in the root at first. Further nodes join. */
+    private static final int MOST_MEMBERS = 63;
+    private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{0,64}");
     private static final int MOST_NODE = 1_000;
 
     public ClusterSection {
@@ -45,6 +49,10 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
         spare = spare != null && spare;
         replaceAfterMillis = REPLACE_AFTER_MILLIS.of(replaceAfterMillis);
         role = role == null ? FULL : role;
+        if (zone != null && !ZONE.matcher(zone).matches()) {
+            throw new ConfigException("field \"cluster.zone\" is \"" + zone
+                    + "\" and must have at most 64 letters, digits, dots, hyphens and underscores");
+        }
         if (!List.of(FULL, GATEWAY, STORE).contains(role)) {
             throw new ConfigException("field \"cluster.role\" is \"" + role + "\" and must be \"" + FULL + "\", \""
                     + GATEWAY + "\" or \"" + STORE + "\"");
@@ -76,6 +84,12 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
         join.forEach(seed -> parse("cluster.join", seed));
     }
 
+    /** Creates the section of a node without a zone. */
+    public ClusterSection(Integer node, Map<Integer, String> members, String address, List<String> join, Boolean spare,
+            Long replaceAfterMillis, String role) {
+        this(node, members, address, join, spare, replaceAfterMillis, role, null);
+    }
+
     /** Of a new cluster. */
     public ClusterSection(Integer node, Map<Integer, String> members) {
         this(node, members, null, null);
@@ -89,17 +103,22 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
     /** The same with what the command line says; null leaves a value alone. ConfigException. */
     public ClusterSection with(String ownAddress, List<String> seeds) {
         return new ClusterSection(node, members, ownAddress == null ? address : ownAddress,
-                seeds == null ? join : seeds, spare, replaceAfterMillis, role);
+                seeds == null ? join : seeds, spare, replaceAfterMillis, role, zone);
     }
 
     /** The same with other settings for what becomes of lost nodes. */
     public ClusterSection replacing(boolean asSpare, long afterMillis) {
-        return new ClusterSection(node, members, address, join, asSpare, afterMillis, role);
+        return new ClusterSection(node, members, address, join, asSpare, afterMillis, role, zone);
     }
 
     /** The same with another role. ConfigException. */
     public ClusterSection as(String other) {
-        return new ClusterSection(node, members, address, join, spare, replaceAfterMillis, other);
+        return new ClusterSection(node, members, address, join, spare, replaceAfterMillis, other, zone);
+    }
+
+    /** Returns the same with another zone. Throws ConfigException for an invalid name. */
+    public ClusterSection inZone(String other) {
+        return new ClusterSection(node, members, address, join, spare, replaceAfterMillis, role, other);
     }
 
     public boolean isGateway() {

@@ -39,7 +39,7 @@ public final class Units {
     }
 
     /** Milliseconds, for "250 ms", "30 s", "5 min", "12 h", "7 d". Null and ArithmeticException as {@link #bytes}. */
-    static Long millis(String text) {
+    public static Long millis(String text) {
         Matcher form = TIME.matcher(text);
         if (!form.matches()) {
             return null;
@@ -55,7 +55,7 @@ public final class Units {
     }
 
     /** "5 min"; the exact number, so 1,500 is "1500 ms". */
-    static String showMillis(long millis) {
+    public static String showMillis(long millis) {
         return millis == 0
                 ? "0 ms"
                 : MILLIS.entrySet().stream().filter(unit -> millis % unit.getValue() == 0)

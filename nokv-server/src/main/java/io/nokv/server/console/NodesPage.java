@@ -30,5 +30,13 @@ public record NodesPage(long self, boolean serves, String summary, List<Node> no
      */
     public record Node(long id, String address, String http, String role, String state, Long term, Long applied,
             Long behind, Long silentMillis, boolean drained, Long diskFree, Long diskSize, String version,
-            String note) {}
+            String note, Store store) {}
+
+    /**
+     * The replicas of a node.
+     *
+     * @param zone empty if it has none
+     * @param incoming replicas that are being copied to it
+     */
+    public record Store(String zone, int regions, int leaders, long bytes, int incoming) {}
 }

@@ -5,6 +5,7 @@ import { bytes, count, shown, time } from './text.js';
 
 const AGAIN_MILLIS = 5000;
 const MOST_MOUNTS = 8;
+const MAX_REGIONS = 200;
 
 function fact(name, ...value) {
   return el('div', {}, el('dt', {}, name), el('dd', {}, ...value));
@@ -27,15 +28,24 @@ function card(node, self) {
       node.behind === null ? null : fact('Behind', count(node.behind, 'entry', 'entries')),
       node.silent_millis === null ? null : fact('Last heard', node.silent_millis < 2000 ? 'just now' : `${time(node.silent_millis / 1000)} ago`),
       node.term === null ? null : fact('Term', count(node.term)),
+      node.store.zone ? fact('Zone', shown(node.store.zone)) : null,
+      fact('Replicas', `${count(node.store.regions)} with ${bytes(node.store.bytes)}, leads ${count(node.store.leaders)}`
+        + (node.store.incoming ? `, receives ${count(node.store.incoming)}` : '')),
       node.disk_size === null ? null : fact('Disk', `${bytes(node.disk_free)} free of ${bytes(node.disk_size)}`, meter([['others', used]], node.disk_size))));
 }
 
 function regionTable(regions) {
   const mounts = (names) => names.slice(0, MOST_MOUNTS).map(shown).join(', ')
     + (names.length > MOST_MOUNTS ? ` and ${count(names.length - MOST_MOUNTS)} more` : '');
-  return [el('h2', {}, 'Regions'), table(['Region', 'Mounts', 'Leader', 'Replicas', 'Term'], regions.map((region) => [
-    String(region.id), mounts(region.mounts), region.leader === null ? 'none' : `Node ${region.leader}`, region.nodes.join(', '),
-    count(region.term ?? 0)]))];
+  const ill = (region) => (region.health === null || region.health === 'HEALTHY' ? 0 : 1);
+  // A long list shows the regions that need attention: the unhealthy ones, then the busiest.
+  const listed = regions.length <= MAX_REGIONS ? regions
+    : regions.toSorted((a, b) => ill(b) - ill(a) || b.commits_per_second - a.commits_per_second).slice(0, MAX_REGIONS);
+  return [el('h2', {}, listed === regions ? 'Regions' : `Regions: ${count(MAX_REGIONS)} of ${count(regions.length)}, unhealthy and busy ones first`),
+    table(['Region', 'Mounts', 'Leader', 'Replicas', 'Term', 'Starts at', 'Health', 'Size', 'Commits/s'], listed.map((region) => [
+      String(region.id), mounts(region.mounts), region.leader === null ? 'none' : `Node ${region.leader}`, region.nodes.join(', '),
+      count(region.term ?? 0), shown(region.start ?? ''), (region.health ?? '').toLowerCase().replace('_', '-'),
+      region.bytes === null ? '' : bytes(region.bytes), region.commits_per_second === null ? '' : count(region.commits_per_second)]))];
 }
 
 export async function nodes(page, _, signal) {

@@ -20,8 +20,11 @@ public interface Topology {
      * @param leader the node that leads it; null when nobody does
      * @param term of the leader; null when the region is not replicated
      * @param nodes that have a replica
+     * @param start where it starts, as MOUNT or MOUNT:/path; null for the first region
+     * @param health HEALTHY, UNDER_REPLICATED or UNAVAILABLE; null without a coordinator, as the two figures
      */
-    record Region(long id, List<String> mounts, Long leader, Long term, List<Long> nodes) {}
+    record Region(long id, List<String> mounts, Long leader, Long term, List<Long> nodes, String start, String health,
+            Long bytes, Long commitsPerSecond) {}
 
     /**
      * A node as it describes itself; all but the first three are null when it does not answer, or works alone.
@@ -30,9 +33,12 @@ public interface Topology {
      * @param leaders how many of them it leads
      * @param jdbcAddress null also for a dedicated store, as the next
      * @param problem null when there is none
+     * @param zone null if it has none
+     * @param usedBytes the sum of its regions' sizes
+     * @param incoming replicas that are being copied to it
      */
     record Store(long id, int regions, int leaders, String version, Long diskBytes, Long freeBytes, String jdbcAddress,
-            String grpcAddress, String httpAddress, String problem) {}
+            String grpcAddress, String httpAddress, String problem, String zone, Long usedBytes, int incoming) {}
 
     /**
      * An entry of the cluster's history.
@@ -42,12 +48,17 @@ public interface Topology {
     record Event(long revision, long recordedAtMillis, String kind, String action, String subject, String detail) {}
 
     /**
-     * The part that a region has of a transaction over several regions, while it waits for the outcome.
+     * The locks of one transaction in one region.
      *
      * @param node that leads the region
-     * @param regions how many have a part
+     * @param transaction its start timestamp
+     * @param version the start timestamp of its first attempt
+     * @param regions how many regions it is known to involve: those with its locks, and that of its primary key
+     * @param rows how many of the locked rows it changes
+     * @param primaryRegion null if it is not known
      */
-    record Lock(long region, long node, long transaction, long version, int regions, int rows) {}
+    record Lock(long region, long node, long transaction, long version, int regions, int rows, int lockedRows,
+            Long primaryRegion) {}
 
     List<Node> nodes();
 
@@ -71,12 +82,12 @@ public interface Topology {
 
             @Override
             public List<Region> regions() {
-                return List.of(new Region(1, mounts.get(), 1L, null, List.of(1L)));
+                return List.of(new Region(1, mounts.get(), 1L, null, List.of(1L), null, "HEALTHY", null, null));
             }
 
             @Override
             public List<Store> stores() {
-                return List.of(new Store(1, 1, 1, null, null, null, null, null, null, null));
+                return List.of(new Store(1, 1, 1, null, null, null, null, null, null, null, null, null, 0));
             }
 
             @Override

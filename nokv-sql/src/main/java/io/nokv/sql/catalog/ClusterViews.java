@@ -30,7 +30,10 @@ final class ClusterViews {
                 text("grpc", ADDRESS_LENGTH, "the same for gRPC", (_, s) -> ((Store) s).grpcAddress()).asNullable(),
                 text("http", ADDRESS_LENGTH, "health, metrics and console", (_, s) -> ((Store) s).httpAddress())
                         .asNullable(),
-                text("problem", 1024, "why it takes no part", (_, s) -> ((Store) s).problem()).asNullable());
+                text("problem", 1024, "why it takes no part", (_, s) -> ((Store) s).problem()).asNullable(),
+                text("zone", 64, "its failure domain", (_, s) -> ((Store) s).zone()).asNullable(),
+                bigint("used_bytes", "the sum of its regions' sizes", (_, s) -> ((Store) s).usedBytes()).asNullable(),
+                integer("incoming", "replicas that are being copied to it", (_, s) -> ((Store) s).incoming()));
     }
 
     static List<TableColumn> events() {
@@ -44,13 +47,16 @@ final class ClusterViews {
     }
 
     static List<TableColumn> locks() {
-        return List.of(bigint("region", "that is held back", (_, s) -> ((Lock) s).region()),
+        return List.of(bigint("region", "that has the locks", (_, s) -> ((Lock) s).region()),
                 bigint("node", "that leads it", (_, s) -> ((Lock) s).node()),
-                bigint("transaction_id", "with the version, the same in all of its regions",
+                bigint("transaction_id", "its start timestamp, the same in all of its regions",
                         (_, s) -> ((Lock) s).transaction()),
-                bigint("version", "at which it is to be committed", (_, s) -> ((Lock) s).version()),
+                bigint("version", "at which its first attempt started", (_, s) -> ((Lock) s).version()),
                 timestamp("since", "the time of that version", (_, s) -> ((Lock) s).version() >>> LOGICAL_BITS),
-                integer("regions", "how many it changes", (_, s) -> ((Lock) s).regions()),
-                integer("written_rows", "in this region", (_, s) -> ((Lock) s).rows()));
+                integer("regions", "how many have its locks or its primary key", (_, s) -> ((Lock) s).regions()),
+                integer("written_rows", "locked rows of this region that it changes", (_, s) -> ((Lock) s).rows()),
+                integer("locked_rows", "including those that it only checks", (_, s) -> ((Lock) s).lockedRows()),
+                bigint("primary_region", "which decides the transaction", (_, s) -> ((Lock) s).primaryRegion())
+                        .asNullable());
     }
 }

@@ -196,7 +196,14 @@ public enum TableFunction {
                             (_, s) -> ((RegionRow) s).region().term()).asNullable(),
                     text("nodes", 255, "those that have a replica, as 1,2,3",
                             (_, s) -> ((RegionRow) s).region().nodes().stream().map(String::valueOf)
-                                    .collect(Collectors.joining(","))))),
+                                    .collect(Collectors.joining(","))),
+                    text("starts_at", 8192, "a mount or a directory, as MOUNT:/path; NULL for the first region",
+                            (_, s) -> ((RegionRow) s).region().start()).asNullable(),
+                    text("health", 16, "HEALTHY, UNDER_REPLICATED or UNAVAILABLE",
+                            (_, s) -> ((RegionRow) s).region().health()).asNullable(),
+                    bigint("bytes", "its approximate size", (_, s) -> ((RegionRow) s).region().bytes()).asNullable(),
+                    bigint("commits_per_second", "the lowest rate of the last 5 s",
+                            (_, s) -> ((RegionRow) s).region().commitsPerSecond()).asNullable())),
     /** Source rows: {@link Topology.Store}. */
     STORES("STORES()", "version, disk, regions and ports of each node, for administrators", false, List.of(),
             List.of(List.of()), List.of(), ClusterViews.stores()),
@@ -205,7 +212,7 @@ public enum TableFunction {
             List.of(), ClusterViews.events()),
     /** Source rows: {@link Topology.Lock}. */
     TRANSACTION_LOCKS("TRANSACTION_LOCKS()",
-            "transactions over several regions that wait for their outcome, for administrators", false, List.of(),
+            "the locks of transactions over several regions, for administrators", false, List.of(),
             List.of(List.of()), List.of(), ClusterViews.locks()),
     /** Source rows: {@link Long}. */
     GENERATE_SERIES("GENERATE_SERIES(first, last [, step])", "whole numbers from first to last", false,

@@ -1,6 +1,7 @@
 package io.nokv.server.cli.cluster;
 
 import io.nokv.proto.cluster.v1.Node;
+import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
@@ -88,8 +89,13 @@ public final class ClusterCommand implements Runnable {
             "The first time it makes the cluster: a folder for each node, with the first free ports from 8765 (JDBC), 8432 (PostgreSQL), 8090 (gRPC), 9101 (HTTP) and 7301 on."}, footer = {
                     "", "Example: nokv cluster up --dir /tmp/trial --nodes 3"})
     static final class Up extends OnCluster {
-        @Option(names = "--nodes", paramLabel = "N", defaultValue = "3", description = "How many nodes a new cluster gets: 1, 3 or 5; default: 3.")
+        private static final int MAX_NODES = 15;
+
+        @Option(names = "--nodes", paramLabel = "N", defaultValue = "3", description = "How many nodes a new cluster gets: 1 to 15; default: 3.")
         private int count;
+
+        @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "How many nodes hold each region: 3 to 7, or all. Default: as the cluster is set.")
+        private Integer replicas;
 
         Up(Terminal terminal) {
             super(terminal);
@@ -97,8 +103,9 @@ public final class ClusterCommand implements Runnable {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            if (count != 1 && count != 3 && count != 5) {
-                throw new CommandFailure(ExitCode.USAGE, "a cluster has 1, 3 or 5 nodes, not " + count);
+            if (count < 1 || count > MAX_NODES) {
+                throw new CommandFailure(ExitCode.USAGE,
+                        "a cluster on one machine has 1 to " + MAX_NODES + " nodes, not " + count);
             }
             LocalCluster cluster = cluster();
             cluster.make(count);
@@ -108,7 +115,13 @@ public final class ClusterCommand implements Runnable {
             }
             try (Nodes nodes = Nodes.of(config(), section.hosts())) {
                 Map<Integer, Node> all = cluster.awaitLeader(nodes, section.members());
-                boolean serves = ClusterStatus.print(terminal.out(), all, all.keySet(), false);
+                List<String> addresses = List.copyOf(section.members().values());
+                if (replicas != null && all.values().stream().anyMatch(node -> node != null && node.getServes())) {
+                    MemberCommands.OnMembers.ask(addresses, nodes, node -> node
+                            .setScheduling(SetSchedulingRequest.newBuilder().setReplicas(replicas).build()));
+                }
+                boolean serves = ClusterStatus.print(terminal.out(), all, all.keySet(),
+                        ClusterStatus.regions(addresses, nodes), false);
                 for (int number : all.keySet()) {
                     String reason = cluster.reasonForEnd(number);
                     if (!reason.isEmpty()) {

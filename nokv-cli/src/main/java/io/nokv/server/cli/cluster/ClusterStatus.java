@@ -2,14 +2,20 @@ package io.nokv.server.cli.cluster;
 
 import io.nokv.proto.cluster.v1.ListMembersRequest;
 import io.nokv.proto.cluster.v1.ListMembersResponse;
+import io.nokv.proto.cluster.v1.ListRegionsRequest;
+import io.nokv.proto.cluster.v1.ListRegionsResponse;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.Node;
+import io.nokv.proto.cluster.v1.StoreUsage;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cluster.ClusterSummary;
+import io.nokv.server.cluster.Nodes;
+import io.nokv.sqlline.ControlCharacters;
 import java.io.PrintStream;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,7 +24,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code nokv cluster status}: what the nodes say of themselves, and what follows for those who depend on the cluster. */
-@Command(name = "status", description = "Asks each node of a cluster who leads and how far it is. Ends with 3 when none serves.", footer = {
+@Command(name = "status", description = "Shows the nodes of a cluster with their replicas, and the regions that need attention. Ends with 3 when none serves.", footer = {
         "", "Example: nokv cluster status"})
 final class ClusterStatus extends MemberCommands.OnMembers {
     @Option(names = "--json", description = "Prints JSON instead of columns.")
@@ -52,12 +58,25 @@ final class ClusterStatus extends MemberCommands.OnMembers {
                 }
             }
             boolean serves = print(terminal.out(),
-                    ClusterSummary.markForeign(nodes.askAll(addresses), members.getClusterId()), voters, json);
+                    ClusterSummary.markForeign(nodes.askAll(addresses), members.getClusterId()), voters,
+                    members.getMembersCount() == 0
+                            ? ListRegionsResponse.getDefaultInstance()
+                            : regions(known(config), nodes),
+                    json);
             if (!json) {
                 MemberCommands.printNotes(members, terminal);
             }
             return serves ? ExitCode.OK : ExitCode.UNAVAILABLE;
         });
+    }
+
+    /** Returns the regions and stores; none if no node answers. */
+    static ListRegionsResponse regions(List<String> addresses, Nodes nodes) {
+        try {
+            return ask(addresses, nodes, node -> node.listRegions(ListRegionsRequest.getDefaultInstance()));
+        } catch (CommandFailure e) {
+            return ListRegionsResponse.getDefaultInstance();
+        }
     }
 
     /**
@@ -66,21 +85,28 @@ final class ClusterStatus extends MemberCommands.OnMembers {
      * @param nodes by id; null for one that does not answer
      * @param voters those of which a majority must run
      */
-    static <I> boolean print(PrintStream out, Map<I, Node> nodes, Set<I> voters, boolean json) {
-        Table table = new Table("node", "state", "term", "applied", "jdbc", "grpc", "http", "reads");
+    static <I extends Number> boolean print(PrintStream out, Map<I, Node> nodes, Set<I> voters,
+            ListRegionsResponse regions, boolean json) {
+        Table table = new Table("node", "state", "term", "applied", "jdbc", "grpc", "http", "reads", "zone", "regions",
+                "leaders", "used_bytes", "free_bytes");
         nodes.forEach((id, node) -> {
             String state = ClusterSummary.stateOf(node);
+            StoreUsage store = ClusterSummary.storeOf(regions, id.longValue());
+            String zone = store.getZone().isEmpty() ? null : store.getZone();
             if (node == null) {
-                table.row(id, state, null, null, null, null, null, null);
+                table.row(id, state, null, null, null, null, null, null, zone, store.getRegions(), store.getLeaders(),
+                        store.getBytes(), null);
             } else {
                 table.row(id, state, node.getTerm(), node.getAppliedIndex(), node.getJdbcAddress(),
-                        node.getGrpcAddress(), node.getHttpAddress(), node.getReplicaJdbcAddress());
+                        node.getGrpcAddress(), node.getHttpAddress(), node.getReplicaJdbcAddress(), zone,
+                        store.getRegions(), store.getLeaders(), store.getBytes(), node.getDiskFreeBytes());
             }
         });
         table.print(out, json);
-        ClusterSummary summary = ClusterSummary.of(nodes, voters);
+        ClusterSummary summary = ClusterSummary.of(nodes, voters, regions);
         if (!json) {
             out.println(summary);
+            ClusterSummary.findings(nodes, regions).forEach(line -> out.println(ControlCharacters.escape(line)));
         }
         return summary.serves();
     }

@@ -19,10 +19,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -59,14 +61,15 @@ final class LocalCluster {
             return;
         }
         NokvConfig usual = NokvConfig.defaults();
-        List<Integer> between = freePorts(FIRST_NODE_PORT, count);
-        List<Integer> jdbc = freePorts(usual.jdbc().port(), count);
-        List<Integer> grpc = freePorts(usual.grpc().port(), count);
-        List<Integer> jdbcReads = freePorts(usual.jdbc().port() + READS_OFFSET, count);
-        List<Integer> grpcReads = freePorts(usual.grpc().port() + READS_OFFSET, count);
-        List<Integer> postgres = freePorts(PostgresOptions.DEFAULT_PORT, count);
-        List<Integer> postgresReads = freePorts(PostgresOptions.DEFAULT_PORT + READS_OFFSET, count);
-        List<Integer> http = freePorts(usual.http().port(), count);
+        Set<Integer> taken = new HashSet<>();
+        List<Integer> between = freePorts(FIRST_NODE_PORT, count, taken);
+        List<Integer> jdbc = freePorts(usual.jdbc().port(), count, taken);
+        List<Integer> grpc = freePorts(usual.grpc().port(), count, taken);
+        List<Integer> jdbcReads = freePorts(usual.jdbc().port() + READS_OFFSET, count, taken);
+        List<Integer> grpcReads = freePorts(usual.grpc().port() + READS_OFFSET, count, taken);
+        List<Integer> postgres = freePorts(PostgresOptions.DEFAULT_PORT, count, taken);
+        List<Integer> postgresReads = freePorts(PostgresOptions.DEFAULT_PORT + READS_OFFSET, count, taken);
+        List<Integer> http = freePorts(usual.http().port(), count, taken);
         Map<Integer, String> members = new TreeMap<>();
         for (int number = 1; number <= count; number++) {
             members.put(number, "127.0.0.1:" + between.get(number - 1));
@@ -93,12 +96,14 @@ final class LocalCluster {
         return ports;
     }
 
-    /** The first {@code count} ports from {@code first} on that nobody listens on. */
-    private static List<Integer> freePorts(int first, int count) {
+    /** The first {@code count} ports from {@code first} on that nobody listens on and that are not {@code taken} yet. */
+    private static List<Integer> freePorts(int first, int count, Set<Integer> taken) {
         List<Integer> free = new ArrayList<>();
         for (int port = first; free.size() < count; port++) {
             try (ServerSocket trial = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                free.add(trial.getLocalPort());
+                if (taken.add(trial.getLocalPort())) {
+                    free.add(trial.getLocalPort());
+                }
             } catch (IOException e) {
                 // Taken.
                 continue;

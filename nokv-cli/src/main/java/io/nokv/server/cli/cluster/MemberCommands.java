@@ -26,6 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -55,6 +57,7 @@ final class MemberCommands {
     /** Finds a node and asks it. */
     abstract static class OnMembers implements Callable<Integer> {
         private static final long ANSWER_MILLIS = 45_000;
+        private static final int MAX_REPORTS_WITHOUT_PROGRESS = 3;
 
         final Terminal terminal;
 
@@ -74,6 +77,29 @@ final class MemberCommands {
         /** What the first node that answers says; CommandFailure with its refusal, or when none does. */
         final <A> A ask(Function<ClusterNodeBlockingStub, A> question) {
             return withNodes((config, nodes) -> ask(known(config), nodes, question));
+        }
+
+        /**
+         * Repeats a request that the cluster reports as in progress, and prints each report. Gives up when three reports in a row are the same.
+         */
+        final <A> A askUntilDone(Function<ClusterNodeBlockingStub, A> question) {
+            return ask(node -> {
+                String last = "";
+                int repeats = 0;
+                while (true) {
+                    try {
+                        return question.apply(node.withDeadlineAfter(ANSWER_MILLIS, TimeUnit.MILLISECONDS));
+                    } catch (StatusRuntimeException e) {
+                        String progress = String.valueOf(e.getStatus().getDescription());
+                        repeats = progress.equals(last) ? repeats + 1 : 1;
+                        if (e.getStatus().getCode() != Status.Code.ABORTED || repeats == MAX_REPORTS_WITHOUT_PROGRESS) {
+                            throw e;
+                        }
+                        terminal.err().println(progress);
+                        last = progress;
+                    }
+                }
+            });
         }
 
         /** Does something with connections to nodes; CommandFailure when the configuration cannot be used. */
@@ -196,7 +222,7 @@ final class MemberCommands {
     }
 
     @Command(name = "remove", description = {
-            "Takes a node out of the cluster for good and waits until it is out; its process ends. One that leads hands over first.",
+            "Takes a node out of the cluster for good and waits until it is out; its process ends. Its leaderships and replicas move to other nodes first.",
             "Refused when the nodes that stay would have no majority that answers. Its id is never used again."}, footer = {
                     "", "Example: nokv cluster remove 3 --addr 10.0.0.1:7300"})
     static final class Remove extends OnMembers {
@@ -212,13 +238,15 @@ final class MemberCommands {
 
         @Override
         public Integer call() {
-            ask(node -> node.removeMember(RemoveMemberRequest.newBuilder().setId(id).build()));
+            AtomicBoolean again = new AtomicBoolean();
+            askUntilDone(node -> node
+                    .removeMember(RemoveMemberRequest.newBuilder().setId(id).setAgain(again.getAndSet(true)).build()));
             terminal.out().println(json ? json(id, "removed", true) : "node " + id + " is out of the cluster");
             return ExitCode.OK;
         }
     }
 
-    @Command(name = "drain", description = "Has a node give up the leadership and take none, as before maintenance. It goes on to hold the rows and to vote.", footer = {
+    @Command(name = "drain", description = "Has a node give up its leaderships and take none, as before maintenance, and waits until it leads no region. It keeps its replicas and votes.", footer = {
             "", "Example: nokv cluster drain 2 --addr 10.0.0.1:7300"})
     static final class Drain extends OnMembers {
         @Parameters(paramLabel = "ID", description = "The node, as nokv cluster nodes numbers it.")
@@ -226,6 +254,9 @@ final class MemberCommands {
 
         @Option(names = "--end", description = "It may lead again.")
         private boolean end;
+
+        @Option(names = "--replicas", description = "Also moves its replicas to other nodes. Needs a replication factor.")
+        private boolean replicas;
 
         @Option(names = "--json", description = "Prints JSON instead of a sentence.")
         private boolean json;
@@ -236,9 +267,14 @@ final class MemberCommands {
 
         @Override
         public Integer call() {
-            ask(node -> node.drainMember(DrainMemberRequest.newBuilder().setId(id).setDrained(!end).build()));
-            terminal.out()
-                    .println(json ? json(id, "drained", !end) : "node " + id + (end ? " may lead" : " does not lead"));
+            if (end && replicas) {
+                throw new CommandFailure(ExitCode.USAGE, "--end and --replicas exclude each other");
+            }
+            askUntilDone(node -> node.drainMember(
+                    DrainMemberRequest.newBuilder().setId(id).setDrained(!end).setReplicas(replicas).build()));
+            terminal.out().println(json
+                    ? json(id, "drained", !end)
+                    : "node " + id + (end ? " may lead" : replicas ? " has no replica" : " does not lead"));
             return ExitCode.OK;
         }
     }

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.cluster;
 
+import com.google.protobuf.ByteString;
 import io.nokv.proto.cluster.v1.ListOperatorsRequest;
 import io.nokv.proto.cluster.v1.ListOperatorsResponse;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
@@ -7,11 +8,16 @@ import io.nokv.proto.cluster.v1.MergeRegionRequest;
 import io.nokv.proto.cluster.v1.Region;
 import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
+import io.nokv.server.cli.support.ByteSize;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.server.cli.support.Millis;
+import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.config.Units;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,7 +27,17 @@ import picocli.CommandLine.Parameters;
 final class RegionCommands {
     private RegionCommands() {}
 
-    @Command(name = "regions", description = "Lists the regions of a cluster: which mounts each has, and which node leads it.", footer = {
+    /** Returns null if there is no coordinator to tell. */
+    private static String health(Region region) {
+        return switch (region.getHealth()) {
+            case REGION_HEALTH_HEALTHY -> "healthy";
+            case REGION_HEALTH_UNDER_REPLICATED -> "under-replicated";
+            case REGION_HEALTH_UNAVAILABLE -> "unavailable";
+            default -> null;
+        };
+    }
+
+    @Command(name = "regions", description = "Lists the regions of a cluster: where each starts, which nodes hold and lead it, its size and its load.", footer = {
             "", "Example: nokv cluster regions --addr 10.0.0.1:7300"})
     static final class Regions extends MemberCommands.OnMembers {
         @Option(names = "--json", description = "Prints JSON instead of columns.")
@@ -33,12 +49,15 @@ final class RegionCommands {
 
         @Override
         public Integer call() {
-            Table table = new Table("region", "leader", "term", "replicas", "mounts");
+            Table table = new Table("region", "leader", "term", "replicas", "mounts", "starts_at", "health", "bytes",
+                    "commits_per_second");
             for (Region region : ask(node -> node.listRegions(ListRegionsRequest.getDefaultInstance()))
                     .getRegionsList()) {
                 table.row(region.getId(), region.getLeaderId() == 0 ? null : region.getLeaderId(), region.getTerm(),
                         region.getMembersList().stream().map(String::valueOf).collect(Collectors.joining(",")),
-                        String.join(",", region.getMountsList()));
+                        String.join(",", region.getMountsList()),
+                        region.getStart().isEmpty() ? null : region.getStart(),
+                        health(region), region.getBytes(), region.getCommitsPerSecond());
             }
             table.print(terminal.out(), json);
             return ExitCode.OK;
@@ -46,12 +65,12 @@ final class RegionCommands {
     }
 
     @Command(name = "split", description = {
-            "Gives a mount a region of its own, which another node can lead than those of other mounts.",
-            "Clients of the region that it comes from notice what they notice of a new leader."}, footer = {"",
-                    "Example: nokv cluster split training --addr 10.0.0.1:7300"})
+            "Gives a mount a region of its own, or starts a new region at a directory. Another node can lead that region.",
+            "A directory's entries stay together; its subdirectories may be in any region of the mount. The cluster never merges this boundary away by itself."}, footer = {
+                    "", "Example: nokv cluster split training:/images --addr 10.0.0.1:7300"})
     static final class Split extends MemberCommands.OnMembers {
-        @Parameters(paramLabel = "MOUNT", description = "The mount.")
-        private String mount;
+        @Parameters(paramLabel = "MOUNT[:/PATH]", description = "The mount, or a directory in it.")
+        private String place;
 
         Split(Terminal terminal) {
             super(terminal);
@@ -59,16 +78,22 @@ final class RegionCommands {
 
         @Override
         public Integer call() {
-            long region = ask(node -> node.splitMount(SplitMountRequest.newBuilder().setMount(mount).build()))
-                    .getRegionId();
-            terminal.out().println("mount " + mount + " has region " + region);
+            int colon = place.indexOf(':');
+            SplitMountRequest.Builder request = SplitMountRequest.newBuilder()
+                    .setMount(colon < 0 ? place : place.substring(0, colon));
+            if (colon >= 0) {
+                request.setPath(ByteString.copyFrom(NamespacePath.bytes(place.substring(colon + 1))));
+            }
+            long region = askUntilDone(node -> node.splitMount(request.build())).getRegionId();
+            terminal.out().println(
+                    colon < 0 ? "mount " + place + " has region " + region : place + " starts region " + region);
             return ExitCode.OK;
         }
     }
 
     @Command(name = "merge", description = {
-            "Merges a region into the one that nokv cluster regions lists before it. Every node must answer.",
-            "Clients of both notice what they notice of a new leader."}, footer = {"",
+            "Merges a region into the one that nokv cluster regions lists before it. Every node with a replica of the two must answer.",
+            "Its replicas are first moved to the nodes of that region."}, footer = {"",
                     "Example: nokv cluster merge 201326592412345 --addr 10.0.0.1:7300"})
     static final class Merge extends MemberCommands.OnMembers {
         @Parameters(paramLabel = "REGION", description = "The region, as nokv cluster regions numbers it.")
@@ -80,7 +105,8 @@ final class RegionCommands {
 
         @Override
         public Integer call() {
-            long into = ask(node -> node.mergeRegion(MergeRegionRequest.newBuilder().setRegionId(region).build()))
+            long into = askUntilDone(
+                    node -> node.mergeRegion(MergeRegionRequest.newBuilder().setRegionId(region).build()))
                     .getRegionId();
             terminal.out().println("region " + region + " is merged into region " + into);
             return ExitCode.OK;
@@ -94,7 +120,7 @@ final class RegionCommands {
         @Option(names = "--json", description = "Prints JSON instead of columns.")
         private boolean json;
 
-        @Option(names = "--pause", description = "Balances no leaders and splits no hot regions until --resume.")
+        @Option(names = "--pause", description = "Balances, splits and merges nothing automatically until --resume. Lost replicas are still restored.")
         private boolean pause;
 
         @Option(names = "--cancel", paramLabel = "OPERATOR", description = "The same for one operator, as in balance-leader:REGION.")
@@ -103,8 +129,23 @@ final class RegionCommands {
         @Option(names = "--resume", description = "Ends the pause and all cancellations.")
         private boolean resume;
 
-        @Option(names = "--split-above", paramLabel = "COMMITS", description = "A region with more commits a second gives its busiest mount a region of its own; 0, as in a new cluster: never.")
+        @Option(names = "--split-above", paramLabel = "COMMITS", description = "A region with more commits a second is split between directories; 0, as in a new cluster: never.")
         private Integer splitAbove;
+
+        @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "How many nodes hold each region: 3 to 7, or all.")
+        private Integer replicas;
+
+        @Option(names = "--region-size", paramLabel = "SIZE", converter = ByteSize.class, description = "A larger region is split, and neighbours with an eighth of it together are merged; 0: neither. In a new cluster: 256M.")
+        private Long regionBytes;
+
+        @Option(names = "--merge-after", paramLabel = "TIME", converter = Millis.class, description = "How long small neighbours stay unchanged before they are merged. In a new cluster: 10min.")
+        private Long mergeAfterMillis;
+
+        @Option(names = "--max-moves", paramLabel = "N", description = "How many replicas one node sends, and receives, at a time. In a new cluster: 4.")
+        private Integer maxMoves;
+
+        @Option(names = "--restore-after", paramLabel = "TIME", converter = Millis.class, description = "The silence after which the replicas of a node are restored on others. In a new cluster: 5min.")
+        private Long restoreAfterMillis;
 
         Operators(Terminal terminal) {
             super(terminal);
@@ -115,8 +156,9 @@ final class RegionCommands {
             if (pause && resume) {
                 throw new CommandFailure(ExitCode.USAGE, "--pause and --resume exclude each other");
             }
-            if (pause || resume || cancel != null || splitAbove != null) {
-                ask(node -> node.setScheduling(request()));
+            SetSchedulingRequest request = request();
+            if (!request.equals(SetSchedulingRequest.getDefaultInstance())) {
+                ask(node -> node.setScheduling(request));
             }
             ListOperatorsResponse all = ask(node -> node.listOperators(ListOperatorsRequest.getDefaultInstance()));
             Table table = new Table("operator", "state", "since", "what");
@@ -128,9 +170,12 @@ final class RegionCommands {
                         + (all.getSplitAbove() == 0
                                 ? "Hot regions are not split."
                                 : "A region is split above " + all.getSplitAbove() + " commits a second."));
+                terminal.out().println("Settings: --replicas " + (all.getReplicas() == 0 ? "all" : all.getReplicas())
+                        + " --region-size " + Units.showBytes(all.getRegionBytes()).replace(" ", "") + " --merge-after "
+                        + Units.showMillis(all.getMergeAfterMillis()).replace(" ", "") + " --max-moves "
+                        + all.getMaxMoves() + " --restore-after "
+                        + Units.showMillis(all.getRestoreAfterMillis()).replace(" ", ""));
             }
-            all.getSilentNodesList()
-                    .forEach(node -> terminal.err().println("Node " + node + " does not tell its operators."));
             return ExitCode.OK;
         }
 
@@ -140,9 +185,12 @@ final class RegionCommands {
             if (pause || resume) {
                 request.setPaused(pause);
             }
-            if (splitAbove != null) {
-                request.setSplitAbove(splitAbove);
-            }
+            Optional.ofNullable(splitAbove).ifPresent(request::setSplitAbove);
+            Optional.ofNullable(replicas).ifPresent(request::setReplicas);
+            Optional.ofNullable(regionBytes).ifPresent(request::setRegionBytes);
+            Optional.ofNullable(mergeAfterMillis).ifPresent(request::setMergeAfterMillis);
+            Optional.ofNullable(maxMoves).ifPresent(request::setMaxMoves);
+            Optional.ofNullable(restoreAfterMillis).ifPresent(request::setRestoreAfterMillis);
             return request.build();
         }
     }

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.proto.cluster.v1.ListRegionsResponse;
+import io.nokv.proto.cluster.v1.StoreUsage;
 import io.nokv.raft.core.Standing;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.Peer;
@@ -71,6 +73,8 @@ class MonitoringTest {
                     + ClusterMetrics.regions(List.of(new RegionStatus(1,
                             new RegionDescriptor(1, KeyRange.ALL, RegionEpoch.FIRST, List.of(new Peer(1, 1))), 1,
                             RegionStatus.State.SERVING, Standing.LEADER, 1, 1, 1, 1, 1, 1, true)), _ -> true, _ -> true)
+                    + ClusterMetrics.coordinator(
+                            ListRegionsResponse.newBuilder().addStores(StoreUsage.newBuilder().setId(1)).build())
                     + ClusterMetrics.control(1, Map.of("change-peers", 0L), Map.of("change-peers", 0L));
         }
     }

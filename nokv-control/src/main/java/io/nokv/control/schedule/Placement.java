@@ -1,0 +1,31 @@
+package io.nokv.control.schedule;
+
+import org.jspecify.annotations.Nullable;
+
+/** The policy that decides which stores hold a region, for one scheduling round. Each method returns null if it has nothing to do now. */
+interface Placement {
+    /** Returns the next step of a change in progress, or one that needs no new replica. */
+    @Nullable
+    Operator continueChange(RegionView region);
+
+    /** Returns the step that adds a replica in place of one that is lost or missing. */
+    @Nullable
+    Operator restore(RegionView region);
+
+    /** Returns the step that adds a replica because a member joins, leaves or is evacuated. */
+    @Nullable
+    Operator followMembers(RegionView region);
+
+    /** Returns the step that adds a replica on a store of {@code target}, so that the two regions can be merged. */
+    default @Nullable Operator colocate(RegionView region, RegionView target, Operator.Kind kind) {
+        return null;
+    }
+
+    default @Nullable Operator separateZones(RegionView region) {
+        return null;
+    }
+
+    default @Nullable Operator levelBytes(RegionView region) {
+        return null;
+    }
+}

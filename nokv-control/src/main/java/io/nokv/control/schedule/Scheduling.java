@@ -1,0 +1,161 @@
+package io.nokv.control.schedule;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.error.NokvException;
+import io.nokv.control.root.RootRows;
+import java.util.Collections;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The scheduler's settings, stored in the root. Immutable. The constructor throws INVALID_ARGUMENT for values out of range.
+ *
+ * @param paused whether optional operators are held back
+ * @param splitAbove commits per second above which a region is split; 0: never
+ * @param cancelled ids of optional operators that are held back
+ * @param replicas voters per region, or {@link #EVERY_NODE}
+ * @param splitBytes size above which a region is split between directories; 0: never
+ * @param mergeBytes size up to which two neighbours together are merged; 0: never
+ * @param mergeAfterMillis how long both must have been unchanged and cool
+ * @param maxMoves replicas that one store sends, and receives, at a time
+ * @param restoreAfterMillis silence after which the replicas of a store are restored on others
+ */
+public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, int replicas, long splitBytes,
+        long mergeBytes, long mergeAfterMillis, int maxMoves, long restoreAfterMillis) {
+    /** In place of a replication factor: every node holds every region. */
+    public static final int EVERY_NODE = 0;
+    /** The settings of a new cluster. */
+    public static final Scheduling DEFAULT = new Scheduling(false, 0, Set.of(), EVERY_NODE, 256L << 20, 32L << 20,
+            600_000, 4, 300_000);
+
+    private static final byte[] KEY = {'o'};
+    private static final int MIN_REPLICAS = 3;
+    private static final int MAX_REPLICAS = 7;
+    private static final long MIN_SPLIT_BYTES = 64 << 10;
+    private static final long MAX_SPLIT_BYTES = 1L << 40;
+    private static final int MAX_MOVES = 64;
+    private static final long MIN_MILLIS = 1_000;
+    private static final long MAX_MILLIS = 365 * 86_400_000L;
+    private static final int DIRECTORY_SPLIT_FACTOR = 4;
+
+    public Scheduling {
+        cancelled = Collections.unmodifiableSet(new TreeSet<>(cancelled));
+        require(splitAbove >= 0, "the commits a second above which a region is split are 0 to " + Integer.MAX_VALUE);
+        require(replicas == EVERY_NODE || (replicas >= MIN_REPLICAS && replicas <= MAX_REPLICAS),
+                "a region has " + MIN_REPLICAS + " to " + MAX_REPLICAS + " replicas, or one on every node, not "
+                        + replicas);
+        require(splitBytes == 0 || (splitBytes >= MIN_SPLIT_BYTES && splitBytes <= MAX_SPLIT_BYTES),
+                "the split size is 64 KiB to 1 TiB, or 0 for no splits by size, not " + splitBytes + " bytes");
+        require(mergeBytes >= 0 && (splitBytes == 0 || mergeBytes <= splitBytes / 2), "the merge size of " + mergeBytes
+                + " bytes must be between 0 and half the split size of " + splitBytes + " bytes");
+        require(maxMoves >= 1 && maxMoves <= MAX_MOVES,
+                "a store takes part in 1 to " + MAX_MOVES + " moves at a time, not " + maxMoves);
+        requireDelay("merge", mergeAfterMillis);
+        requireDelay("restore", restoreAfterMillis);
+    }
+
+    private static void requireDelay(String name, long millis) {
+        require(millis >= MIN_MILLIS && millis <= MAX_MILLIS,
+                "the " + name + " delay is 1 second to 365 days, not " + millis + " ms");
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw NokvException.invalid(message);
+        }
+    }
+
+    /** Returns the size above which a region is split inside a directory: 1 GiB with the default split size. */
+    public long directorySplitBytes() {
+        return DIRECTORY_SPLIT_FACTOR * splitBytes;
+    }
+
+    /** Returns whether {@code operator} is paused or cancelled. */
+    public boolean holdsBack(Operator operator) {
+        return operator.kind().isOptional() && (paused || cancelled.contains(operator.id()));
+    }
+
+    /** Returns these settings with the changes that {@code edit} makes. */
+    public Scheduling with(Consumer<Editor> edit) {
+        Editor editor = new Editor(this);
+        edit.accept(editor);
+        return new Scheduling(editor.paused, editor.splitAbove, editor.cancelled, editor.replicas, editor.splitBytes,
+                editor.mergeBytes, editor.mergeAfterMillis, editor.maxMoves, editor.restoreAfterMillis);
+    }
+
+    /** A mutable copy of the settings, which are validated together afterwards. */
+    public static final class Editor {
+        public boolean paused;
+        public int splitAbove;
+        public final Set<String> cancelled;
+        public int replicas;
+        public long splitBytes;
+        public long mergeBytes;
+        public long mergeAfterMillis;
+        public int maxMoves;
+        public long restoreAfterMillis;
+
+        private Editor(Scheduling from) {
+            paused = from.paused;
+            splitAbove = from.splitAbove;
+            cancelled = new TreeSet<>(from.cancelled);
+            replicas = from.replicas;
+            splitBytes = from.splitBytes;
+            mergeBytes = from.mergeBytes;
+            mergeAfterMillis = from.mergeAfterMillis;
+            maxMoves = from.maxMoves;
+            restoreAfterMillis = from.restoreAfterMillis;
+        }
+
+        /** Sets the split size, and the merge size to an eighth of it. */
+        public void regionBytes(long bytes) {
+            splitBytes = bytes;
+            mergeBytes = bytes / 8;
+        }
+    }
+
+    /** Returns the stored settings, or null if there are none. */
+    public static @Nullable Scheduling read(RootRows rows) {
+        byte[] stored = rows.get(KEY);
+        return stored == null ? null : decode(stored);
+    }
+
+    /** Passes the key and value of the row to {@code put}. */
+    public void write(BiConsumer<byte[], byte[]> put) {
+        put.accept(KEY, encode());
+    }
+
+    public byte[] encode() {
+        ByteWriter out = new ByteWriter().u8(paused ? 1 : 0).varint(splitAbove).varint(cancelled.size());
+        cancelled.forEach(id -> out.bytes(id.getBytes(UTF_8)));
+        return out.varint(replicas).varint(splitBytes).varint(mergeBytes).varint(mergeAfterMillis).varint(maxMoves)
+                .varint(restoreAfterMillis).toBytes();
+    }
+
+    public static Scheduling decode(byte[] stored) {
+        ByteReader in = new ByteReader(stored);
+        return DEFAULT.with(settings -> {
+            settings.paused = in.u8() == 1;
+            settings.splitAbove = in.varint(Integer.MAX_VALUE);
+            for (int left = in.varint(in.remaining()); left > 0; left--) {
+                settings.cancelled.add(new String(in.bytes(), UTF_8));
+            }
+            // A row of release 0.2.0 ends here, and its cluster keeps every replica.
+            settings.replicas = EVERY_NODE;
+            if (in.remaining() > 0) {
+                settings.replicas = in.varint(MAX_REPLICAS);
+                settings.splitBytes = in.varint();
+                settings.mergeBytes = in.varint();
+                settings.mergeAfterMillis = in.varint();
+                settings.maxMoves = in.varint(MAX_MOVES);
+                settings.restoreAfterMillis = in.varint();
+            }
+        });
+    }
+}

@@ -1,0 +1,2 @@
+/** Tests of {@link io.nokv.control.coordinator}. */
+package io.nokv.control.coordinator;

@@ -1,0 +1,2 @@
+/** Tests of {@link io.nokv.control.node}. */
+package io.nokv.control.node;

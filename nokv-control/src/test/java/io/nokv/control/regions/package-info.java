@@ -1,0 +1,2 @@
+/** Tests of {@link io.nokv.control.regions}. */
+package io.nokv.control.regions;

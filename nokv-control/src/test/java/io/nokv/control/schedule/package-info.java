@@ -1,0 +1,2 @@
+/** Tests of {@link io.nokv.control.schedule}. */
+package io.nokv.control.schedule;

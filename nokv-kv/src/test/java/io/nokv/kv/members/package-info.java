@@ -1,2 +1,0 @@
-/** Who belongs to a cluster. */
-package io.nokv.kv.members;
