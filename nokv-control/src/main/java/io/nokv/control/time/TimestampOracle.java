@@ -5,6 +5,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
+import io.nokv.base.system.WaitFree;
 import io.nokv.control.Fence;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -180,6 +181,8 @@ public final class TimestampOracle {
 
     private void awaitWindow(long wanted) {
         if (wanted > bound) {
+            // The extension is shared, so it must not run on a thread that cannot wait.
+            WaitFree.refuse();
             extend(wanted).await();
         }
     }

@@ -3,6 +3,7 @@ package io.nokv.kv.cluster;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
+import io.nokv.base.system.WaitFree;
 import io.nokv.control.route.Route;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
@@ -72,6 +73,8 @@ final class HomeCommits {
      * tells.
      */
     CommitAnswer send(Route home, Attempt attempt, Patience patience) {
+        // The first of a batch works for all in it, so it must be able to wait.
+        WaitFree.refuse();
         return commit.once(home, attempt, patience);
     }
 

@@ -264,7 +264,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     /** Where other members may be, before this node has heard from any. */
     private List<String> knownAddresses(NodeIdentity identity) {
         Map<Long, String> members = new TreeMap<>(identity.members());
-        MemberList.read(engine).present().forEach(member -> members.put(member.id(), member.address()));
+        MemberList.read(range -> ReplicaCopy.localRows(engine, range)).present()
+                .forEach(member -> members.put(member.id(), member.address()));
         config.cluster().members().forEach((id, address) -> members.put((long) id, address));
         members.remove(identity.node());
         return Stream.concat(members.values().stream(), config.cluster().join().stream()).toList();
