@@ -18,7 +18,7 @@ final class MountCuts {
 
     /** Starts regions at group 0 and at the root directory, and divides all other directories into {@code parts} ranges. */
     static void spread(TestCluster cluster, String mount, int parts) {
-        long number = cluster.running().getFirst().regions().number(mount);
+        long number = number(cluster, mount);
         cut(cluster, Keys.mountPrefix(number));
         cut(cluster, Keys.groupPrefix(number, Inodes.ROOT_GROUP));
         for (int part = 0; part < parts; part++) {
@@ -45,5 +45,11 @@ final class MountCuts {
             }
             return false;
         });
+    }
+
+    /** Returns the number that a mount has in keys. */
+    static long number(TestCluster cluster, String mount) {
+        return cluster.running().getFirst().regions().namespace().executor().get().mountNames().entrySet().stream()
+                .filter(named -> named.getValue().equals(mount)).findFirst().orElseThrow().getKey();
     }
 }

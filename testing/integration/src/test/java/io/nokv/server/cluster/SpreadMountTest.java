@@ -49,7 +49,7 @@ class SpreadMountTest {
                     MountCuts.spread(cluster, mount, 3);
                 }
                 ClusterNode leader = MountCuts.leader(cluster,
-                        LedMounts.leaderKey(cluster.follower().regions().number(MOUNT)));
+                        LedMounts.leaderKey(MountCuts.number(cluster, MOUNT)));
                 List<ClusterNode> others = cluster.running().stream().filter(node -> node != leader).toList();
                 try (NamespaceClient one = NamespaceClient.connect(others.get(0).grpcAddress(), 8090);
                         NamespaceClient two = NamespaceClient.connect(others.get(1).grpcAddress(), 8090)) {
