@@ -22,6 +22,8 @@ final class RegionMeter {
     private static final int IDLE_SAMPLES = 120;
     /** Measuring takes at most about one part in this many of the time. */
     private static final int TIME_SHARE = 200;
+    /** Limits that delay, because a measurement also takes long when the process was paused. */
+    private static final long MAX_DELAY_NANOS = 10_000_000_000L;
     private static final int PRECISION = 16;
 
     private final long term;
@@ -69,7 +71,7 @@ final class RegionMeter {
             measuredApplied = status.applied();
             measuredAtSample = samples;
             measuredLimit = scheduling.splitBytes();
-            nextMeasureNanos = now + TIME_SHARE * (clock.monotonicNanos() - now);
+            nextMeasureNanos = now + Math.min(MAX_DELAY_NANOS, TIME_SHARE * (clock.monotonicNanos() - now));
         }
         load = new RegionLoad(bytes, smoothed(load.commitsPerSecond(), rate), sizeSplit, loadSplit);
     }

@@ -53,6 +53,8 @@ class SchedulingTest {
     private TestCluster cluster;
     private NamespaceClient client;
     private final List<Long> directories = new ArrayList<>();
+    /** The number of files that the load has created. */
+    private CompletableFuture<Integer> created = new CompletableFuture<>();
 
     @BeforeEach
     void start(TestInfo test) {
@@ -87,7 +89,11 @@ class SchedulingTest {
     }
 
     private List<Region> awaitRegions(String what, Predicate<List<Region>> condition) {
-        return Await.value(what, this::regions, all -> condition.test(all)
+        return Await.value(what, Duration.ofMinutes(2), () -> {
+            // Throws if the load has failed.
+            created.getNow(0);
+            return regions();
+        }, all -> condition.test(all)
                 && all.stream().allMatch(region -> region.getHealth() != RegionHealth.REGION_HEALTH_UNSPECIFIED
                         && region.getLeaderId() != 0));
     }
@@ -195,7 +201,7 @@ class SchedulingTest {
     void regionsSplitSpreadAndSurviveLossAndRemovalUnderLoad() throws Exception {
         run("operators --replicas 3 --region-size 64K --restore-after 5s").expect(0);
         AtomicBoolean over = new AtomicBoolean();
-        CompletableFuture<Integer> created = CompletableFuture.supplyAsync(() -> {
+        created = CompletableFuture.supplyAsync(() -> {
             int count = 0;
             while (!over.get()) {
                 create(directories.get(count % directories.size()), "file with a long name " + count++);
