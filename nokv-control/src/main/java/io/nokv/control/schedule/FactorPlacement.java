@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class FactorPlacement implements Placement {
     /** A move for balance must leave the target this far below the source's present score. */
     private static final double TOLERANCE = 0.02;
+    /** Sizes are estimates that differ between replicas, so a move must still pay off if the region is this much larger. */
+    private static final double SIZE_MARGIN = 1.5;
 
     /** How urgently a voter should be replaced, in ascending order. */
     private enum Urgency {
@@ -84,7 +86,7 @@ final class FactorPlacement implements Placement {
                     ? change(Kind.CHANGE_PEERS, region, new PeerChange.Promote(learner))
                     : null;
         }
-        long worst = worst(region, voters, Replicas.stores(region.descriptor()));
+        long worst = toReplace(region, voters, learner);
         usage.remove(region, worst);
         if (!view.store(learner).isUp()) {
             return null;
@@ -92,6 +94,20 @@ final class FactorPlacement implements Placement {
         return worst == region.leader()
                 ? leaders.evictToAnyVoter(region)
                 : change(Kind.FINISH_MOVE, region, new PeerChange.Promote(learner), new PeerChange.Remove(worst));
+    }
+
+    /** Returns the worst voter, or the next one if that is nearly as full and spares a leader transfer. Otherwise a leadership could bounce between the two. */
+    private long toReplace(RegionView region, List<Long> voters, long learner) {
+        List<Long> replicas = Replicas.stores(region.descriptor());
+        long worst = worst(region, voters, replicas);
+        if (worst != region.leader()) {
+            return worst;
+        }
+        long next = worst(region, without(voters, worst), replicas);
+        return urgency(region, next) == urgency(region, worst) && crowding(next, replicas) == crowding(worst, replicas)
+                && usage.scoreWith(next, region, 1) > usage.score(worst) && usage.score(next) > usage.score(learner)
+                        ? next
+                        : worst;
     }
 
     private @Nullable Operator drop(RegionView region, long voter) {
@@ -166,7 +182,7 @@ final class FactorPlacement implements Placement {
             List<Long> others = without(voters, from);
             double limit = usage.score(from) * (1 - TOLERANCE);
             Optional<Long> to = bestTarget(region, others,
-                    store -> usage.scoreWith(store.id(), region) < limit && store.liveness() == Liveness.UP
+                    store -> usage.scoreWith(store.id(), region, SIZE_MARGIN) < limit && store.liveness() == Liveness.UP
                             && crowding(store.id(), others) <= crowding(from, others));
             // The move ends by removing the worst voter, so it starts only if that is the intended source.
             if (to.isPresent() && worst(region, voters, with(voters, to.get())) == from) {

@@ -50,9 +50,9 @@ final class StoreUsage {
         return scaled(store, bytes.getOrDefault(store, 0L));
     }
 
-    /** Returns the score that {@code store} would have with a replica of {@code region}. */
-    double scoreWith(long store, RegionView region) {
-        return score(store) + scaled(store, size(region));
+    /** Returns the score that {@code store} would have with {@code copies} more replicas of {@code region}. */
+    double scoreWith(long store, RegionView region, double copies) {
+        return score(store) + copies * scaled(store, size(region));
     }
 
     Comparator<Long> byScore() {

@@ -89,7 +89,7 @@ class SchedulingTest {
     }
 
     private List<Region> awaitRegions(String what, Predicate<List<Region>> condition) {
-        return Await.value(what, Duration.ofMinutes(2), () -> {
+        return Await.value(what, () -> {
             // Throws if the load has failed.
             created.getNow(0);
             return regions();
