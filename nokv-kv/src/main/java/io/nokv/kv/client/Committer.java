@@ -5,6 +5,7 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampOracle;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.mvcc.WriteObserver;
+import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.percolator.OnePhaseCommit;
 import io.nokv.kv.store.ChangeLog;
 import io.nokv.kv.store.CommitSequencer;
@@ -15,6 +16,8 @@ import io.nokv.kv.store.WriteSet;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.WriteTicket;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -22,6 +25,8 @@ import java.util.function.Function;
 
 /** Commits the transactions of a single server, in one phase. Thread-safe. */
 public final class Committer {
+    private static final int ADD_STRIPES = 4_096;
+
     private final Engine engine;
     private final KvStore store;
     private final WriteObserver observer;
@@ -32,6 +37,10 @@ public final class Committer {
     private final ChangeMarks marks;
     /** The latest ticket; what an answer without writes may rest on. */
     private volatile WriteTicket newest;
+    /** By the hash of a key: the number of the last commit that added to it. Used only in the sequencer's turn. */
+    private final long[] lastAdd = new long[ADD_STRIPES];
+    /** How many commits are visible in the engine. Written only in the sequencer's turn. */
+    private volatile long placements;
 
     public Committer(Engine engine, KvStore store, WriteObserver observer, LatchTable latches,
             CommitSequencer sequencer,
@@ -58,15 +67,13 @@ public final class Committer {
      * @throws io.nokv.base.error.NokvException UNKNOWN_OUTCOME when it cannot be known whether it committed
      */
     public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
-        Timestamp startTs = oracle.next();
-        List<byte[]> keys = writes.keys();
-        safePoint.ofRows().check(writes.readTs(), keys);
-        Placement placement = new Placement(writes);
+        safePoint.ofRows().check(writes.readTs(), writes.keys());
+        Placement placement = new Placement(writes, oracle.next());
         CommitSlot slot = null;
         WriteTicket seen;
-        LatchTable.Held held = latches.acquire(keys);
+        LatchTable.Held held = latches.acquire(Mutation.keysOf(placement.others));
         try {
-            if (placement.judge(startTs)) {
+            if (placement.judge()) {
                 slot = sequencer.place(writes.annotation(), placement);
             }
             seen = newest;
@@ -87,29 +94,65 @@ public final class Committer {
         return new CommitAnswer.Committed(slot.commitTs());
     }
 
-    /** One commit on its way into the log. */
+    private static int stripe(Mutation mutation) {
+        return (Arrays.hashCode(mutation.key()) * 0x9E3779B1 >>> 12) & ADD_STRIPES - 1;
+    }
+
+    /**
+     * One commit on its way into the log. Many commits add to the same counter, so additions take no latch and are judged in the sequencer's turn. The
+     * other mutations are judged before, side by side, and again in that turn if somebody may have added to one of their keys meanwhile.
+     */
     private final class Placement implements Function<Timestamp, WriteTicket> {
         private final WriteSet writes;
+        private final Timestamp startTs;
+        private final List<Mutation> adds = new ArrayList<>(2);
+        private final List<Mutation> others = new ArrayList<>();
+        private long judgedAt;
         private OnePhaseCommit.Outcome.Ready ready;
         /** The answer if nothing is written. */
         private CommitAnswer unwritten;
 
-        Placement(WriteSet writes) {
+        Placement(WriteSet writes, Timestamp startTs) {
             this.writes = writes;
+            this.startTs = startTs;
+            writes.mutations().forEach(mutation -> (mutation instanceof Mutation.Add ? adds : others).add(mutation));
+            this.unwritten = new CommitAnswer.Committed(writes.readTs());
         }
 
-        /** Returns whether there is something to write. */
-        boolean judge(Timestamp startTs) {
+        /** Returns null if a mutation is refused. */
+        private OnePhaseCommit.Outcome.Ready evaluate(List<Mutation> mutations) {
             OnePhaseCommit.Outcome outcome = OnePhaseCommit.evaluate(
-                    new OnePhaseCommit.Request(startTs, writes.readTs(), writes.mutations(), null),
+                    new OnePhaseCommit.Request(startTs, writes.readTs(), mutations, null),
                     store.latestState(_ -> null, startTs.millis()));
             if (outcome instanceof OnePhaseCommit.Outcome.Refused(var why)) {
                 unwritten = new CommitAnswer.Refused(why);
+                return null;
+            }
+            return (OnePhaseCommit.Outcome.Ready) outcome;
+        }
+
+        /** Returns whether there may be something to write. */
+        boolean judge() {
+            judgedAt = placements;
+            ready = evaluate(others);
+            if (ready == null) {
+                // Names the first key that is refused.
+                evaluate(writes.mutations());
                 return false;
             }
-            ready = (OnePhaseCommit.Outcome.Ready) outcome;
-            unwritten = new CommitAnswer.Committed(writes.readTs());
-            return !isOutdated(marks.outdated(writes.topics())) && !ready.isEmpty();
+            return !isOutdated(marks.outdated(writes.topics())) && !(ready.isEmpty() && adds.isEmpty());
+        }
+
+        /** Returns null if a mutation is refused. */
+        private WriteBatch seal(Timestamp commitTs) {
+            for (Mutation mutation : others) {
+                if (lastAdd[stripe(mutation)] > judgedAt) {
+                    OnePhaseCommit.Outcome.Ready all = evaluate(writes.mutations());
+                    return all == null ? null : all.seal(commitTs);
+                }
+            }
+            OnePhaseCommit.Outcome.Ready added = evaluate(adds);
+            return added == null ? null : added.seal(commitTs, ready.seal(commitTs));
         }
 
         private boolean isOutdated(OptionalLong topic) {
@@ -121,10 +164,11 @@ public final class Committer {
 
         @Override
         public WriteTicket apply(Timestamp commitTs) {
-            if (isOutdated(marks.admit(writes.topics(), commitTs))) {
+            WriteBatch batch = seal(commitTs);
+            if (batch == null || isOutdated(marks.admit(writes.topics(), commitTs))) {
                 return null;
             }
-            WriteBatch batch = ChangeLog.note(ready.seal(commitTs), commitTs, writes.annotation());
+            ChangeLog.note(batch, commitTs, writes.annotation());
             observer.applying(batch);
             WriteTicket ticket;
             try {
@@ -134,6 +178,9 @@ public final class Committer {
                 throw e;
             }
             observer.applied(batch);
+            long number = placements + 1;
+            adds.forEach(add -> lastAdd[stripe(add)] = number);
+            placements = number;
             newest = ticket;
             return ticket;
         }

@@ -29,7 +29,11 @@ public final class OnePhaseCommit {
             }
 
             public WriteBatch seal(Timestamp commitTs) {
-                WriteBatch batch = new WriteBatch();
+                return seal(commitTs, new WriteBatch());
+            }
+
+            /** The same, added to {@code batch}. */
+            public WriteBatch seal(Timestamp commitTs, WriteBatch batch) {
                 for (PendingWrite write : writes) {
                     write.commit(startTs, commitTs, batch);
                 }
