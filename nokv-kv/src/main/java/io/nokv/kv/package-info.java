@@ -1,7 +1,6 @@
 /**
- * Transactions over regions: multi-version concurrency control and Percolator. Start at {@link io.nokv.kv.LocalKv},
- * which puts the layer together over one local engine; then {@link io.nokv.kv.client.Committer} (how a transaction
- * commits), {@link io.nokv.kv.store.KvStore} (what a region's leader does) and {@link io.nokv.kv.percolator.Mutation}.
+ * Transactions: multi-version concurrency control and Percolator. {@link io.nokv.kv.LocalKv} is the store of a single server, and
+ * {@link io.nokv.kv.cluster.KvNode} that of a node of a cluster. Both judge {@link io.nokv.kv.percolator.Mutation}s by the same rules.
  *
  * <p>Isolation is snapshot isolation; {@code Check} closes write skew where it is asked for. Versions are hybrid
  * timestamps. Nothing here knows an inode.

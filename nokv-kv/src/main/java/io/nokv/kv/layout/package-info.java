@@ -6,8 +6,8 @@
  * family DEFAULT   escaped(user key) u64:~startTs     a value too long for the write record
  *                  00 02 u64:commitTs              what a transaction said of itself, for {@link io.nokv.kv.store.ChangeLog}
  *                  00 03 u64:timestamp             u64: the last timestamp before the store was opened at this one
- *                  00 04 u64:commitTs u64:number   {@link io.nokv.kv.layout.PartRecord}: a part of a transaction over several stores
- * family LOCK      user key                           {@link io.nokv.kv.layout.LockRecord}: a commit under way
+ *                  00 04 u64:commitTs u64:number   {@link io.nokv.kv.layout.PartRecord}: left by release 0.2.0
+ * family LOCK      escaped(user key)                  {@link io.nokv.kv.layout.LockRecord}: a commit under way
  * family LOCAL     'f' name                           a durable number ({@link io.nokv.control.Fence})
  * </pre>
  *

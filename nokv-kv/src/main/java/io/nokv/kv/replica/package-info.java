@@ -1,6 +1,6 @@
 /**
  * A transactional store on several machines: the engine of the leader is written to through a replicated region. Start at
- * {@link io.nokv.kv.replica.ReplicatedEngine}, which a {@link io.nokv.kv.LocalKv} uses in place of an engine of its own, and at
+ * {@link io.nokv.kv.replica.ReplicatedEngine}, which the leader of a region uses in place of an engine of its own, and at
  * {@link io.nokv.kv.replica.WriteApplier}, which every replica of the region runs.
  *
  * <p>The leader evaluates; replicas apply what it wrote, as bytes. A leader begins by taking a new fencing token. From then on the region

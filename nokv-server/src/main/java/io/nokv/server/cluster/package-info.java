@@ -1,7 +1,6 @@
 /**
  * One database on several machines. Start at {@link io.nokv.server.cluster.ClusterNode}.
  *
- * <p>Every node has all rows, as a replica of one region. The one that leads serves clients; the others pass connections on to it, so that
- * any node answers. Who leads is decided by Raft, and {@link io.nokv.kv.leader.Leadership} begins and ends the work.
+ * <p>This package wires {@link io.nokv.kv.cluster.KvNode}, the coordinator and the namespace to gRPC and to the data directory.
  */
 package io.nokv.server.cluster;
