@@ -26,6 +26,7 @@ import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDynamicParam;
@@ -121,6 +122,8 @@ final class TimedConverter extends SqlToRelConverter {
     /** Whoever rewrites makes calls. */
     static final class Expressions extends RexBuilder {
         private static final int LONG_CASE = 64;
+        private static final Set<SqlKind> TRUTH_TESTS = Set.of(SqlKind.IS_TRUE, SqlKind.IS_NOT_TRUE, SqlKind.IS_FALSE,
+                SqlKind.IS_NOT_FALSE);
 
         private final Runnable deadline;
 
@@ -133,7 +136,8 @@ final class TimedConverter extends SqlToRelConverter {
         public RexNode makeCall(SqlParserPos pos, RelDataType type, SqlOperator operator, List<RexNode> operands) {
             deadline.run();
             boolean isLong = operator == SqlStdOperatorTable.CASE && operands.size() > LONG_CASE;
-            return super.makeCall(pos, type, isLong ? FunctionOperator.LONG_CASE : operator, operands);
+            return super.makeCall(pos, type, isLong ? FunctionOperator.LONG_CASE : operator,
+                    guarded(operator, operands));
         }
 
         /** A cast to the type that a value has is none. Calcite keeps it around a parameter, and filters refuse it. */
@@ -150,7 +154,24 @@ final class TimedConverter extends SqlToRelConverter {
                     && isList(operands)
                             ? makeIn(((RexCall) operands.getFirst()).getOperands().getFirst(),
                                     operands.stream().map(term -> ((RexCall) term).getOperands().get(1)).toList())
-                            : super.makeCall(pos, operator, operands);
+                            : super.makeCall(pos, operator, guarded(operator, operands));
+        }
+
+        /** Hides the operand of a truth test if Calcite would drop the test, because it overlooks the NULLs of a subquery. */
+        private List<RexNode> guarded(SqlOperator operator, List<? extends RexNode> operands) {
+            if (!TRUTH_TESTS.contains(operator.getKind()) || !comparesWithSubquery(operands.getFirst())) {
+                return List.copyOf(operands);
+            }
+            return List
+                    .of(makeCall(operands.getFirst().getType(), FunctionOperator.OPAQUE_TEXT, List.copyOf(operands)));
+        }
+
+        private static boolean comparesWithSubquery(RexNode node) {
+            return node.getType().isNullable() && node instanceof RexCall call
+                    && (call instanceof RexSubQuery
+                            ? !call.getOperands().isEmpty()
+                            : (call.isA(SqlKind.COMPARISON) || call.isA(SqlKind.NOT))
+                                    && call.getOperands().stream().anyMatch(Expressions::comparesWithSubquery));
         }
 
         /** Whether one value is compared with literals: what IN with a list becomes. */

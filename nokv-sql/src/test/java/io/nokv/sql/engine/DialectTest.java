@@ -78,6 +78,7 @@ final class DialectTest {
             '10' BETWEEN '9' AND 11, '10' BETWEEN SYMMETRIC 11 AND 9; BOOLEAN f,t
             x FROM (VALUES (0.5::float8), (0.87), (25e-1)) t (x) UNION ALL SELECT y FROM (VALUES (0.5), (1e0)) u (y); DOUBLE 0.5,0.87,2.5,0.5,1
             count(*) FROM entries WHERE (CASE WHEN false THEN size END = 3 AND uid = 1) IS NULL AND (CASE WHEN false THEN name END = 'a' AND CASE WHEN false THEN mode END < 2.5) IS NULL; BIGINT 2
+            (42 IN (SELECT NULL::int)) IS TRUE, (42 NOT IN (SELECT NULL::int)) IS NOT FALSE, (42 IN (SELECT NULL::int)) IS DISTINCT FROM true, (1 > ANY (SELECT NULL::int)) IS FALSE; BOOLEAN f,t,t,f
             '1 fortnight'::interval; 22007
             INTERVAL '2147483647 days' + INTERVAL '1 day'; 22008
             mtime + INTERVAL '1000000 years' FROM entries; 22008

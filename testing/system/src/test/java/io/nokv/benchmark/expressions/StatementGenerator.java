@@ -59,9 +59,9 @@ final class StatementGenerator {
     }
 
     private Node constant(ExpressionGrammar.SqlType type) {
-        // As a text, the value of a bytea would sort like an escaped name.
-        boolean typed = type.name().equals("bytea");
         String value = oneIn(20) ? null : pick(type.values());
+        // As a text, a bytea would sort like an escaped name. Beside a NUMERIC, which has no such values, NaN would be a text.
+        boolean typed = type.name().equals("bytea") || (value != null && value.matches("NaN|-?Infinity"));
         if (withParameters && !oneIn(3)) {
             if (overJdbc) {
                 boolean declared = JdbcClient.hasClass(type);
