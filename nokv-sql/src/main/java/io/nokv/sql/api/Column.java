@@ -51,12 +51,14 @@ public record Column(String label, String table, Type type, int precision, int s
         CHAR,
         /** Long: a time without a zone, in milliseconds since 1970-01-01 00:00 */
         LOCAL_TIMESTAMP,
+        /** An OID that is shown as the name of its object; see io.nokv.sql.type.ObjectNameType */
+        REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE,
         // The values of the remaining types are of io.nokv.sql.type.Datum.
         INTERVAL, JSON, JSONB, BOOLEAN_ARRAY(BOOLEAN), SMALLINT_ARRAY(SMALLINT), INTEGER_ARRAY(INTEGER),
         BIGINT_ARRAY(BIGINT), OID_ARRAY(OID), REAL_ARRAY(REAL), DOUBLE_ARRAY(DOUBLE), DECIMAL_ARRAY(DECIMAL),
         VARCHAR_ARRAY(VARCHAR), TEXT_ARRAY(TEXT), NAME_ARRAY(NAME), CHAR_ARRAY(CHAR), VARBINARY_ARRAY(VARBINARY),
         TIMESTAMP_ARRAY(TIMESTAMP), LOCAL_TIMESTAMP_ARRAY(LOCAL_TIMESTAMP), DATE_ARRAY(DATE), TIME_ARRAY(TIME),
-        INTERVAL_ARRAY(INTERVAL), JSON_ARRAY(JSON), JSONB_ARRAY(JSONB);
+        INTERVAL_ARRAY(INTERVAL), JSON_ARRAY(JSON), JSONB_ARRAY(JSONB), INT2VECTOR(SMALLINT), OIDVECTOR(OID);
 
         private final Type element;
 
@@ -73,8 +75,17 @@ public record Column(String label, String table, Type type, int precision, int s
             return element;
         }
 
+        /** Returns whether this is {@code regclass} or one of its relatives. */
+        public boolean isObjectName() {
+            return compareTo(REGCLASS) >= 0 && compareTo(REGROLE) <= 0;
+        }
+
         /** Returns the array type with these elements. An array of arrays has the type of its rows, and one of NULLs holds text. */
         public Type array() {
+            if (isObjectName()) {
+                throw new SqlFailure("0A000", "NOT_SUPPORTED",
+                        "arrays of " + this + " are not supported; cast the elements to text or oid", null);
+            }
             return element != null ? this : this == NULL ? VARCHAR_ARRAY : valueOf(name() + "_ARRAY");
         }
     }

@@ -5,7 +5,6 @@ import io.nokv.sql.api.SqlCatalog;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -38,12 +37,19 @@ public final class Catalog {
     /** @param operators of the table functions. For Calcite: a root with four schemas; no functions, nothing that could load a class by name. */
     public static CalciteSchema forCalcite(Function<TableFunction, ? extends SqlOperator> operators) {
         CalciteSchema root = CalciteSchema.createRootSchema(false, false);
-        Map<String, Table> ofPostgres = PostgresCatalog.tables(operators);
+        Map<String, Table> ofPostgres = systemTables(SystemTable.PG_CATALOG);
         root.add(SCHEMA, withPostgres(ofPostgres, tables(true, operators)));
         root.add(ALL_MOUNTS, schema(tables(false, operators)));
-        root.add(InformationSchema.NAME, schema(InformationSchema.views()));
-        root.add(PostgresCatalog.NAME, schema(ofPostgres));
+        root.add(SystemTable.INFORMATION_SCHEMA, schema(systemTables(SystemTable.INFORMATION_SCHEMA)));
+        root.add(SystemTable.PG_CATALOG, schema(ofPostgres));
         return root;
+    }
+
+    private static Map<String, Table> systemTables(String schema) {
+        Map<String, Table> tables = new TreeMap<>();
+        SystemTable.all().stream().filter(table -> table.schema().equals(schema))
+                .forEach(table -> tables.put(table.name(), table));
+        return tables;
     }
 
     /** Its tables are found without their schema too, as in PostgreSQL. */
@@ -60,7 +66,7 @@ public final class Catalog {
             // The table of all mounts lists all mounts.
             tables.put(table.tableName(), new CatalogTable(table, ofSession && table != NamespaceTable.MOUNTS));
         }
-        for (TableFunction view : SystemView.all()) {
+        for (TableFunction view : TableFunction.views()) {
             tables.put(SystemView.name(view), SystemView.of(view, operators));
         }
         return tables;
@@ -78,11 +84,9 @@ public final class Catalog {
     /** Whether there is such a table or view; case does not matter. */
     public static boolean has(String schema, String table) {
         boolean ours = schema.equalsIgnoreCase(SCHEMA) || schema.equalsIgnoreCase(ALL_MOUNTS);
-        return ours
-                ? Stream.concat(Arrays.stream(NamespaceTable.values()).map(NamespaceTable::tableName),
-                        SystemView.all().stream().map(SystemView::name)).anyMatch(table::equalsIgnoreCase)
-                : schema.equalsIgnoreCase(InformationSchema.NAME)
-                        && InformationSchema.views().containsKey(table.toLowerCase(Locale.ROOT));
+        return SystemTable.find(schema.equalsIgnoreCase(SCHEMA) ? null : schema, table) != null
+                || (ours && Stream.concat(Arrays.stream(NamespaceTable.values()).map(NamespaceTable::tableName),
+                        TableFunction.views().stream().map(SystemView::name)).anyMatch(table::equalsIgnoreCase));
     }
 
     /** For DatabaseMetaData. */
@@ -96,7 +100,7 @@ public final class Catalog {
             List<String> key = columns.stream().limit(table.keyColumns()).map(Column::label).toList();
             tables.add(new SqlCatalog.Table(table.tableName(), "TABLE", table.remarks(), List.copyOf(columns), key));
         }
-        SystemView.all().forEach(view -> tables.add(SystemView.shown(view)));
+        TableFunction.views().forEach(view -> tables.add(SystemView.shown(view)));
         List<SqlCatalog.Function> functions = new ArrayList<>();
         for (TableFunction function : TableFunction.values()) {
             if (!function.isView()) {

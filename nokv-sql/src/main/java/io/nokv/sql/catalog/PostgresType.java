@@ -2,6 +2,7 @@ package io.nokv.sql.catalog;
 
 import io.nokv.sql.api.Column;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -17,7 +18,10 @@ public enum PostgresType {
     VARCHAR(1043, -1, 1015, 'S', "character varying"), DATE(1082, 4, 1182, 'D', "date"),
     TIME(1083, 8, 1183, 'D', "time without time zone"), TIMESTAMP(1114, 8, 1115, 'D', "timestamp without time zone"),
     TIMESTAMPTZ(1184, 8, 1185, 'D', "timestamp with time zone"), NUMERIC(1700, -1, 1231, 'N', "numeric"),
-    INTERVAL(1186, 16, 1187, 'T', "interval"), JSONB(3802, -1, 3807, 'U', "jsonb");
+    INTERVAL(1186, 16, 1187, 'T', "interval"), JSONB(3802, -1, 3807, 'U', "jsonb"),
+    INT2VECTOR(22, -1, 0, 'A', "int2vector"), OIDVECTOR(30, -1, 0, 'A', "oidvector"), REGPROC(24, 4, 0, 'N', "regproc"),
+    REGPROCEDURE(2202, 4, 0, 'N', "regprocedure"), REGCLASS(2205, 4, 0, 'N', "regclass"), REGTYPE(2206, 4, 0, 'N', "regtype"),
+    REGNAMESPACE(4089, 4, 0, 'N', "regnamespace"), REGROLE(4096, 4, 0, 'N', "regrole"), RECORD(2249, -1, 0, 'P', "record");
 
     private static final Map<Integer, PostgresType> BY_OID = Arrays.stream(values())
             .collect(Collectors.toUnmodifiableMap(PostgresType::oid, Function.identity()));
@@ -52,12 +56,12 @@ public enum PostgresType {
         return array;
     }
 
-    char category() {
+    public char category() {
         return category;
     }
 
     /** As SQL names it. */
-    String sqlName() {
+    public String sqlName() {
         return sqlName;
     }
 
@@ -87,12 +91,12 @@ public enum PostgresType {
             case SMALLINT -> INT2;
             case REAL -> FLOAT4;
             case LOCAL_TIMESTAMP -> TIMESTAMP;
-            case OID, NAME, CHAR, INTERVAL, JSON, JSONB -> valueOf(type.name());
+            case OID, NAME, CHAR, INTERVAL, JSON, JSONB, INT2VECTOR, OIDVECTOR, REGPROC, REGPROCEDURE, REGCLASS, REGTYPE, REGNAMESPACE, REGROLE -> valueOf(type.name());
             default -> throw new IllegalArgumentException(type + " is an array type");
         };
     }
 
-    static PostgresType of(SqlTypeName type) {
+    public static PostgresType of(SqlTypeName type) {
         return switch (type) {
             case BOOLEAN -> BOOL;
             case INTEGER -> INT4;
@@ -103,29 +107,17 @@ public enum PostgresType {
         };
     }
 
+    /** Returns the name of a type in pg_type. That of an array is its element's with a leading underscore. */
+    public static String nameOf(Column.Type type) {
+        return type.name().endsWith("_ARRAY") ? "_" + nameOf(type.element()) : of(type).name().toLowerCase(Locale.ROOT);
+    }
+
     /** As pg_attribute.atttypmod has it; -1 when the type says all. */
     public static int modifier(Column.Type type, int precision, int scale) {
         return switch (type) {
             case VARCHAR -> precision > 0 ? precision + 4 : -1;
             case DECIMAL -> precision > 0 ? (precision << 16 | scale) + 4 : -1;
             default -> -1;
-        };
-    }
-
-    /** As format_type() shows it: "character varying(12)", "bigint[]"; "???" for none of these. */
-    static String format(int oid, int modifier) {
-        PostgresType type = of(oid);
-        if (type == null) {
-            PostgresType element = ofElements(oid);
-            return element == null ? "???" : element.sqlName + "[]";
-        }
-        if (modifier < 4) {
-            return type.sqlName;
-        }
-        return switch (type) {
-            case VARCHAR, BPCHAR -> type.sqlName + "(" + (modifier - 4) + ")";
-            case NUMERIC -> "numeric(" + ((modifier - 4) >> 16) + "," + (modifier - 4 & 0xFFFF) + ")";
-            default -> type.sqlName;
         };
     }
 }

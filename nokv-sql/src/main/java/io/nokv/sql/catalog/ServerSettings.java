@@ -2,18 +2,24 @@ package io.nokv.sql.catalog;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /** Parameters of PostgreSQL that clients ask for, with the values that they have here. */
 public final class ServerSettings {
+    /** The version of PostgreSQL that clients may assume. */
+    public static final String POSTGRES_VERSION = "15.0";
+    public static final String PRODUCT_VERSION = Objects
+            .requireNonNullElse(ServerSettings.class.getPackage().getImplementationVersion(), "(source tree)");
+
     /** Values that cannot be others. */
     private static final Map<String, String> FIXED = Map.ofEntries(Map.entry("server_encoding", "UTF8"),
             Map.entry("client_encoding", "UTF8"), Map.entry("integer_datetimes", "on"),
             Map.entry("standard_conforming_strings", "on"), Map.entry("IntervalStyle", "postgres"),
             Map.entry("in_hot_standby", "off"), Map.entry("is_superuser", "off"), Map.entry("bytea_output", "hex"),
             Map.entry("transaction_isolation", "repeatable read"), Map.entry("max_identifier_length", "1024"),
-            Map.entry("max_index_keys", "32"), Map.entry("server_version_num", PostgresCatalog.VERSION_NUMBER),
-            Map.entry("server_version", PostgresCatalog.VERSION + " (NoKV)"), Map.entry("lc_collate", "C"),
+            Map.entry("max_index_keys", "32"), Map.entry("server_version_num", "150000"),
+            Map.entry("server_version", POSTGRES_VERSION + " (NoKV)"), Map.entry("lc_collate", "C"),
             Map.entry("lc_ctype", "C"), Map.entry("block_size", "8192"));
 
     /** The defaults of settings that a session of the PostgreSQL endpoint can change. */

@@ -2,7 +2,6 @@ package io.nokv.sql.catalog;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -26,16 +25,6 @@ final class SystemView extends AbstractTable implements TranslatableTable {
     private SystemView(TableFunction function, SqlOperator operator) {
         this.function = function;
         this.operator = operator;
-    }
-
-    /** The functions that are read as tables of ours, and in no other way. */
-    static List<TableFunction> all() {
-        return Arrays.stream(TableFunction.values()).filter(view -> view.isView() && !view.isOfPostgres()).toList();
-    }
-
-    /** Those that are tables of PostgreSQL's catalog. */
-    static List<TableFunction> ofPostgres() {
-        return Arrays.stream(TableFunction.values()).filter(TableFunction::isOfPostgres).toList();
     }
 
     static SystemView of(TableFunction function, Function<TableFunction, ? extends SqlOperator> operators) {

@@ -17,6 +17,7 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.sql.api.Topology;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -218,8 +219,7 @@ public enum TableFunction {
     GENERATE_SERIES("GENERATE_SERIES(first, last [, step])", "whole numbers from first to last", false,
             List.of(Parameter.number("first"), Parameter.number("last"), Parameter.number("step")),
             List.of(List.of("first", "last", "step")), List.of("step"),
-            List.of(bigint("generate_series", "the number", (_, s) -> (Long) s))),
-    PG_ROLES(RoleViews.roles()), PG_USER(RoleViews.users()), PG_AUTH_MEMBERS(RoleViews.members());
+            List.of(bigint("generate_series", "the number", (_, s) -> (Long) s)));
 
     private final String signature;
     private final String remarks;
@@ -228,11 +228,6 @@ public enum TableFunction {
     private final List<List<String>> shapes;
     private final List<String> optional;
     private final List<TableColumn> columns;
-
-    /** A table of PostgreSQL's catalog. */
-    TableFunction(List<TableColumn> columns) {
-        this("", "", false, List.of(), List.of(), List.of(), columns);
-    }
 
     TableFunction(String signature, String remarks, boolean effect, List<Parameter> parameters,
             List<List<String>> shapes, List<String> optional, List<TableColumn> columns) {
@@ -247,13 +242,12 @@ public enum TableFunction {
 
     /** Whether it is read as a table of its name, and cannot be called. */
     public boolean isView() {
-        return this == NODES || this == REGIONS || this == STORES || this == ROOT_EVENTS || this == TRANSACTION_LOCKS
-                || isOfPostgres();
+        return this == NODES || this == REGIONS || this == STORES || this == ROOT_EVENTS || this == TRANSACTION_LOCKS;
     }
 
-    /** Whether that table is one of PostgreSQL's catalog. */
-    boolean isOfPostgres() {
-        return this == PG_ROLES || this == PG_USER || this == PG_AUTH_MEMBERS;
+    /** Returns the functions that are read as tables. */
+    public static List<TableFunction> views() {
+        return Arrays.stream(values()).filter(TableFunction::isView).toList();
     }
 
     /** For people. */

@@ -67,7 +67,7 @@ final class JsonBuilders {
             if (!accepts.test(operands)) {
                 return null;
             }
-            List<DataType> types = operands.stream().map(operand -> DataTypes.of(resolver.typeOf(operand))).toList();
+            List<DataType> types = operands.stream().map(operand -> DataTypes.of(resolver.printedType(operand))).toList();
             boolean zoned = types.stream().anyMatch(each -> each.id().array() == Column.Type.TIMESTAMP_ARRAY);
             Computed.SessionBody build = (Object[] values, Frame frame) -> {
                 if (strict && values[0] == null) {
@@ -77,7 +77,7 @@ final class JsonBuilders {
                 body.write(out, values, types);
                 return out.build(type);
             };
-            return new Resolution(operands.stream().map(resolver::typeOf).toList(),
+            return new Resolution(operands.stream().map(resolver::printedType).toList(),
                     resolver.nullable(resolver.type(type.id()), strict),
                     Resolution.Builder
                             .of(new Computed(name, zoned, (_, values) -> Polymorphic.withNulls(values, build))));

@@ -29,6 +29,7 @@ import io.nokv.sql.parse.ControlStatement;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.pgcatalog.CatalogNames;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.type.Dialect;
 import java.time.ZoneId;
@@ -201,7 +202,7 @@ final class Session implements SqlSession {
                         : null;
         return new Execution.Terms(options.mount(), options.user(), options.zone(), options.ofPostgres(),
                 Math.max(0, timeoutMillis) * 1_000_000L,
-                engine.memory(), effectsRefused, longScan(), this::topology, settings, administers, backend);
+                engine.memory(), effectsRefused, longScan(), this::topology, settings, administers, backend, CatalogNames.INSTANCE);
     }
 
     private int longScan() {

@@ -13,6 +13,7 @@ import io.nokv.sql.api.Topology;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.ObjectNames;
 import io.nokv.sql.expr.Values;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public final class Execution implements Frame, AutoCloseable {
     public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, long timeoutNanos,
             SharedMemory memory,
             SqlFailure effectsRefused, int longScan, Supplier<Topology> topology, Map<String, String> settings,
-            BooleanSupplier administers, Backend backend) {}
+            BooleanSupplier administers, Backend backend, ObjectNames objectNames) {}
 
     private final LocalNamespace namespace;
     private final NamespaceView view;
@@ -370,6 +371,11 @@ public final class Execution implements Frame, AutoCloseable {
     @Override
     public boolean isOfPostgres() {
         return terms.ofPostgres();
+    }
+
+    @Override
+    public ObjectNames objectNames() {
+        return terms.objectNames();
     }
 
     @Override

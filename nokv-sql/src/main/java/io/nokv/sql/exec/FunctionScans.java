@@ -10,7 +10,6 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Topology;
-import io.nokv.sql.catalog.RoleViews;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.error.SqlState;
@@ -57,12 +56,6 @@ public final class FunctionScans {
                             WatchScan.open(x, a));
                     case GENERATE_SERIES -> new Located("", series(a));
                     case USERS -> new Located("", users(x.namespace().users().all()));
-                    case PG_ROLES -> new Located("",
-                            Source.of(RoleViews.withOwner(x.namespace().users().all())));
-                    case PG_USER -> new Located("",
-                            Source.of(x.namespace().users().all().stream().filter(User::login).toList()));
-                    case PG_AUTH_MEMBERS -> new Located("",
-                            Source.of(RoleViews.membersOf(x.namespace().users().all())));
                     case NODES -> new Located("", Source.of(x.topology().nodes()));
                     case REGIONS -> new Located("", regions(x.topology().regions()));
                     case STORES -> new Located("", Source.of(x.topology().stores()));

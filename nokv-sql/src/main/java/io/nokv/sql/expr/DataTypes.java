@@ -5,11 +5,14 @@ import io.netty.buffer.Unpooled;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.array.ArrayType;
+import io.nokv.sql.array.VectorType;
+import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.json.JsonType;
 import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.IntervalType;
 import io.nokv.sql.type.NamedType;
+import io.nokv.sql.type.ObjectNameType;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
@@ -43,9 +46,13 @@ public final class DataTypes {
         add(IntervalType.INSTANCE);
         add(JsonType.JSON);
         add(JsonType.JSONB);
-        for (Column.Type array : Column.Type.values()) {
-            if (array.element() != null) {
-                add(new ArrayType(of(array.element())));
+        add(new VectorType(Column.Type.INT2VECTOR, 22, new ArrayType(of(Column.Type.SMALLINT))));
+        add(new VectorType(Column.Type.OIDVECTOR, 30, new ArrayType(of(Column.Type.OID))));
+        for (Column.Type id : Column.Type.values()) {
+            if (id.isObjectName()) {
+                add(new ObjectNameType(id, PostgresType.of(id).oid()));
+            } else if (id.element() != null && !BY_ID.containsKey(id)) {
+                add(new ArrayType(of(id.element())));
             }
         }
         // bpchar[], bpchar and unknown

@@ -141,14 +141,14 @@ public final class ExprCompiler {
             case "CURRENT_TIME", "LOCALTIME" -> {
                 return (_, frame) -> LocalTimes.timeOfDay(frame.nowMillis(), frame.zone());
             }
-            case "USER", "CURRENT_USER", "SESSION_USER" -> {
+            case "USER", "CURRENT_USER", "CURRENT_ROLE", "SESSION_USER" -> {
                 return (_, frame) -> frame.user();
             }
             case "CURRENT_CATALOG" -> {
                 return (_, frame) -> frame.mount();
             }
             case "CURRENT_SCHEMA" -> {
-                return (_, frame) -> CatalogScalars.schema(Catalog.SCHEMA, frame);
+                return (_, frame) -> frame.isOfPostgres() ? Catalog.SCHEMA.toLowerCase(java.util.Locale.ROOT) : Catalog.SCHEMA;
             }
             default -> {
             }

@@ -38,6 +38,8 @@ public interface Frame {
     /** Returns the session's value of a setting by its lower-case name, or null if the session has none. */
     String setting(String name);
 
+    ObjectNames objectNames();
+
     /** Returns a path of the inode at the version, or null if it has none. */
     String pathOf(String mount, long inode, long version);
 

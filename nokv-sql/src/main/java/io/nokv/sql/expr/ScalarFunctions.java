@@ -26,7 +26,6 @@ final class ScalarFunctions {
     static {
         putText("||", (_, a) -> strict(a, ScalarFunctions::concat));
         namespace();
-        PostgresScalars.all(ScalarFunctions::putText);
     }
 
     private static void namespace() {

@@ -1,26 +1,16 @@
 package io.nokv.sql.function;
 
-import static io.nokv.sql.api.Column.Type.VARCHAR;
 
 import io.nokv.sql.composite.CompositeFunctions;
-import io.nokv.sql.expr.PostgresScalars;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.FunctionTable;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /** The function tables of the dialects. */
 public final class Builtins {
-    private static final Map<Dialect, FunctionTable> TABLES = new ConcurrentHashMap<>();
-
     private Builtins() {}
 
+    /** Returns a new table, to which the caller may add. */
     public static FunctionTable of(Dialect dialect) {
-        return TABLES.computeIfAbsent(dialect, Builtins::create);
-    }
-
-    private static FunctionTable create(Dialect dialect) {
         FunctionTable table = new FunctionTable(dialect);
         NumberOperators.register(table);
         MathFunctions.register(table);
@@ -29,7 +19,6 @@ public final class Builtins {
         TimeOperators.register(table);
         TimeFunctions.register(table);
         CompositeFunctions.register(table);
-        table.addTotal("VERSION", VARCHAR, List.of(), _ -> "NoKV " + PostgresScalars.VERSION);
         return table;
     }
 }

@@ -97,7 +97,7 @@ final class TextFunctions {
             }
             return separated ? joined(texts.getFirst(), texts.subList(1, texts.size())) : joined((_, _) -> "", texts);
         });
-        List<RelDataType> types = new ArrayList<>(operands.stream().map(resolver::typeOf).toList());
+        List<RelDataType> types = new ArrayList<>(operands.stream().map(resolver::printedType).toList());
         if (separated) {
             types.set(0, resolver.type(VARCHAR));
         }

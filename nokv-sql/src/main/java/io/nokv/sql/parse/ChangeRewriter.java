@@ -68,7 +68,7 @@ public final class ChangeRewriter {
                 if (!tree.isA(SqlKind.QUERY)) {
                     throw SqlState.NOT_SUPPORTED.failure(tree.getKind().sql + " is not supported");
                 }
-                yield new Rewritten(rewriter.apply(tree), null);
+                yield new Rewritten(rewriter.apply(CatalogQueries.rewrite(tree)), null);
             }
         };
     }

@@ -27,7 +27,7 @@ import org.apache.calcite.sql.util.ReflectiveSqlOperatorTable;
  * (JSON, XML, spatial, streaming windows, pattern matching, sequences) or mean something else in PostgreSQL (^), some well-known others by name, and our own.
  */
 public final class OperatorTable extends ReflectiveSqlOperatorTable {
-    private static final Set<String> LEFT_OUT = Set.of("SYSTEM_USER", "CURRENT_PATH", "CURRENT_ROLE", "RAND",
+    private static final Set<String> LEFT_OUT = Set.of("SYSTEM_USER", "CURRENT_PATH", "RAND",
             "RAND_INTEGER", "TUMBLE", "HOP", "SESSION", "TUMBLE_START", "TUMBLE_END", "HOP_START", "HOP_END",
             "SESSION_START", "SESSION_END", "TYPEOF", "VARIANTNULL", "CONVERT", "TRANSLATE", "CLASSIFIER",
             "MATCH_NUMBER",
@@ -94,7 +94,6 @@ public final class OperatorTable extends ReflectiveSqlOperatorTable {
         operators.add(NTH_VALUE);
         operators.add(NTILE);
 
-        operators.addAll(CatalogFunctions.all());
         operators.addAll(CollectingAggregate.ALL);
         operators.addAll(Percentiles.all());
 

@@ -5,8 +5,8 @@ import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TypeSystem;
 import io.nokv.sql.composite.WholeRows;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.function.Builtins;
 import io.nokv.sql.parameter.ParameterValidator;
+import io.nokv.sql.pgcatalog.CatalogFunctions;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.TypeFactory;
 import java.util.List;
@@ -83,7 +83,7 @@ public final class SqlGrammar {
             super(OperatorTable.INSTANCE, catalog, types,
                     SqlValidator.Config.DEFAULT.withConformance(SqlConformanceEnum.LENIENT)
                             .withIdentifierExpansion(true).withDefaultNullCollation(NullCollation.HIGH),
-                    Builtins.of(Dialect.of(types)), declared);
+                    CatalogFunctions.withBuiltins(Dialect.of(types)), declared);
             this.deadline = deadline;
         }
 

@@ -4,7 +4,9 @@ import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.composite.ArrayExpressions;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.pgcatalog.CatalogFunctions;
 import io.nokv.sql.row.RowPredicates;
+import io.nokv.sql.type.Dialect;
 import io.nokv.sql.unnest.ScalarAliases;
 import io.nokv.sql.unnest.SetElement;
 import io.nokv.sql.unnest.SetFunctions;
@@ -120,7 +122,9 @@ final class TreeRewriter extends SqlShuttle {
                     : SqlStdOperatorTable.AS.createCall(as.getParserPosition(), as.operand(0), as.operand(1),
                             as.operand(1));
         }
-        return CatalogFunctions.has(function.getOperator().getName()) ? oneRow(as, function, lateral) : as;
+        boolean scalar = function.getOperator() instanceof SqlUnresolvedFunction
+                && CatalogFunctions.withBuiltins(Dialect.NOKV).find(function.getOperator().getName()) != null;
+        return scalar ? oneRow(as, function, lateral) : as;
     }
 
     /** As in PostgreSQL, a scalar function in FROM is one row, whose column has the name of the table unless it is given one. */

@@ -24,10 +24,10 @@ public final class TypeNames {
     private static final Map<String, SqlTypeName> BASIC = Map.ofEntries(Map.entry("bool", SqlTypeName.BOOLEAN),
             Map.entry("tinyint", SqlTypeName.TINYINT), Map.entry("int2", SqlTypeName.SMALLINT),
             Map.entry("int4", SqlTypeName.INTEGER), Map.entry("int8", SqlTypeName.BIGINT),
-            Map.entry("oid", SqlTypeName.BIGINT), Map.entry("float4", SqlTypeName.REAL),
+            Map.entry("float4", SqlTypeName.REAL),
             Map.entry("float", SqlTypeName.FLOAT), Map.entry("float8", SqlTypeName.DOUBLE),
-            Map.entry("numeric", SqlTypeName.DECIMAL), Map.entry("text", SqlTypeName.VARCHAR),
-            Map.entry("varchar", SqlTypeName.VARCHAR), Map.entry("name", SqlTypeName.VARCHAR),
+            Map.entry("numeric", SqlTypeName.DECIMAL),
+            Map.entry("varchar", SqlTypeName.VARCHAR),
             Map.entry("unknown", SqlTypeName.VARCHAR), Map.entry("bpchar", SqlTypeName.CHAR),
             Map.entry("char", SqlTypeName.CHAR), Map.entry("bytea", SqlTypeName.VARBINARY),
             Map.entry("binary", SqlTypeName.BINARY), Map.entry("date", SqlTypeName.DATE),
@@ -39,14 +39,14 @@ public final class TypeNames {
             "tsquery", "jsonpath", "tid", "pg_lsn", "pg_snapshot", "txid_snapshot", "refcursor", "record", "int4range",
             "int8range", "numrange", "tsrange", "tstzrange", "daterange", "int4multirange", "int8multirange",
             "nummultirange", "tsmultirange", "tstzmultirange", "datemultirange");
-    private static final Set<String> OTHERS = Set.of("interval", "json", "jsonb", "regclass", "regtype", "regproc",
+    private static final Set<String> OTHERS = Set.of("text", "oid", "interval", "json", "jsonb", "regclass", "regtype", "regproc",
             "regprocedure", "regnamespace", "regrole", "regoper", "regoperator", "regconfig", "xid", "int2vector",
             "oidvector");
     private TypeNames() {}
 
     /** Returns whether a name before a string is a type. After the columns {@code name} and {@code path} the string is an alias. */
     public static boolean startsLiteral(String name) {
-        return (BASIC.containsKey(name) || OTHERS.contains(name) || UNSUPPORTED.contains(name)) && !name.equals("name")
+        return (BASIC.containsKey(name) || OTHERS.contains(name) || UNSUPPORTED.contains(name))
                 && !name.equals("path") && !name.equals("any");
     }
 
@@ -60,10 +60,6 @@ public final class TypeNames {
             List<SqlOperator> functions = OperatorTable.named("::" + type.name());
             if (!functions.isEmpty()) {
                 return functions.getFirst().createCall(position, value);
-            }
-            SqlNode catalogName = CatalogNames.cast(value, type.name(), position);
-            if (catalogName != null) {
-                return catalogName;
             }
             if (type.fields() != null) {
                 return SqlStdOperatorTable.CAST.createCall(position, value, type.fields());

@@ -196,7 +196,7 @@ final class LeafLowering {
             case SNAPSHOT_DIFF -> 1_000;
             case STORES, TRANSACTION_LOCKS -> 4;
             case ROOT_EVENTS -> 1_000;
-            case USERS, NODES, REGIONS, GENERATE_SERIES, PG_ROLES, PG_USER, PG_AUTH_MEMBERS -> 16;
+            case USERS, NODES, REGIONS, GENERATE_SERIES -> 16;
             case SNAPSHOT_SUBTREE, RETIRE_SNAPSHOT, RESTORE_SUBTREE, CLONE_SUBTREE -> 1;
         };
         PlanNode node = new PlanNode("Function", detail, List.of(), shape(leaf.rowType(), columns), rows, ordering,

@@ -1,5 +1,6 @@
 package io.nokv.sql.plan;
 
+import io.nokv.sql.catalog.SystemTable;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.ChosenRows;
 import io.nokv.sql.exec.Execution;
@@ -14,6 +15,7 @@ import io.nokv.sql.exec.SetOperation;
 import io.nokv.sql.exec.Sort;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.pgcatalog.SystemRows;
 import io.nokv.sql.unnest.Unnest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -164,6 +166,9 @@ final class Lowering {
                         unnest.scan(compiler().compileAll(call.getOperands())));
             case RepeatUnion recursion -> recursion(recursion);
             case TableSpool spool -> lower(spool.getInput());
+            case TableScan scan when scan.getTable().unwrap(SystemTable.class) instanceof SystemTable table ->
+                new PlanNode("CatalogScan", table.name(), List.of(), scan.getRowType(), SystemRows.estimate(table),
+                        RowOrdering.NONE, SystemRows.scan(table));
             case TableScan scan when WorkTables.isOne(scan) -> workTable(scan);
             case LogicalWindow window -> WindowLowering.lower(window,
                     lower(window.getInput(), needed == null ? null : WindowLowering.needed(window, needed)));

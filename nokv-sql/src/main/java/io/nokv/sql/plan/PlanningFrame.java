@@ -1,6 +1,7 @@
 package io.nokv.sql.plan;
 
 import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.ObjectNames;
 import java.time.ZoneId;
 
 /**
@@ -55,6 +56,11 @@ record PlanningFrame(Runnable checkPoint) implements Frame {
 
     @Override
     public boolean isOfPostgres() {
+        throw noConstant();
+    }
+
+    @Override
+    public ObjectNames objectNames() {
         throw noConstant();
     }
 

@@ -4,8 +4,10 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.expr.Frame;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.NamedType;
+import io.nokv.sql.type.ObjectNameType;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +63,7 @@ final class ResultColumns {
                     }
                     Object[] out = null;
                     for (int i = 0; i < types.length; i++) {
-                        Object value = conform(
+                        Object value = types[i].isObjectName() ? named(row[i], types[i], x) : conform(
                                 row[i] instanceof Interval interval ? shown(interval, variants[i]) : row[i], types[i]);
                         if (value != row[i]) {
                             if (out == null) {
@@ -79,6 +81,13 @@ final class ResultColumns {
                 }
             };
         };
+    }
+
+    private static Object named(Object value, Column.Type type, Frame frame) {
+        return value instanceof Number oid
+                ? new ObjectNameType.Named(DataTypes.of(type), oid.longValue(),
+                        frame.objectNames().name(type, oid.longValue(), frame))
+                : null;
     }
 
     private static Object shown(Interval interval, NamedType.Variant variant) {

@@ -63,6 +63,10 @@ public final class NamedType extends AbstractSqlType {
     /** Like {@link #of}, except that {@link Dialect#NOKV} describes a SMALLINT as an INTEGER. */
     public static RelDataType standard(RelDataTypeFactory types, Column.Type id) {
         Column.Type element = id.element();
+        if (id == Column.Type.INT2VECTOR || id == Column.Type.OIDVECTOR) {
+            return types.createTypeWithNullability(
+                    new VectorSqlType(types.createTypeWithNullability(of(types, element), true), false), false);
+        }
         if (element != null) {
             return types.createArrayType(types.createTypeWithNullability(of(types, element), true), -1);
         }
@@ -82,7 +86,7 @@ public final class NamedType extends AbstractSqlType {
             case BOOLEAN -> SqlTypeName.BOOLEAN;
             case SMALLINT -> SqlTypeName.SMALLINT;
             case INTEGER -> SqlTypeName.INTEGER;
-            case BIGINT, OID -> SqlTypeName.BIGINT;
+            case BIGINT, OID, REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE -> SqlTypeName.BIGINT;
             case REAL, DOUBLE -> SqlTypeName.DOUBLE;
             case DECIMAL -> SqlTypeName.DECIMAL;
             case VARCHAR, TEXT, NAME, CHAR -> SqlTypeName.VARCHAR;
@@ -99,6 +103,9 @@ public final class NamedType extends AbstractSqlType {
     public static Column.@Nullable Type idOf(RelDataType type) {
         if (type instanceof NamedType named) {
             return named.id;
+        }
+        if (type instanceof VectorSqlType vector) {
+            return vector.id();
         }
         return switch (type.getSqlTypeName()) {
             case BOOLEAN -> Column.Type.BOOLEAN;

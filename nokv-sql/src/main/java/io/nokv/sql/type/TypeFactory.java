@@ -27,6 +27,9 @@ public final class TypeFactory extends JavaTypeFactoryImpl {
 
     @Override
     public RelDataType createTypeWithNullability(RelDataType type, boolean nullable) {
+        if (type instanceof VectorSqlType vector) {
+            return canonize(new VectorSqlType(vector.getComponentType(), nullable));
+        }
         return type instanceof NamedType named
                 ? canonize(named.withNullability(nullable))
                 : super.createTypeWithNullability(type, nullable);
@@ -34,7 +37,7 @@ public final class TypeFactory extends JavaTypeFactoryImpl {
 
     @Override
     public RelDataType enforceTypeWithNullability(RelDataType type, boolean nullable) {
-        return type instanceof NamedType
+        return type instanceof NamedType || type instanceof VectorSqlType
                 ? createTypeWithNullability(type, nullable)
                 : super.enforceTypeWithNullability(type, nullable);
     }
@@ -46,7 +49,7 @@ public final class TypeFactory extends JavaTypeFactoryImpl {
 
     @Override
     public @Nullable RelDataType leastRestrictive(List<RelDataType> types, SqlTypeMappingRule rule) {
-        if (types.stream().noneMatch(type -> type instanceof NamedType || SqlTypeUtil.isDecimal(type))) {
+        if (types.stream().noneMatch(type -> type instanceof NamedType || type instanceof VectorSqlType || SqlTypeUtil.isDecimal(type))) {
             return super.leastRestrictive(types, rule);
         }
         List<RelDataType> known = types.stream().filter(type -> type.getSqlTypeName() != SqlTypeName.NULL)

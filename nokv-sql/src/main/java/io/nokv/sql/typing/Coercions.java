@@ -34,7 +34,7 @@ public final class Coercions {
     public static Column.Type baseOf(Column.Type id) {
         return switch (id) {
             case TEXT, NAME, CHAR -> Column.Type.VARCHAR;
-            case OID -> Column.Type.BIGINT;
+            case OID, REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE -> Column.Type.BIGINT;
             default -> id.element() == null ? id : baseOf(id.element()).array();
         };
     }
@@ -128,6 +128,16 @@ public final class Coercions {
         }
         if (from.getSqlTypeName() == SqlTypeName.NULL || RexLiteral.isNullLiteral(value)) {
             return rex.makeNullLiteral(target);
+        }
+        Column.Type source = NamedType.idOf(from);
+        if (source != null && source.isObjectName() && SqlTypeUtil.inCharFamily(target)) {
+            return Computed.ofSession("NAME_OF_" + source, (oid, frame) -> frame.objectNames().name(source, Values.whole(oid[0]), frame))
+                    .build(rex, target, List.of(value));
+        }
+        Column.Type id = NamedType.idOf(target);
+        if (id != null && id.isObjectName() && SqlTypeUtil.inCharFamily(from)) {
+            return Computed.ofSession(id.name(), (name, frame) -> frame.objectNames().oid(id, (String) name[0], frame))
+                    .build(rex, target, List.of(value));
         }
         Casts.Cast cast = Casts.of(from, target, Dialect.of(types));
         if (value instanceof RexLiteral literal && !Casts.usesZone(from, target)) {

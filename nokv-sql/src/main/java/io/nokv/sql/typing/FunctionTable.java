@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,11 @@ public final class FunctionTable {
 
     public @Nullable Rule find(String name) {
         return byName.get(name.toUpperCase(Locale.ROOT));
+    }
+
+    /** Returns the overloads with fixed parameter types of a name in {@link #names}. */
+    public List<Signature> signatures(String name) {
+        return Objects.requireNonNull(byName.get(name)).signatures();
     }
 
     public Set<String> names() {

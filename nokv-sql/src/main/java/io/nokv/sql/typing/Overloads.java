@@ -29,6 +29,10 @@ final class Overloads implements Rule {
         signatures.add(signature);
     }
 
+    List<Signature> signatures() {
+        return List.copyOf(signatures);
+    }
+
     @Override
     public @Nullable Resolution resolve(Resolver resolver, List<Operand> operands) {
         for (Rule rule : rules) {

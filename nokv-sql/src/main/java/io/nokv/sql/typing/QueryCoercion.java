@@ -62,7 +62,7 @@ final class QueryCoercion extends TypeCoercionImpl {
             // Calcite would give a text half of the maximum digits as its scale.
             return coerceOperandType(scope, call, index, NamedType.of(factory, Column.Type.DECIMAL));
         }
-        if (!(type instanceof NamedType) || scope == null) {
+        if (!isOwnType(type) || scope == null) {
             return super.coerceOperandType(scope, call, index, type);
         }
         SqlNode cast = cast(scope, call.operand(index), type);
@@ -75,7 +75,7 @@ final class QueryCoercion extends TypeCoercionImpl {
     @Override
     protected boolean coerceColumnType(@Nullable SqlValidatorScope scope, SqlNodeList columns, int index,
             RelDataType type) {
-        if (!(type instanceof NamedType) || scope == null || index >= columns.size()) {
+        if (!isOwnType(type) || scope == null || index >= columns.size()) {
             return super.coerceColumnType(scope, columns, index, type);
         }
         if (columns.get(index) instanceof SqlCall named && named.getKind() == SqlKind.AS) {
@@ -86,6 +86,11 @@ final class QueryCoercion extends TypeCoercionImpl {
             columns.set(index, cast);
         }
         return cast != null;
+    }
+
+    /** Returns whether Calcite cannot write a cast to the type. */
+    private static boolean isOwnType(RelDataType type) {
+        return type instanceof NamedType || type.getComponentType() != null;
     }
 
     /** Returns a cast of the value, or null if the executor can compare it without one. */

@@ -31,6 +31,13 @@ public record Resolver(RelDataTypeFactory types, boolean lenient) {
         return operand.isUnknown() ? type(Column.Type.VARCHAR) : Objects.requireNonNull(operand.type());
     }
 
+    /** Returns the type in which a function receives an operand that it only prints. An object's OID is replaced by its name first. */
+    public RelDataType printedType(Operand operand) {
+        RelDataType type = typeOf(operand);
+        Column.Type id = NamedType.idOf(type);
+        return id != null && id.isObjectName() ? type(Column.Type.VARCHAR) : type;
+    }
+
     public RelDataType nullable(RelDataType type, boolean nullable) {
         return types.createTypeWithNullability(type, nullable);
     }

@@ -32,7 +32,7 @@ public final class SetFunctions {
     private static Map<String, List<String>> columns() {
         Map<String, List<String>> columns = new HashMap<>();
         for (String name : List.of("unnest", "generate_series", "generate_subscripts", "string_to_table",
-                "regexp_split_to_table", "regexp_matches", "json_object_keys", "jsonb_object_keys")) {
+                "regexp_split_to_table", "regexp_matches", "json_object_keys", "jsonb_object_keys", "pg_partition_ancestors")) {
             columns.put(name, List.of());
         }
         for (String type : List.of("json", "jsonb")) {
@@ -42,6 +42,9 @@ public final class SetFunctions {
             }
         }
         columns.put("_pg_expandarray", List.of("x", "n"));
+        columns.put("pg_get_keywords", List.of("word", "catcode", "catdesc"));
+        columns.put("pg_options_to_table", List.of("option_name", "option_value"));
+        columns.put("pg_available_extensions", List.of("name", "default_version", "comment"));
         return Map.copyOf(columns);
     }
 

@@ -46,6 +46,9 @@ public final class FakeEngine implements SqlEngine {
     /** Calls of blocked results that wait. */
     public final AtomicInteger blocked = new AtomicInteger();
 
+    /** Runs while a statement is being planned. */
+    public volatile Runnable whilePlanning = () -> {};
+
     static final SqlCatalog CATALOG = new SqlCatalog("NOKV", List.of("TWIN"),
             List.of(new SqlCatalog.Table("kv", "TABLE", "keys and values",
                     List.of(new Column("k", "kv", Column.Type.VARCHAR, 255, 0, false, "the key"),

@@ -56,6 +56,7 @@ final class FakeSession implements SqlSession {
 
     @Override
     public PreparedSql prepare(String sql, List<Column.Type> declared) {
+        engine.whilePlanning.run();
         return Statements.parse(sql);
     }
 

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -163,6 +164,25 @@ class PostgresEndpointTest {
             await(() -> engine.blocked.get() == 1);
         }
         await(() -> engine.openSessions.get() == 0);
+    }
+
+    @Test
+    void aCancelRequestDuringPlanningEndsThatStatementAndNoLaterOne() throws IOException {
+        try (WireClient c = connect()) {
+            AtomicBoolean requested = new AtomicBoolean();
+            AtomicBoolean planning = new AtomicBoolean();
+            engine.whilePlanning = () -> {
+                planning.set(true);
+                await(requested::get);
+            };
+            c.send('Q', "SELECT * FROM blocked");
+            await(planning::get);
+            c.cancel();
+            requested.set(true);
+            assertTrue(c.untilReady().get(1).startsWith("E 57014"));
+            c.cancel();
+            assertTrue(c.send('Q', "SELECT * FROM numbers(1000)").untilReady().contains("C SELECT 1000"));
+        }
     }
 
     @Test

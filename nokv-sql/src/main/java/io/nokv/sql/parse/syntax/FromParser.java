@@ -1,7 +1,6 @@
 package io.nokv.sql.parse.syntax;
 
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.OperatorTable;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -216,10 +215,6 @@ final class FromParser {
         String function = name.names.getLast();
         if (function.equals("xmltable") || function.equals("json_table")) {
             throw in.unsupported(function.toUpperCase(Locale.ROOT), start);
-        }
-        if (function.equals("pg_get_keywords") && FunctionOperator.find(function) == null && !wrapped
-                && in.acceptUnlisted("(", ")")) {
-            return aliased(new SqlIdentifier(List.of("pg_catalog", function), start), null);
         }
         int references = expressions.operands().columnReferences();
         SqlCall call = expressions.operands().functions().arguments(name, start,

@@ -60,8 +60,7 @@ final class FunctionParser {
             }
             if (name.getSimple().equals("unnest")) {
                 name = new SqlIdentifier("nokv_unnest", start);
-            } else if (name.getSimple().equals("version") && !written.isSimple()
-                    && !OperatorTable.named("pg_version").isEmpty()) {
+            } else if (name.getSimple().equals("version") && !written.isSimple()) {
                 name = new SqlIdentifier("pg_version", start);
             }
         }

@@ -210,7 +210,8 @@ class NonInterferenceTest {
         Set<String> names = Stream.of(
                 CATALOG.tables().stream().filter(table -> table.type().equals("TABLE")).map(SqlCatalog.Table::name),
                 CATALOG.functions().stream().map(SqlCatalog.Function::name),
-                Stream.of(TableFunction.values()).map(TableFunction::name)).flatMap(stream -> stream)
+                Stream.of(TableFunction.values()).map(TableFunction::name), Stream.of("pg_catalog"))
+                .flatMap(stream -> stream)
                 .map(name -> name.toLowerCase(Locale.ROOT)).collect(Collectors.toCollection(TreeSet::new));
         assertEquals(names, new TreeSet<>(UserCalls.STATEMENTS.keySet()), "add statements to UserCalls");
     }

@@ -89,9 +89,10 @@ final class UserCalls {
             entry("stores", List.of("SELECT * FROM TABLE(STORES())")),
             entry("root_events", List.of("SELECT * FROM TABLE(ROOT_EVENTS())")),
             entry("transaction_locks", List.of("SELECT * FROM TABLE(TRANSACTION_LOCKS())")),
-            entry("pg_roles", List.of("SELECT * FROM pg_catalog.pg_roles")),
-            entry("pg_user", List.of("SELECT * FROM pg_catalog.pg_user")),
-            entry("pg_auth_members", List.of("SELECT * FROM pg_catalog.pg_auth_members")));
+            entry("pg_catalog", List.of("SELECT * FROM pg_roles", "SELECT * FROM pg_user", "SELECT * FROM pg_group",
+                    "SELECT * FROM pg_auth_members", "SELECT * FROM pg_database", "SELECT * FROM pg_indexes",
+                    "SELECT relname, relacl FROM pg_class WHERE relacl IS NOT NULL",
+                    "SELECT * FROM information_schema.table_privileges")));
 
     /** The paths of the HTTP server, without those below {@code /console/api/}. */
     static final List<String> PATHS = List.of("/", "/console", "/console/", "/healthz", "/readyz", "/metrics",

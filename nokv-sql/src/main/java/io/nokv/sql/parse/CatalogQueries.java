@@ -1,0 +1,135 @@
+package io.nokv.sql.parse;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.SystemTable;
+import io.nokv.sql.catalog.TableFunction;
+import io.nokv.sql.typing.TypedCall;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlJoin;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlLiteral;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlWithItem;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.util.SqlBasicVisitor;
+import org.apache.calcite.sql.util.SqlShuttle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a query that reads only system tables two of PostgreSQL's conventions, on which clients depend whatever the dialect is: the backslash
+ * escapes in LIKE, and each table has the hidden column {@code tableoid}.
+ */
+public final class CatalogQueries extends SqlShuttle {
+    /** The system tables of the enclosing queries, by their aliases. */
+    private Map<String, SystemTable> scope = Map.of();
+
+    private CatalogQueries() {}
+
+    /** Returns the rewritten query, or the same tree for any other statement. */
+    public static SqlNode rewrite(SqlNode statement) {
+        if (!statement.isA(SqlKind.QUERY)) {
+            return statement;
+        }
+        Sources sources = new Sources();
+        statement.accept(sources);
+        return sources.system && !sources.other
+                ? Objects.requireNonNull(statement.accept(new CatalogQueries()))
+                : statement;
+    }
+
+    private static @Nullable SystemTable table(SqlIdentifier name) {
+        int size = name.names.size();
+        return SystemTable.find(size == 1 ? null : name.names.get(size - 2), name.names.getLast());
+    }
+
+    /** Finds out which kinds of tables a query reads. */
+    private static final class Sources extends SqlBasicVisitor<@Nullable Void> {
+        private final Set<String> commonTables = new HashSet<>();
+        private boolean system;
+        private boolean other;
+
+        @Override
+        public @Nullable Void visit(SqlCall call) {
+            if (call instanceof SqlWithItem item) {
+                commonTables.add(item.name.getSimple());
+            } else if (call instanceof SqlSelect select && select.getFrom() != null) {
+                add(select.getFrom());
+            } else if (call.getKind() == SqlKind.EXPLICIT_TABLE) {
+                add(call.operand(0));
+            } else {
+                FunctionOperator operator = FunctionOperator.find(call.getOperator().getName());
+                other |= operator != null && operator.function() != TableFunction.GENERATE_SERIES;
+            }
+            return other ? null : super.visit(call);
+        }
+
+        private void add(SqlNode from) {
+            if (from instanceof SqlJoin join) {
+                add(join.getLeft());
+                add(join.getRight());
+            } else if (from instanceof SqlIdentifier name && !commonTables.contains(name.toString())) {
+                system |= table(name) != null;
+                other |= table(name) == null;
+            } else if (from.isA(Set.of(SqlKind.AS, SqlKind.SNAPSHOT, SqlKind.TABLE_REF))) {
+                add(((SqlCall) from).operand(0));
+            }
+        }
+    }
+
+    @Override
+    public @Nullable SqlNode visit(SqlCall call) {
+        Map<String, SystemTable> outer = scope;
+        if (call instanceof SqlSelect select && select.getFrom() != null) {
+            scope = new HashMap<>(outer);
+            declare(select.getFrom());
+            select.getSelectList().replaceAll(item -> tableOf(item) == null
+                    ? item
+                    : SqlStdOperatorTable.AS.createCall(item.getParserPosition(), item,
+                            new SqlIdentifier("tableoid", item.getParserPosition())));
+        }
+        SqlCall visited = (SqlCall) Objects.requireNonNull(super.visit(call));
+        scope = outer;
+        return visited.getKind() == SqlKind.LIKE && visited.operandCount() == 2
+                ? visited.getOperator().createCall(visited.getParserPosition(), visited.operand(0), visited.operand(1),
+                        SqlLiteral.createCharString("\\", visited.getParserPosition()))
+                : visited;
+    }
+
+    private void declare(SqlNode from) {
+        if (from instanceof SqlJoin join) {
+            declare(join.getLeft());
+            declare(join.getRight());
+            return;
+        }
+        boolean aliased = from.getKind() == SqlKind.AS;
+        if ((aliased ? ((SqlCall) from).operand(1) : from) instanceof SqlIdentifier alias) {
+            SystemTable table = (aliased ? ((SqlCall) from).operand(0) : from) instanceof SqlIdentifier name
+                    ? table(name)
+                    : null;
+            scope.compute(alias.names.getLast(), (_, _) -> table == null || table.isView() ? null : table);
+        }
+    }
+
+    /** Returns the table whose {@code tableoid} the node names, or null. */
+    private @Nullable SystemTable tableOf(SqlNode node) {
+        return node instanceof SqlIdentifier name && name.names.size() == 2 && name.names.getLast().equals("tableoid")
+                ? scope.get(name.names.getFirst())
+                : null;
+    }
+
+    @Override
+    public SqlNode visit(SqlIdentifier name) {
+        SystemTable table = tableOf(name);
+        return table != null
+                ? TypedCall.cast(SqlLiteral.createExactNumeric(Long.toString(table.oid()), name.getParserPosition()),
+                        Column.Type.OID)
+                : name;
+    }
+}

@@ -1,0 +1,244 @@
+package io.nokv.sql.pgcatalog;
+
+import io.nokv.fsmeta.api.User;
+import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
+import io.nokv.sql.pgcatalog.Relation.Attribute;
+import io.nokv.sql.pgcatalog.Relation.Kind;
+import io.nokv.sql.pgcatalog.SystemRows.Row;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** The views of information_schema. As in PostgreSQL, they omit the tables on which the user has no privilege. */
+final class InformationSchemaRows {
+    private static final String YES = "YES";
+    private static final String NO = "NO";
+    private static final int MAX_UTF8_BYTES = 4;
+
+    private final CatalogSnapshot catalog;
+    private final SystemRows rows;
+    private final User user;
+
+    private InformationSchemaRows(CatalogSnapshot catalog, SystemRows rows) {
+        this.catalog = catalog;
+        this.rows = rows;
+        this.user = catalog.currentUser();
+    }
+
+    static void register(BiConsumer<String, SystemRows.Source> tables) {
+        BiConsumer<String, Consumer<InformationSchemaRows>> views = (name, view) -> tables.accept(name,
+                (catalog, rows) -> view.accept(new InformationSchemaRows(catalog, rows)));
+        views.accept("information_schema_catalog_name", in -> in.rows.add().set("catalog_name", in.catalog.database()));
+        views.accept("character_sets", InformationSchemaRows::characterSets);
+        views.accept("schemata", InformationSchemaRows::schemas);
+        views.accept("tables", InformationSchemaRows::tables);
+        views.accept("views", InformationSchemaRows::views);
+        views.accept("columns", InformationSchemaRows::columns);
+        views.accept("table_constraints", InformationSchemaRows::constraints);
+        views.accept("constraint_table_usage", in -> in.primaryKeys().forEach(in::constraint));
+        views.accept("key_column_usage", in -> in.keyColumns(true));
+        views.accept("constraint_column_usage", in -> in.keyColumns(false));
+        views.accept("table_privileges", InformationSchemaRows::tablePrivileges);
+        views.accept("role_table_grants", InformationSchemaRows::tablePrivileges);
+        views.accept("column_privileges", InformationSchemaRows::columnPrivileges);
+        views.accept("routines", InformationSchemaRows::routines);
+        views.accept("parameters", InformationSchemaRows::parameters);
+        views.accept("enabled_roles", InformationSchemaRows::enabledRoles);
+        views.accept("applicable_roles", InformationSchemaRows::applicableRoles);
+    }
+
+    private static String yesOrNo(boolean value) {
+        return value ? YES : NO;
+    }
+
+    private boolean isVisible(Relation relation) {
+        return !catalog.privileges(user, relation).isEmpty();
+    }
+
+    private List<Relation> visible() {
+        return catalog.relations().all().stream().filter(this::isVisible).toList();
+    }
+
+    private Row row(Relation table) {
+        return name(rows.add(), "table", table.schema(), table.name());
+    }
+
+    /** Sets the three columns that identify an object. */
+    private Row name(Row row, String prefix, Schema schema, String name) {
+        return row.set(prefix + "_catalog", catalog.database()).set(prefix + "_schema", catalog.standardName(schema))
+                .set(prefix + "_name", name);
+    }
+
+    private void characterSets() {
+        name(rows.add(), "default_collate", Schema.PG_CATALOG, "C").set("character_set_name", "UTF8")
+                .set("character_repertoire", "UCS").set("form_of_use", "UTF8");
+    }
+
+    private void schemas() {
+        for (Schema schema : Schema.values()) {
+            rows.add().set("catalog_name", catalog.database()).set("schema_name", catalog.standardName(schema))
+                    .set("schema_owner", CatalogSnapshot.OWNER);
+        }
+    }
+
+    private void tables() {
+        for (Relation table : visible()) {
+            row(table).set("table_type", table.kind() == Kind.TABLE ? "BASE TABLE" : "VIEW")
+                    .set("is_insertable_into", yesOrNo(table.access().superuser().contains("a"))).set("is_typed", NO);
+        }
+    }
+
+    private void views() {
+        for (Relation view : visible()) {
+            if (view.kind() == Kind.VIEW) {
+                row(view).set("check_option", "NONE").set("is_updatable", NO).set("is_insertable_into", NO)
+                        .set("is_trigger_updatable", NO).set("is_trigger_deletable", NO)
+                        .set("is_trigger_insertable_into", NO);
+            }
+        }
+    }
+
+    private void columns() {
+        for (Relation table : visible()) {
+            int number = 0;
+            for (Attribute column : table.columns()) {
+                Row row = type(row(table), "udt", column.type()).set("column_name", column.name())
+                        .set("column_default", column.initial()).set("ordinal_position", ++number)
+                        .set("is_nullable", yesOrNo(column.nullable()))
+                        .set("dtd_identifier", Integer.toString(number)).set("is_self_referencing", NO)
+                        .set("is_identity", NO).set("identity_cycle", NO).set("is_generated", "NEVER")
+                        .set("is_updatable", yesOrNo(table.access().superuser().contains("w")));
+                precision(row, column);
+            }
+        }
+    }
+
+    private Row type(Row row, String prefix, CatalogType type) {
+        return name(row, prefix, Schema.PG_CATALOG, type.name()).set("data_type",
+                type.element() == 0 ? type.sqlName() : "ARRAY");
+    }
+
+    private static void precision(Row row, Attribute column) {
+        switch (column.type().name()) {
+            case "int2", "int4", "int8" -> row.set("numeric_precision", Byte.SIZE * column.type().size())
+                    .set("numeric_precision_radix", 2).set("numeric_scale", 0);
+            case "float4" -> row.set("numeric_precision", 24).set("numeric_precision_radix", 2);
+            case "timestamptz" -> row.set("datetime_precision", 3);
+            default -> {
+                if (column.modifier() > 0) {
+                    int length = column.modifier() - CatalogType.MODIFIER_OFFSET;
+                    row.set("character_maximum_length", length).set("character_octet_length", MAX_UTF8_BYTES * length);
+                }
+            }
+        }
+    }
+
+    private List<Relation> primaryKeys() {
+        return catalog.relations().primaryKeys().stream()
+                .filter(key -> isVisible(Objects.requireNonNull(key.index()).table()))
+                .toList();
+    }
+
+    private Row constraint(Relation key) {
+        return name(row(Objects.requireNonNull(key.index()).table()), "constraint", key.schema(), key.name());
+    }
+
+    private void constraints() {
+        for (Relation key : primaryKeys()) {
+            constraint(key).set("constraint_type", "PRIMARY KEY").set("is_deferrable", NO).set("initially_deferred", NO)
+                    .set("enforced", YES);
+        }
+    }
+
+    private void keyColumns(boolean withPosition) {
+        for (Relation key : primaryKeys()) {
+            for (int i = 0; i < key.columns().size(); i++) {
+                Row row = constraint(key).set("column_name", key.columns().get(i).name());
+                if (withPosition) {
+                    row.set("ordinal_position", i + 1);
+                }
+            }
+        }
+    }
+
+    private void tablePrivileges() {
+        forEachGrant((table, privilege, role) -> grant(table, privilege, role).set("with_hierarchy", NO));
+    }
+
+    private void columnPrivileges() {
+        forEachGrant((table, privilege, role) -> {
+            if (privilege != TablePrivilege.DELETE) {
+                table.columns().forEach(column -> grant(table, privilege, role).set("column_name", column.name()));
+            }
+        });
+    }
+
+    private interface GrantAction {
+        void accept(Relation table, TablePrivilege privilege, Role role);
+    }
+
+    private void forEachGrant(GrantAction action) {
+        for (Relation table : visible()) {
+            if (!table.schema().isSystem()) {
+                for (Role role : catalog.roles().values()) {
+                    catalog.execution().tick();
+                    TablePrivilege.in(catalog.privileges(role.user(), table))
+                            .forEach(privilege -> action.accept(table, privilege, role));
+                }
+            }
+        }
+    }
+
+    private Row grant(Relation table, TablePrivilege privilege, Role role) {
+        return row(table).set("grantor", CatalogSnapshot.OWNER).set("grantee", role.name())
+                .set("privilege_type", privilege.name()).set("is_grantable", yesOrNo(role.user().administrator()));
+    }
+
+    private Row row(Routine routine) {
+        return name(rows.add(), "specific", routine.schema(), routine.name() + "_" + routine.oid());
+    }
+
+    private void routines() {
+        for (Routine routine : Routines.all()) {
+            type(name(row(routine), "routine", routine.schema(), routine.name()), "type_udt", routine.result())
+                    .set("routine_type", "FUNCTION").set("routine_body", "EXTERNAL")
+                    .set("external_language", "INTERNAL").set("parameter_style", "GENERAL")
+                    .set("is_deterministic", yesOrNo(routine.volatility().equals("i"))).set("security_type", "INVOKER");
+        }
+    }
+
+    private void parameters() {
+        for (Routine routine : Routines.all()) {
+            int number = 0;
+            for (Routine.Parameter parameter : routine.parameters()) {
+                parameter(routine, parameter, ++number, "IN");
+            }
+            for (Routine.Parameter column : routine.columns()) {
+                parameter(routine, column, ++number, "OUT");
+            }
+        }
+    }
+
+    private void parameter(Routine routine, Routine.Parameter parameter, int number, String mode) {
+        type(row(routine), "udt", parameter.type()).set("ordinal_position", number).set("parameter_mode", mode)
+                .set("is_result", NO).set("as_locator", NO)
+                .set("parameter_name", parameter.name().isEmpty() ? null : parameter.name());
+    }
+
+    private List<Role> enabled() {
+        return catalog.roles().values().stream().filter(role -> PrivilegeFunctions.isMember(catalog, user, role.name()))
+                .toList();
+    }
+
+    private void enabledRoles() {
+        enabled().forEach(role -> rows.add().set("role_name", role.name()));
+    }
+
+    private void applicableRoles() {
+        for (Role member : enabled()) {
+            member.user().memberOf().forEach(
+                    role -> rows.add().set("grantee", member.name()).set("role_name", role).set("is_grantable", NO));
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.nokv.sql.pgcatalog;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.zip.CRC32;
+
+/**
+ * The OIDs of one kind of object that NoKV identifies by name. An OID is a hash of the name, so it is the same on every node and after a restart.
+ * Of two names with the same hash, the second one gets the next free number.
+ */
+final class Oids {
+    /** The role that owns all tables. */
+    static final long OWNER = 10;
+    static final long HEAP = 2;
+    static final long BTREE = 403;
+    static final long DEFAULT_TABLESPACE = 1_663;
+    static final long INTERNAL_LANGUAGE = 12;
+    static final long DEFAULT_COLLATION = 100;
+    static final int UTF8 = 6;
+
+    /** Lower numbers belong to built-in objects. */
+    private static final long FIRST = 100_000;
+    /** Keeps OIDs below 2^31, because some clients store them as signed integers. */
+    private static final long COUNT = 2_000_000_000;
+
+    private final Set<Long> taken = new HashSet<>();
+
+    long next(String name) {
+        CRC32 hash = new CRC32();
+        hash.update(name.getBytes(StandardCharsets.UTF_8));
+        long oid = FIRST + hash.getValue() % COUNT;
+        while (!taken.add(oid)) {
+            oid++;
+        }
+        return oid;
+    }
+}

@@ -1,0 +1,103 @@
+package io.nokv.sql.pgcatalog;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table, view or index.
+ *
+ * @param index null unless it is an index
+ */
+record Relation(long oid, Schema schema, String name, Kind kind, @Nullable String remarks, List<Attribute> columns,
+        Access access, @Nullable Index index) {
+    enum Kind {
+        TABLE("r"), VIEW("v"), INDEX("i");
+
+        private final String code;
+
+        Kind(String code) {
+            this.code = code;
+        }
+
+        /** Returns the value of {@code pg_class.relkind}. */
+        String code() {
+            return code;
+        }
+    }
+
+    /**
+     * A column.
+     *
+     * @param modifier the value of {@code pg_attribute.atttypmod}
+     * @param initial the expression of its default; null if an INSERT must give a value
+     */
+    record Attribute(String name, CatalogType type, int modifier, boolean nullable, @Nullable String remarks,
+            @Nullable String initial) {}
+
+    /**
+     * The statements that the relation supports, as the letters of an ACL item: {@code a} INSERT, {@code r} SELECT, {@code w} UPDATE, {@code d}
+     * DELETE.
+     *
+     * @param reader those for a user who may read the mount
+     * @param writer those for a user who may change it
+     * @param superuser those for a superuser
+     */
+    record Access(String reader, String writer, String superuser) {
+        static final Access READ_ONLY = new Access("r", "r", "r");
+    }
+
+    /**
+     * The definition of an index.
+     *
+     * @param keys the numbers of the table's columns, from 1
+     * @param predicate null unless it is a partial index
+     */
+    record Index(Relation table, List<Integer> keys, boolean primary, boolean valid, @Nullable String predicate) {
+        List<Attribute> columns() {
+            return keys.stream().map(key -> table.columns.get(key - 1)).toList();
+        }
+
+        String columnList() {
+            return columns().stream().map(column -> Identifiers.quote(column.name))
+                    .collect(Collectors.joining(", ", "(", ")"));
+        }
+    }
+
+    static Relation ofIndex(long oid, String name, Index index) {
+        return new Relation(oid, index.table.schema, name, Kind.INDEX, null,
+                index.columns().stream().map(key -> new Attribute(key.name, key.type, key.modifier, true, null, null))
+                        .toList(),
+                new Access("", "", ""), index);
+    }
+
+    /** Returns the OID of the constraint that a primary key's index enforces. */
+    long constraintOid() {
+        return oid + 1;
+    }
+
+    String qualifiedName() {
+        return schema.label() + "." + Identifiers.quote(name);
+    }
+
+    /** Returns the name, qualified only if the schema is not in the search path. */
+    String shortName() {
+        return schema.isInSearchPath() ? Identifiers.quote(name) : qualifiedName();
+    }
+
+    /** Returns a column by its number, from 1. */
+    Optional<Attribute> column(long number) {
+        return number < 1 || number > columns.size() ? Optional.empty() : Optional.of(columns.get((int) number - 1));
+    }
+
+    /** Returns the CREATE INDEX statement, or null if this is not an index. */
+    @Nullable
+    String indexDefinition(boolean pretty) {
+        return index == null
+                ? null
+                : "CREATE " + (index.primary ? "UNIQUE " : "") + "INDEX " + Identifiers.quote(name) + " ON "
+                        + (pretty ? index.table.shortName() : index.table.qualifiedName()) + " USING btree "
+                        + index.columnList() + (index.predicate == null ? "" : " WHERE " + index.predicate);
+    }
+}

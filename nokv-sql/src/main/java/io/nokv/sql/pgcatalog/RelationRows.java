@@ -1,0 +1,182 @@
+package io.nokv.sql.pgcatalog;
+
+import io.nokv.sql.pgcatalog.Relation.Attribute;
+import io.nokv.sql.pgcatalog.Relation.Kind;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The tables of pg_catalog that describe schemas, relations, columns and keys. */
+final class RelationRows {
+    private RelationRows() {}
+
+    static void register(BiConsumer<String, SystemRows.Source> tables) {
+        tables.accept("pg_namespace", RelationRows::schemas);
+        tables.accept("pg_class", RelationRows::classes);
+        tables.accept("pg_attribute", RelationRows::attributes);
+        tables.accept("pg_attrdef", RelationRows::defaults);
+        tables.accept("pg_index", RelationRows::indexes);
+        tables.accept("pg_constraint", RelationRows::constraints);
+        tables.accept("pg_description", RelationRows::descriptions);
+        tables.accept("pg_tables", RelationRows::tables);
+        tables.accept("pg_views", RelationRows::views);
+        tables.accept("pg_indexes", RelationRows::indexDefinitions);
+        tables.accept("pg_stat_all_tables", (catalog, rows) -> tableStatistics(catalog, rows, true));
+        tables.accept("pg_stat_user_tables", (catalog, rows) -> tableStatistics(catalog, rows, false));
+        tables.accept("pg_statio_user_tables", (catalog, rows) -> tableStatistics(catalog, rows, false));
+        tables.accept("pg_stat_user_indexes", RelationRows::indexStatistics);
+    }
+
+    private static void schemas(CatalogSnapshot catalog, SystemRows rows) {
+        for (Schema schema : Schema.values()) {
+            rows.add().set("oid", schema.oid()).set("nspname", schema.label()).set("nspowner", Oids.OWNER);
+        }
+    }
+
+    private static void classes(CatalogSnapshot catalog, SystemRows rows) {
+        for (Relation relation : catalog.relations().all()) {
+            long method = switch (relation.kind()) {
+                case TABLE -> Oids.HEAP;
+                case INDEX -> Oids.BTREE;
+                case VIEW -> 0;
+            };
+            rows.add().set("oid", relation.oid()).set("relname", relation.name())
+                    .set("relnamespace", relation.schema().oid()).set("relowner", Oids.OWNER).set("relam", method)
+                    .set("relfilenode", method == 0 ? 0 : relation.oid()).set("reltuples", -1)
+                    .set("relhasindex", catalog.relations().hasIndex(relation)).set("relpersistence", "p")
+                    .set("relkind", relation.kind().code()).set("relnatts", relation.columns().size())
+                    .set("relispopulated", true).set("relreplident", relation.kind() == Kind.TABLE ? "d" : "n")
+                    .set("relacl", acl(catalog, relation));
+        }
+    }
+
+    /** Returns the effective privileges of the visible roles, or null for a relation that has no grants. */
+    private static @Nullable List<String> acl(CatalogSnapshot catalog, Relation relation) {
+        if (relation.schema().isSystem() || relation.kind() == Kind.INDEX) {
+            return null;
+        }
+        return catalog.roles().values().stream().filter(role -> !catalog.privileges(role.user(), relation).isEmpty())
+                .map(role -> (role.name().matches("\\w+") ? role.name() : "\"" + role.name() + "\"") + "="
+                        + catalog.privileges(role.user(), relation) + "/" + CatalogSnapshot.OWNER)
+                .toList();
+    }
+
+    private static void attributes(CatalogSnapshot catalog, SystemRows rows) {
+        for (Relation relation : catalog.relations().all()) {
+            int number = 0;
+            for (Attribute column : relation.columns()) {
+                CatalogType type = column.type();
+                rows.add().set("attrelid", relation.oid()).set("attname", column.name()).set("atttypid", type.oid())
+                        .set("attstattarget", -1).set("attlen", type.size()).set("attnum", ++number)
+                        .set("attndims", type.element() == 0 ? 0 : 1).set("attcacheoff", -1)
+                        .set("atttypmod", column.modifier()).set("attbyval", type.isByValue())
+                        .set("attalign", type.alignment()).set("attstorage", type.storage())
+                        .set("attnotnull", !column.nullable()).set("atthasdef", column.initial() != null)
+                        .set("attislocal", true)
+                        .set("attcollation", type.collation());
+            }
+        }
+    }
+
+    private static void defaults(CatalogSnapshot catalog, SystemRows rows) {
+        Oids oids = new Oids();
+        for (Relation relation : catalog.relations().all()) {
+            int number = 0;
+            for (Attribute column : relation.columns()) {
+                number++;
+                if (column.initial() != null) {
+                    rows.add().set("oid", oids.next(relation.qualifiedName() + "." + column.name()))
+                            .set("adrelid", relation.oid())
+                            .set("adnum", number).set("adbin", column.initial());
+                }
+            }
+        }
+    }
+
+    private static void indexes(CatalogSnapshot catalog, SystemRows rows) {
+        catalog.relations().forEachIndex((relation, index) -> {
+            int count = index.keys().size();
+            rows.add().set("indexrelid", relation.oid()).set("indrelid", index.table().oid())
+                    .set("indnatts", count).set("indnkeyatts", count).set("indisunique", index.primary())
+                    .set("indisprimary", index.primary()).set("indimmediate", true).set("indisvalid", index.valid())
+                    .set("indisready", true).set("indislive", true).set("indkey", index.keys())
+                    .set("indcollation", index.columns().stream().map(key -> key.type().collation()).toList())
+                    .set("indclass",
+                            index.columns().stream().map(key -> TypeRows.operatorClass(key.type())).toList())
+                    .set("indoption", Collections.nCopies(count, 0)).set("indpred", index.predicate());
+        });
+    }
+
+    private static void constraints(CatalogSnapshot catalog, SystemRows rows) {
+        catalog.relations().forEachIndex((relation, index) -> {
+            if (index.primary()) {
+                rows.add().set("oid", relation.constraintOid()).set("conname", relation.name())
+                        .set("connamespace", relation.schema().oid()).set("contype", "p").set("convalidated", true)
+                        .set("conrelid", index.table().oid()).set("conindid", relation.oid()).set("confupdtype", " ")
+                        .set("confdeltype", " ").set("confmatchtype", " ").set("conislocal", true)
+                        .set("connoinherit", true).set("conkey", index.keys());
+            }
+        });
+    }
+
+    private static void descriptions(CatalogSnapshot catalog, SystemRows rows) {
+        long classes = Relations.catalogOid("pg_class");
+        for (Relation relation : catalog.relations().all()) {
+            describe(rows, relation.oid(), classes, 0, relation.remarks());
+            int number = 0;
+            for (Attribute column : relation.columns()) {
+                describe(rows, relation.oid(), classes, ++number, column.remarks());
+            }
+        }
+        for (Routine routine : Routines.all()) {
+            describe(rows, routine.oid(), Relations.catalogOid("pg_proc"), 0, routine.remarks());
+        }
+    }
+
+    private static void describe(SystemRows rows, long oid, long table, int column, @Nullable String remarks) {
+        if (remarks != null) {
+            rows.add().set("objoid", oid).set("classoid", table).set("objsubid", column).set("description", remarks);
+        }
+    }
+
+    private static void tables(CatalogSnapshot catalog, SystemRows rows) {
+        for (Relation table : catalog.relations().ofKind(Kind.TABLE)) {
+            rows.add().set("schemaname", table.schema().label()).set("tablename", table.name())
+                    .set("tableowner", CatalogSnapshot.OWNER).set("hasindexes", catalog.relations().hasIndex(table))
+                    .set("hasrules", false).set("hastriggers", false).set("rowsecurity", false);
+        }
+    }
+
+    private static void views(CatalogSnapshot catalog, SystemRows rows) {
+        for (Relation view : catalog.relations().ofKind(Kind.VIEW)) {
+            rows.add().set("schemaname", view.schema().label()).set("viewname", view.name())
+                    .set("viewowner", CatalogSnapshot.OWNER);
+        }
+    }
+
+    private static void indexDefinitions(CatalogSnapshot catalog, SystemRows rows) {
+        catalog.relations().forEachIndex((relation, index) -> {
+            rows.add().set("schemaname", relation.schema().label()).set("tablename", index.table().name())
+                    .set("indexname", relation.name()).set("indexdef", relation.indexDefinition(false));
+        });
+    }
+
+    /** NoKV collects no statistics, so the counters are NULL. */
+    private static void tableStatistics(CatalogSnapshot catalog, SystemRows rows, boolean withSystem) {
+        for (Relation table : catalog.relations().ofKind(Kind.TABLE)) {
+            if (withSystem || !table.schema().isSystem()) {
+                rows.add().set("relid", table.oid()).set("schemaname", table.schema().label())
+                        .set("relname", table.name());
+            }
+        }
+    }
+
+    private static void indexStatistics(CatalogSnapshot catalog, SystemRows rows) {
+        catalog.relations().forEachIndex((relation, index) -> {
+            rows.add().set("relid", index.table().oid()).set("indexrelid", relation.oid())
+                    .set("schemaname", relation.schema().label()).set("relname", index.table().name())
+                    .set("indexrelname", relation.name());
+        });
+    }
+}

@@ -1,0 +1,99 @@
+package io.nokv.sql.pgcatalog;
+
+import static io.nokv.sql.api.Column.Type.BOOLEAN;
+import static io.nokv.sql.api.Column.Type.DOUBLE;
+import static io.nokv.sql.api.Column.Type.INTEGER;
+import static io.nokv.sql.api.Column.Type.NAME;
+import static io.nokv.sql.api.Column.Type.NAME_ARRAY;
+import static io.nokv.sql.api.Column.Type.TEXT;
+import static io.nokv.sql.api.Column.Type.TIMESTAMP;
+
+import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.ServerSettings;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.pgcatalog.CatalogFunctions.Arguments;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The functions that describe or control the session, its connection and the server. */
+final class SessionFunctions {
+    private SessionFunctions() {}
+
+    static void register(CatalogFunctions into) {
+        String product = "NoKV " + ServerSettings.PRODUCT_VERSION;
+        String postgres = "PostgreSQL " + ServerSettings.POSTGRES_VERSION + " (" + product + ")";
+        // Clients of PostgreSQL parse this text.
+        into.add("version", TEXT, List.of(), (catalog, _) -> catalog.execution().isOfPostgres() ? postgres : product);
+        into.add("pg_version", TEXT, List.of(), (_, _) -> postgres);
+        into.add("current_database", NAME, List.of(), (catalog, _) -> catalog.database());
+        into.add("current_schema", NAME, List.of(), (catalog, _) -> Schema.NOKV.label());
+        into.add("current_schemas", NAME_ARRAY, List.of(BOOLEAN), (_, a) -> CatalogValues.convert(NAME_ARRAY,
+                a.isTrue(0) ? List.of(Schema.PG_CATALOG.label(), Schema.NOKV.label()) : List.of(Schema.NOKV.label())));
+        into.add("getdatabaseencoding", NAME, List.of(), (catalog, _) -> catalog.setting("server_encoding"));
+        into.add("pg_client_encoding", NAME, List.of(), (catalog, _) -> catalog.setting("client_encoding"));
+        into.add("pg_is_in_recovery", BOOLEAN, List.of(),
+                (catalog, _) -> "on".equals(catalog.setting("in_hot_standby")));
+        into.add("current_setting", TEXT, List.of(TEXT), SessionFunctions::setting);
+        into.add("current_setting", TEXT, List.of(TEXT, BOOLEAN), SessionFunctions::setting);
+        into.addNullable("set_config", TEXT, List.of(TEXT, TEXT, BOOLEAN), SessionFunctions::assign);
+        into.addNullable("pg_sleep", TEXT, List.of(DOUBLE), SessionFunctions::sleep);
+        // Pools call it to reset a connection. No function takes an advisory lock, so there is none to release.
+        into.addNullable("pg_advisory_unlock_all", TEXT, List.of(), (_, _) -> "");
+        connection(into);
+        signal(into, "pg_cancel_backend", Backend::cancel);
+        signal(into, "pg_terminate_backend", Backend::terminate);
+    }
+
+    private static void connection(CatalogFunctions into) {
+        property(into, "pg_backend_pid", INTEGER, Backend::processId);
+        property(into, "pg_postmaster_start_time", TIMESTAMP, Backend::serverStartMillis);
+        property(into, "inet_server_addr", TEXT, backend -> backend.serverAddress().getAddress().getHostAddress());
+        property(into, "inet_server_port", INTEGER, backend -> backend.serverAddress().getPort());
+        property(into, "inet_client_addr", TEXT, backend -> backend.activity().client().getAddress().getHostAddress());
+        property(into, "inet_client_port", INTEGER, backend -> backend.activity().client().getPort());
+    }
+
+    private static void property(CatalogFunctions into, String name, Column.Type type,
+            Function<Backend, Object> value) {
+        into.add(name, type, List.of(), (catalog, _) -> value.apply(catalog.backend(name)));
+    }
+
+    /** The function returns false for a connection that the user cannot see, as for one that does not exist. */
+    private static void signal(CatalogFunctions into, String name, Consumer<Backend> action) {
+        into.addNullable(name, BOOLEAN, List.of(INTEGER), (catalog, a) -> {
+            if (a.isNull(0)) {
+                return null;
+            }
+            List<Backend> targets = catalog.backends(name).stream().filter(each -> each.processId() == a.number(0))
+                    .toList();
+            targets.forEach(action);
+            return !targets.isEmpty();
+        });
+    }
+
+    private static @Nullable String setting(CatalogSnapshot catalog, Arguments a) {
+        String value = catalog.setting(a.text(0));
+        if (value == null && !(a.count() > 1 && a.isTrue(1))) {
+            throw SqlState.UNDEFINED_SETTING.failure("unrecognized configuration parameter \"" + a.text(0) + "\"");
+        }
+        return value;
+    }
+
+    private static String assign(CatalogSnapshot catalog, Arguments a) {
+        if (a.isNull(0)) {
+            throw SqlState.NULL_NOT_ALLOWED.failure("set_config requires a parameter name");
+        }
+        return catalog.assign(a.text(0), a.isNull(1) ? null : a.text(1), a.isTrue(2));
+    }
+
+    private static @Nullable String sleep(CatalogSnapshot catalog, Arguments a) {
+        if (a.isNull(0)) {
+            return null;
+        }
+        catalog.execution().sleep((long) (a.real(0) * 1e9));
+        return "";
+    }
+}
