@@ -255,6 +255,10 @@ own_command() {
       done
       [ -z "$tests" ] || arguments+=(-pl "$modules" -am "-Dtest=$tests")
       lock_tree
+      # A client that cannot be installed is reported by its test.
+      if [ "$tier" = --all ] && [[ -z $modules || $modules == *integration* ]]; then
+        "$root/build-tools/install-test-clients" --all
+      fi
       # The tests need both cores, and Maven's optimizing compiler would take more CPU time than all the rest of Maven.
       MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m $MAVEN_OPTS"
       [[ $MAVEN_OPTS == *-XX:+Use*GC* ]] || MAVEN_OPTS="-XX:+UseSerialGC $MAVEN_OPTS"

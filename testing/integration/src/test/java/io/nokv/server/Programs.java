@@ -16,6 +16,11 @@ public final class Programs {
 
     private Programs() {}
 
+    /** Returns a file below the directory into which {@code build-tools/install-test-clients} installs. */
+    public static Path installed(String file) {
+        return ROOT.resolve(".nokv-build").resolve(file);
+    }
+
     /** In the root of the source tree; code 127 when there is no such program. */
     public static Ended run(Map<String, String> environment, String... command) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).directory(ROOT.toFile()).redirectErrorStream(true);

@@ -1,0 +1,131 @@
+import os
+import pty
+import select
+import subprocess
+import sys
+
+from steps import *
+
+PSQL = sys.argv[1]
+
+
+def psql(script, *options):
+    """Returns the output of a script, in which no statement may fail unless the options allow it."""
+    done = subprocess.run([PSQL, "-XAtq", "-v", "ON_ERROR_STOP=1", *options], input=script, text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    assert done.returncode == 0, script + ": " + done.stdout
+    return done.stdout
+
+
+def shows(command, *texts):
+    output = psql("\\t off\n" + command)
+    for text in texts:
+        assert text in output, f"{command} lacks {text!r}: {output}"
+
+
+class Terminal:
+    """An interactive psql."""
+
+    def __enter__(self):
+        self.process, self.device = pty.fork()
+        if self.process == 0:
+            os.execvpe(PSQL, [PSQL, "-XAtq", "-v", "PROMPT1=ready>", "-v", "HISTFILE=/dev/null", "-P", "pager=off"],
+                       {**os.environ, "TERM": "dumb"})
+        self.type("", "ready>")
+        return self
+
+    def __exit__(self, *_):
+        os.close(self.device)
+        os.waitpid(self.process, 0)
+
+    def type(self, keys, expected, meanwhile=""):
+        os.write(self.device, keys.encode())
+        screen = ""
+        for _ in range(1200):
+            if select.select([self.device], [], [], 0.05)[0]:
+                screen += os.read(self.device, 65536).decode().replace("\a", "")
+            else:
+                os.write(self.device, meanwhile.encode())
+            if expected in screen:
+                return
+        raise AssertionError(f"{keys!r} did not lead to {expected!r}: {screen!r}")
+
+
+@step
+def connect():
+    equal("ada|default\n", psql("SELECT current_user, current_database()"))
+
+
+@step
+def reflect():
+    shows("\\d dentries", "parent|bigint||not null|\n", '"dentries_pk" PRIMARY KEY, btree (mount, parent, name)')
+    shows("\\d+ entries", "the mount", "|not null|'FILE'|")
+    shows("\\d xattrs", '"by_label" btree (value) WHERE name', "'user.label'")
+    shows("\\d entries_pk", 'primary key, btree, for table "nokv.entries"')
+    shows("\\d+ nodes", "node|bigint|")
+    shows("\\d", "nokv|entries|table|", "nokv|nodes|view|")
+    shows("\\dt+ all_mounts.*", "all_mounts|entries|table|")
+    shows("\\di", "nokv|by_label|index|")
+    shows("\\dn+", "all_mounts|")
+    shows("\\l", "default|")
+    shows("\\du", "ada|")
+    shows("\\df inode_of", "inode_of|bigint|")
+    shows("\\dT pg_catalog.int8", "bigint")
+    shows("\\dp entries", "nokv|entries|table|")
+    shows("\\dconfig DateStyle", "ISO, MDY")
+
+
+@step
+def complete():
+    with Terminal() as terminal:
+        for keys, expected in (("SELECT * FROM dent", "dentries"), ("SELECT * FROM all_m", "all_mounts."),
+                               ("SELECT * FROM all_mounts.entr", "entries"), ("UPDATE entries SET mti", "mtime"),
+                               ("SELECT * FROM dentries WHERE par", "parent"), ("\\d xat", "xattrs"),
+                               ("DROP INDEX by_", "by_label"), ('\\c "def', "default"), ("ALTER USER ad", "ada"),
+                               ("SET statement_t", "statement_timeout"), ("\\df inode_", "inode_of")):
+            terminal.type(keys + "\t", expected)
+            terminal.type("\x15SELECT 6 * 7;\n", "42")
+
+
+@step
+def read():
+    equal("b|20\n", psql("SELECT name, size FROM entries WHERE name = :'name'", "-v", "name=b"))
+    equal("a\nb\nc\n", psql("SELECT name FROM entries WHERE parent = INODE_OF('/data') ORDER BY 1", "-v", "FETCH_COUNT=2"))
+    equal("size|bigint\n", psql("SELECT size FROM entries \\gdesc"))
+    equal("b,20\n", psql("\\copy (SELECT name, size FROM entries WHERE name = 'b') TO STDOUT CSV"))
+
+
+@step
+def write():
+    out = psql("SELECT INODE_OF('/out')").strip()
+    equal("p\n", psql(f"\\copy entries (parent, name) FROM STDIN CSV\n{out},p\n\\.\n" + WRITTEN))
+
+
+@step
+def savepoint():
+    insert = "INSERT INTO entries (parent, name) VALUES (INODE_OF('/out'), 'kept');\n"
+    psql("BEGIN;\n" + insert + insert + "COMMIT", "-v", "ON_ERROR_STOP=0", "-v", "ON_ERROR_ROLLBACK=on")
+    equal("kept\np\n", psql(WRITTEN))
+
+
+@step
+def typo():
+    assert "42703" in psql(TYPO, "-v", "ON_ERROR_STOP=0", "-v", "VERBOSITY=verbose")
+
+
+@step
+def cancel():
+    with Terminal() as terminal:
+        terminal.type("SELECT 6 * 7; " + ENDLESS + ";\n", "42")
+        terminal.type("", "ERROR:", meanwhile="\x03")
+
+
+def list_everything():
+    commands = ("dS da dA db dc dC dd ddp dD dE des det deu dew df dfS dF dFd dFp dFt dg dl dL dm do dO dP dRp dRs drds ds dT dv dx dX dy"
+                " l+ du+ dv+ di+ df+ dT+ db+ des+ dL+ dconfig+")
+    for command in commands.split():
+        psql("\\" + command)
+
+
+if "all" in sys.argv:
+    step(list_everything)
