@@ -20,8 +20,10 @@ public enum PostgresType {
     TIMESTAMPTZ(1184, 8, 1185, 'D', "timestamp with time zone"), NUMERIC(1700, -1, 1231, 'N', "numeric"),
     INTERVAL(1186, 16, 1187, 'T', "interval"), JSONB(3802, -1, 3807, 'U', "jsonb"),
     INT2VECTOR(22, -1, 0, 'A', "int2vector"), OIDVECTOR(30, -1, 0, 'A', "oidvector"), REGPROC(24, 4, 0, 'N', "regproc"),
-    REGPROCEDURE(2202, 4, 0, 'N', "regprocedure"), REGCLASS(2205, 4, 0, 'N', "regclass"), REGTYPE(2206, 4, 0, 'N', "regtype"),
-    REGNAMESPACE(4089, 4, 0, 'N', "regnamespace"), REGROLE(4096, 4, 0, 'N', "regrole"), RECORD(2249, -1, 0, 'P', "record");
+    REGPROCEDURE(2202, 4, 0, 'N', "regprocedure"), REGCLASS(2205, 4, 0, 'N', "regclass"),
+    REGTYPE(2206, 4, 0, 'N', "regtype"),
+    REGNAMESPACE(4089, 4, 0, 'N', "regnamespace"), REGROLE(4096, 4, 0, 'N', "regrole"),
+    RECORD(2249, -1, 0, 'P', "record");
 
     private static final Map<Integer, PostgresType> BY_OID = Arrays.stream(values())
             .collect(Collectors.toUnmodifiableMap(PostgresType::oid, Function.identity()));
@@ -91,7 +93,9 @@ public enum PostgresType {
             case SMALLINT -> INT2;
             case REAL -> FLOAT4;
             case LOCAL_TIMESTAMP -> TIMESTAMP;
-            case OID, NAME, CHAR, INTERVAL, JSON, JSONB, INT2VECTOR, OIDVECTOR, REGPROC, REGPROCEDURE, REGCLASS, REGTYPE, REGNAMESPACE, REGROLE -> valueOf(type.name());
+            case OID, NAME, CHAR, INTERVAL, JSON, JSONB, INT2VECTOR, OIDVECTOR, REGPROC, REGPROCEDURE, REGCLASS,
+                    REGTYPE, REGNAMESPACE, REGROLE ->
+                valueOf(type.name());
             default -> throw new IllegalArgumentException(type + " is an array type");
         };
     }

@@ -67,7 +67,8 @@ final class JsonBuilders {
             if (!accepts.test(operands)) {
                 return null;
             }
-            List<DataType> types = operands.stream().map(operand -> DataTypes.of(resolver.printedType(operand))).toList();
+            List<DataType> types = operands.stream().map(operand -> DataTypes.of(resolver.printedType(operand)))
+                    .toList();
             boolean zoned = types.stream().anyMatch(each -> each.id().array() == Column.Type.TIMESTAMP_ARRAY);
             Computed.SessionBody build = (Object[] values, Frame frame) -> {
                 if (strict && values[0] == null) {

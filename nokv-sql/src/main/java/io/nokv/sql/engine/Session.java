@@ -202,7 +202,8 @@ final class Session implements SqlSession {
                         : null;
         return new Execution.Terms(options.mount(), options.user(), options.zone(), options.ofPostgres(),
                 Math.max(0, timeoutMillis) * 1_000_000L,
-                engine.memory(), effectsRefused, longScan(), this::topology, settings, administers, backend, CatalogNames.INSTANCE);
+                engine.memory(), effectsRefused, longScan(), this::topology, settings, administers, backend,
+                CatalogNames.INSTANCE);
     }
 
     private int longScan() {

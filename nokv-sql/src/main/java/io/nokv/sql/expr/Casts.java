@@ -156,7 +156,8 @@ public final class Casts {
                     .of(((Jsonb) value).as(truth ? JsonValue.Kind.BOOLEAN : JsonValue.Kind.NUMBER), zone);
         }
         return switch (target.id()) {
-            case SMALLINT, INTEGER, BIGINT, OID, REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE -> (value, _) -> Arithmetic.fit(to, toWhole(value, target.id().name()));
+            case SMALLINT, INTEGER, BIGINT, OID, REGCLASS, REGTYPE, REGPROC, REGPROCEDURE, REGNAMESPACE, REGROLE ->
+                (value, _) -> Arithmetic.fit(to, toWhole(value, target.id().name()));
             case DECIMAL -> from == Column.Type.REAL
                     ? (value, _) -> toDecimal(((Number) value).doubleValue(), REAL_DIGITS)
                     : (value, _) -> toDecimal(value);

@@ -148,7 +148,9 @@ public final class ExprCompiler {
                 return (_, frame) -> frame.mount();
             }
             case "CURRENT_SCHEMA" -> {
-                return (_, frame) -> frame.isOfPostgres() ? Catalog.SCHEMA.toLowerCase(java.util.Locale.ROOT) : Catalog.SCHEMA;
+                return (_, frame) -> frame.isOfPostgres()
+                        ? Catalog.SCHEMA.toLowerCase(java.util.Locale.ROOT)
+                        : Catalog.SCHEMA;
             }
             default -> {
             }

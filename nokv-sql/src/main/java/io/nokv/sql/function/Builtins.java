@@ -1,6 +1,5 @@
 package io.nokv.sql.function;
 
-
 import io.nokv.sql.composite.CompositeFunctions;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.typing.FunctionTable;

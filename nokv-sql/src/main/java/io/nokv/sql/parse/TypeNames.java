@@ -39,7 +39,8 @@ public final class TypeNames {
             "tsquery", "jsonpath", "tid", "pg_lsn", "pg_snapshot", "txid_snapshot", "refcursor", "record", "int4range",
             "int8range", "numrange", "tsrange", "tstzrange", "daterange", "int4multirange", "int8multirange",
             "nummultirange", "tsmultirange", "tstzmultirange", "datemultirange");
-    private static final Set<String> OTHERS = Set.of("text", "oid", "interval", "json", "jsonb", "regclass", "regtype", "regproc",
+    private static final Set<String> OTHERS = Set.of("text", "oid", "interval", "json", "jsonb", "regclass", "regtype",
+            "regproc",
             "regprocedure", "regnamespace", "regrole", "regoper", "regoperator", "regconfig", "xid", "int2vector",
             "oidvector");
     private TypeNames() {}

@@ -63,8 +63,11 @@ final class ResultColumns {
                     }
                     Object[] out = null;
                     for (int i = 0; i < types.length; i++) {
-                        Object value = types[i].isObjectName() ? named(row[i], types[i], x) : conform(
-                                row[i] instanceof Interval interval ? shown(interval, variants[i]) : row[i], types[i]);
+                        Object value = types[i].isObjectName()
+                                ? named(row[i], types[i], x)
+                                : conform(
+                                        row[i] instanceof Interval interval ? shown(interval, variants[i]) : row[i],
+                                        types[i]);
                         if (value != row[i]) {
                             if (out == null) {
                                 out = row.clone();

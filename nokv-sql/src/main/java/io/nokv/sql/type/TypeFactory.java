@@ -49,7 +49,8 @@ public final class TypeFactory extends JavaTypeFactoryImpl {
 
     @Override
     public @Nullable RelDataType leastRestrictive(List<RelDataType> types, SqlTypeMappingRule rule) {
-        if (types.stream().noneMatch(type -> type instanceof NamedType || type instanceof VectorSqlType || SqlTypeUtil.isDecimal(type))) {
+        if (types.stream().noneMatch(
+                type -> type instanceof NamedType || type instanceof VectorSqlType || SqlTypeUtil.isDecimal(type))) {
             return super.leastRestrictive(types, rule);
         }
         List<RelDataType> known = types.stream().filter(type -> type.getSqlTypeName() != SqlTypeName.NULL)

@@ -87,7 +87,9 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
             case "BINARY", "VARBINARY", "BYTEA" -> Column.Type.VARBINARY;
             case "TIMESTAMPTZ", "TIMESTAMP_TZ", "TIMESTAMP_WITH_LOCAL_TIME_ZONE" -> Column.Type.TIMESTAMP;
             case "TIMESTAMP" -> postgres ? Column.Type.LOCAL_TIMESTAMP : Column.Type.TIMESTAMP;
-            case "DATE", "TIME", "INTERVAL", "JSON", "JSONB", "TEXT", "OID", "NAME", "REGCLASS", "REGTYPE", "REGPROC", "REGPROCEDURE", "REGNAMESPACE", "REGROLE", "INT2VECTOR", "OIDVECTOR" -> Column.Type.valueOf(name);
+            case "DATE", "TIME", "INTERVAL", "JSON", "JSONB", "TEXT", "OID", "NAME", "REGCLASS", "REGTYPE", "REGPROC",
+                    "REGPROCEDURE", "REGNAMESPACE", "REGROLE", "INT2VECTOR", "OIDVECTOR" ->
+                Column.Type.valueOf(name);
             default -> throw spec instanceof SqlUserDefinedTypeNameSpec
                     ? SqlState.UNDEFINED_OBJECT.failure("type \"" + name.toLowerCase(Locale.ROOT) + "\" does not exist")
                     : SqlState.NOT_SUPPORTED.failure("type " + name + " is not supported");
@@ -121,7 +123,9 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
         }
         RelDataType result = resolver.nullable(type(resolver, operand), operand.isNullable());
         RelDataType plain = padded && id.element() == null ? result : NamedType.of(resolver.types(), id);
-        RelDataType source = operand.isUnknown() && operand.text() == null && !id.isObjectName() ? plain : resolver.typeOf(operand);
+        RelDataType source = operand.isUnknown() && operand.text() == null && !id.isObjectName()
+                ? plain
+                : resolver.typeOf(operand);
         Dialect dialect = resolver.dialect();
         String text = operand.text();
         if (!fields.isEmpty() && text != null) {

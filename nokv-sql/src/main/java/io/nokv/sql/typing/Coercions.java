@@ -131,7 +131,9 @@ public final class Coercions {
         }
         Column.Type source = NamedType.idOf(from);
         if (source != null && source.isObjectName() && SqlTypeUtil.inCharFamily(target)) {
-            return Computed.ofSession("NAME_OF_" + source, (oid, frame) -> frame.objectNames().name(source, Values.whole(oid[0]), frame))
+            return Computed
+                    .ofSession("NAME_OF_" + source,
+                            (oid, frame) -> frame.objectNames().name(source, Values.whole(oid[0]), frame))
                     .build(rex, target, List.of(value));
         }
         Column.Type id = NamedType.idOf(target);

@@ -32,7 +32,8 @@ public final class SetFunctions {
     private static Map<String, List<String>> columns() {
         Map<String, List<String>> columns = new HashMap<>();
         for (String name : List.of("unnest", "generate_series", "generate_subscripts", "string_to_table",
-                "regexp_split_to_table", "regexp_matches", "json_object_keys", "jsonb_object_keys", "pg_partition_ancestors")) {
+                "regexp_split_to_table", "regexp_matches", "json_object_keys", "jsonb_object_keys",
+                "pg_partition_ancestors")) {
             columns.put(name, List.of());
         }
         for (String type : List.of("json", "jsonb")) {

@@ -46,7 +46,8 @@ final class SqlScriptTest {
     @ParameterizedTest
     @ValueSource(strings = {"access.iq", "queries.iq", "joins.iq", "expressions.iq", "functions.iq", "changes.iq",
             "errors.iq", "names.iq", "windows.iq", "postgres.iq", "words.iq", "subqueries.iq", "values.iq",
-            "mounts.iq", "catalog.iq", "pg_catalog.iq", "returning.iq", "arrays.iq", "array-values.iq", "json.iq", "rows.iq",
+            "mounts.iq", "catalog.iq", "pg_catalog.iq", "returning.iq", "arrays.iq", "array-values.iq", "json.iq",
+            "rows.iq",
             "clauses.iq", "recursive.iq", "xattrs.iq",
             "indexes.iq", "quotas.iq", "origins.iq", "grammar.iq", "calcite.iq"})
     void answersAsWritten(String script) throws IOException {
