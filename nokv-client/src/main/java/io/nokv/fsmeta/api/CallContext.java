@@ -15,9 +15,11 @@ import java.util.function.Supplier;
  * @param era of the {@link SubtreeAuthority} under which changes are made; 0: none
  * @param actor the authenticated user whose rights limit a change; null if no user is authenticated
  * @param responseLimit the limit on the results of a transaction; null for none
+ * @param isRetry whether the change was sent before under its request id, with an unknown outcome. A rejection is then stored under the id, so
+ *     the earlier attempt cannot commit afterwards
  */
 public record CallContext(long asyncLeader, Identity identity, long maxStalenessMillis, long era, Actor actor,
-        ResponseLimit responseLimit) {
+        ResponseLimit responseLimit, boolean isRetry) {
     /** Ten minutes: well within the time for which versions are kept. */
     public static final long MOST_STALENESS_MILLIS = 600_000;
     /** Of a call without more. */
@@ -34,7 +36,7 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
 
     /** Creates a context without a response limit. */
     public CallContext(long asyncLeader, Identity identity, long maxStalenessMillis, long era, Actor actor) {
-        this(asyncLeader, identity, maxStalenessMillis, era, actor, null);
+        this(asyncLeader, identity, maxStalenessMillis, era, actor, null, false);
     }
 
     /** Creates a context without an actor. */
@@ -50,31 +52,36 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
     /** For {@code who}, and otherwise that of the flow that asks. */
     public static CallContext of(Identity who) {
         return new CallContext(current().asyncLeader, who, current().maxStalenessMillis, current().era,
-                current().actor, current().responseLimit);
+                current().actor, current().responseLimit, current().isRetry);
     }
 
     public CallContext withAsyncLeader(long leader) {
         return leader == asyncLeader
                 ? this
-                : new CallContext(leader, identity, maxStalenessMillis, era, actor, responseLimit);
+                : new CallContext(leader, identity, maxStalenessMillis, era, actor, responseLimit, isRetry);
     }
 
     public CallContext withMaxStalenessMillis(long millis) {
         return millis == maxStalenessMillis
                 ? this
-                : new CallContext(asyncLeader, identity, millis, era, actor, responseLimit);
+                : new CallContext(asyncLeader, identity, millis, era, actor, responseLimit, isRetry);
     }
 
     public CallContext withEra(long other) {
-        return new CallContext(asyncLeader, identity, maxStalenessMillis, other, actor, responseLimit);
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, other, actor, responseLimit, isRetry);
     }
 
     public CallContext withActor(Actor other) {
-        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, other, responseLimit);
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, other, responseLimit, isRetry);
     }
 
     public CallContext withResponseLimit(ResponseLimit limit) {
-        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, limit);
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, limit, isRetry);
+    }
+
+    /** Returns this context, marked as {@linkplain #isRetry a retry}. */
+    public CallContext asRetry() {
+        return new CallContext(asyncLeader, identity, maxStalenessMillis, era, actor, responseLimit, true);
     }
 
     /** Returns the id of the actor, or {@link Principals#NO_ID} without one. */

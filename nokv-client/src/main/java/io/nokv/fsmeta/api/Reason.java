@@ -58,6 +58,25 @@ public enum Reason {
         };
     }
 
+    /**
+     * Returns whether this rejection of a retry also rules out the earlier attempts under the same request id. The other reasons can arise before the
+     * id is looked up, or prevent the rejection from being stored.
+     */
+    public boolean isConclusive() {
+        return switch (this) {
+            case CONFLICT, OVERLOADED, TIMEOUT, CANCELLED, UNKNOWN_OUTCOME, NO_SPACE, LOCKED, CORRUPTION, IO_ERROR,
+                    CLOSED, READ_ONLY, UNSUPPORTED, INTERNAL, NOT_PERMITTED, NOT_AUTHENTICATED, MOUNT_NOT_FOUND ->
+                false;
+            case NOT_FOUND, PERMISSION_DENIED, OPERATION_NOT_PERMITTED, ALREADY_EXISTS, NOT_A_DIRECTORY, IS_A_DIRECTORY,
+                    NOT_EMPTY, INVALID_NAME, NAME_TOO_LONG, PATH_TOO_LONG, INTO_ITSELF, CROSS_MOUNT, TOO_MANY_LINKS,
+                    TOO_MANY_SYMLINKS, QUOTA_EXCEEDED, XATTR_NOT_FOUND, MOUNT_RETIRED, MOUNT_CONFLICT,
+                    SNAPSHOT_NOT_FOUND, SESSION_NOT_FOUND, INDEX_NOT_FOUND, VERSION_TOO_OLD, VERSION_IN_FUTURE,
+                    WATCH_EXPIRED, WATCH_OVERFLOW, CHANGES_LOST, FENCED, INVALID_ARGUMENT, TOO_LARGE,
+                    REQUEST_ID_REUSED ->
+                true;
+        };
+    }
+
     /** The reason a failure of the layers below shows as. */
     public static Reason of(FailureCode code) {
         return switch (code) {

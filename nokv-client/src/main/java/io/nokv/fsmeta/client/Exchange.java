@@ -36,6 +36,8 @@ final class Exchange<Q, R> {
     private final long deadlineNanos;
     private final CallContext context = CallContext.current();
     private final Retries retries;
+    /** Whether an earlier call with the same request ended with UNKNOWN_OUTCOME. */
+    private final boolean isRepeatedByCaller;
 
     private int attempts = 1;
     private int moves;
@@ -56,6 +58,7 @@ final class Exchange<Q, R> {
         this.repeatable = repeatable;
         this.deadlineNanos = deadlineNanos;
         this.retries = retries;
+        this.isRepeatedByCaller = rpc.kind() == Rpc.Kind.CHANGE && retries.unresolved().contains(request);
     }
 
     Rpc<Q, R> rpc() {
@@ -66,9 +69,9 @@ final class Exchange<Q, R> {
         return request;
     }
 
-    /** That of the caller. */
+    /** Returns the caller's context, marked as a retry if an earlier attempt may still be running. */
     CallContext context() {
-        return context;
+        return mayHaveHappened || isRepeatedByCaller ? context.asRetry() : context;
     }
 
     int requestBytes() {
@@ -121,7 +124,7 @@ final class Exchange<Q, R> {
                 return;
             }
         }
-        if (unsure && inconclusive(refusal.reason())) {
+        if (unsure && !refusal.reason().isConclusive()) {
             unknown("an earlier attempt may have happened, the last one ended with " + refusal.reason() + ": "
                     + refusal.message());
         } else {
@@ -202,25 +205,11 @@ final class Exchange<Q, R> {
                 + (cause == null || cause.getMessage() == null ? "" : " (" + cause.getMessage() + ")");
     }
 
-    /** Whether a refusal says nothing about an earlier attempt with the same id: it came before the id was looked up. */
-    private static boolean inconclusive(Reason reason) {
-        return switch (reason) {
-            case CONFLICT, OVERLOADED, TIMEOUT, CANCELLED, UNKNOWN_OUTCOME, NO_SPACE, LOCKED, CORRUPTION, IO_ERROR,
-                    CLOSED, READ_ONLY, UNSUPPORTED, INTERNAL, NOT_PERMITTED, NOT_AUTHENTICATED ->
-                true;
-            case NOT_FOUND, PERMISSION_DENIED, OPERATION_NOT_PERMITTED, ALREADY_EXISTS, NOT_A_DIRECTORY, IS_A_DIRECTORY,
-                    NOT_EMPTY, INVALID_NAME, NAME_TOO_LONG,
-                    PATH_TOO_LONG, INTO_ITSELF, CROSS_MOUNT, TOO_MANY_LINKS, TOO_MANY_SYMLINKS, QUOTA_EXCEEDED,
-                    XATTR_NOT_FOUND, MOUNT_NOT_FOUND, MOUNT_RETIRED, MOUNT_CONFLICT, SNAPSHOT_NOT_FOUND,
-                    SESSION_NOT_FOUND, INDEX_NOT_FOUND,
-                    VERSION_TOO_OLD,
-                    VERSION_IN_FUTURE, WATCH_EXPIRED, WATCH_OVERFLOW, CHANGES_LOST, FENCED, INVALID_ARGUMENT, TOO_LARGE,
-                    REQUEST_ID_REUSED ->
-                false;
-        };
-    }
-
     private void complete(Object value) {
+        if (value instanceof Refusal refusal && refusal.reason() == Reason.UNKNOWN_OUTCOME
+                && rpc.kind() == Rpc.Kind.CHANGE) {
+            retries.unresolved().add(request);
+        }
         if (OUTCOME.compareAndSet(this, null, value)) {
             Thread parked = waiter;
             if (parked != null) {

@@ -32,6 +32,7 @@ final class Retries {
     private final String target;
     private final int maxAttempts;
     private final ServerFailover failover;
+    private final UnresolvedRequests unresolved = new UnresolvedRequests();
 
     /** Those between two attempts: when the client is closed nobody else would end them. */
     private final Set<Exchange<?, ?>> waiting = ConcurrentHashMap.newKeySet();
@@ -53,6 +54,10 @@ final class Retries {
 
     void through(Transport value) {
         transport = value;
+    }
+
+    UnresolvedRequests unresolved() {
+        return unresolved;
     }
 
     long nanos() {

@@ -9,7 +9,10 @@ public interface Leaders {
     enum Retry {
         /** Repeating the call has no further effect. A call without a response fails with OVERLOADED. */
         IDEMPOTENT,
-        /** The call is a change with a request id. A call without a response fails with UNKNOWN_OUTCOME. */
+        /**
+         * The call is a change with a request id. After an attempt without a response, further attempts are marked as retries in their
+         * {@code CallContext}, and the call fails with UNKNOWN_OUTCOME unless one of them is conclusive.
+         */
         BY_REQUEST_ID
     }
 

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -35,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -54,7 +56,11 @@ class LossTest {
 
     private static final Mutation CREATE = new Mutation.Create(MOUNT, ROOT, name("f"), NewInode.file(0644));
 
+    /** Whether each attempt was marked as a retry. */
+    private final List<Boolean> marks = new CopyOnWriteArrayList<>();
+
     private MutationResult applyOnce(RecordingNamespace.Call call) {
+        marks.add(CallContext.current().isRetry());
         return remembered.computeIfAbsent((RequestId) call.arguments().get(1),
                 _ -> created("f", ROOT + done.incrementAndGet()));
     }
@@ -106,6 +112,7 @@ class LossTest {
             assertEquals(2, attempts.size());
             assertNotNull(attempts.getFirst().arguments().get(1));
             assertEquals(attempts.get(0), attempts.get(1));
+            assertEquals(List.of(false, true), marks);
             assertEquals(1, done.get());
             assertEquals(2, proxy.connections());
         }
@@ -127,6 +134,8 @@ class LossTest {
             // The caller kept the id: asking again with it tells what happened.
             assertEquals(ROOT + 1, client.apply(CREATE, id).entry().inode());
             assertEquals(1, done.get());
+            client.apply(CREATE, null);
+            assertEquals(List.of(false, true, false), marks);
         }
     }
 
@@ -171,7 +180,7 @@ class LossTest {
             NamespaceClient client = served.client(Served.options(served.server.port(), pipelined));
             assertEquals(ROOT + 1, client.apply(CREATE, null).entry().inode());
             assertEquals(1, done.get());
-            assertEquals(2, namespace.calls.size());
+            assertEquals(List.of(false, true), marks);
         }
     }
 

@@ -55,7 +55,16 @@ final class ForwardedCalls implements Leaders {
         return (Namespace) Proxy.newProxyInstance(Namespace.class.getClassLoader(), new Class<?>[]{Namespace.class},
                 (_, method, arguments) -> method.getName().equals("close")
                         ? null
-                        : access.onBehalf(() -> NamespaceCall.call(here.get(), method, arguments)));
+                        : serve(() -> access.onBehalf(() -> NamespaceCall.call(here.get(), method, arguments))));
+    }
+
+    /** A node that is stopping has not failed: the caller repeats the call at the next leader. */
+    private static Object serve(Supplier<Object> call) {
+        try {
+            return call.get();
+        } catch (NamespaceException e) {
+            throw e.reason() == Reason.CLOSED ? new NamespaceException(Reason.OVERLOADED, "the node is stopping") : e;
+        }
     }
 
     @Override
@@ -73,23 +82,26 @@ final class ForwardedCalls implements Leaders {
             while (true) {
                 Route route = router.locate(place, patience);
                 try {
-                    return router.isLocal(route) ? call.apply(here.get()) : callThere(route, call);
+                    CallContext context = mayHaveHappened ? CallContext.current().asRetry() : CallContext.current();
+                    return context.call(() -> router.isLocal(route) ? call.apply(here.get()) : callThere(route, call));
                 } catch (NamespaceException e) {
                     mayHaveHappened |= e.reason() == Reason.UNKNOWN_OUTCOME && retry == Retry.BY_REQUEST_ID;
                     if (!ELSEWHERE.contains(e.reason()) || Thread.currentThread().isInterrupted()
                             || (router.isLocal(route) && !e.reason().retryable())) {
-                        throw e;
+                        throw mayHaveHappened && !e.reason().isConclusive() ? unknownOutcome(e) : e;
                     }
                     router.recover(place, route,
                             new NokvException(FailureCode.OVERLOADED, String.valueOf(e.getMessage()), e), patience);
                 }
             }
         } catch (NokvException e) {
-            throw mayHaveHappened
-                    ? new NamespaceException(Reason.UNKNOWN_OUTCOME,
-                            "the change may or may not have happened: " + e.getMessage())
-                    : NamespaceException.of(e);
+            throw mayHaveHappened ? unknownOutcome(e) : NamespaceException.of(e);
         }
+    }
+
+    private static NamespaceException unknownOutcome(RuntimeException last) {
+        return new NamespaceException(Reason.UNKNOWN_OUTCOME,
+                "the change may or may not have happened: " + last.getMessage());
     }
 
     /** Gives up when another node leads meanwhile: the one that was asked may be cut off. */

@@ -31,17 +31,19 @@ public final class WireContext {
     private static final Metadata.Key<String> PRINCIPAL = Metadata.Key.of("nokv-principal",
             Metadata.ASCII_STRING_MARSHALLER);
 
+    private static final Metadata.Key<String> RETRY = Metadata.Key.of("nokv-retry", Metadata.ASCII_STRING_MARSHALLER);
+
     private WireContext() {}
 
     public static CallContext of(PipelineCall call) {
         if (call.getAsyncLeader() == 0 && !call.hasIdentity() && call.getMaxStalenessMs() == 0 && call.getEra() == 0
-                && call.getPrincipal().isEmpty()) {
+                && call.getPrincipal().isEmpty() && !call.getRetry()) {
             return CallContext.PLAIN;
         }
         CallerIdentity who = call.getIdentity();
         return new CallContext(call.getAsyncLeader(), call.hasIdentity()
                 ? new Identity(who.getUid(), who.getGid(), new HashSet<>(who.getGroupsList()), who.getUmask())
-                : null, call.getMaxStalenessMs(), call.getEra(), actor(call.getPrincipal()));
+                : null, call.getMaxStalenessMs(), call.getEra(), actor(call.getPrincipal()), null, call.getRetry());
     }
 
     private static Actor actor(String principal) {
@@ -53,7 +55,7 @@ public final class WireContext {
             return call;
         }
         PipelineCall.Builder out = call.toBuilder().setAsyncLeader(context.asyncLeader()).setEra(context.era())
-                .setMaxStalenessMs(context.maxStalenessMillis());
+                .setMaxStalenessMs(context.maxStalenessMillis()).setRetry(context.isRetry());
         Identity who = context.identity();
         if (who != null) {
             out.setIdentity(CallerIdentity.newBuilder().setUid(who.uid()).setGid(who.gid()).setUmask(who.umask())
@@ -74,7 +76,7 @@ public final class WireContext {
         Identity who = read(headers, IDENTITY, WireContext::identity, null, "at least three numbers");
         long staleness = read(headers, MAX_STALENESS, Long::valueOf, 0L, "a number");
         return new CallContext(leader, who, staleness, read(headers, ERA, Long::valueOf, 0L, "a number"),
-                actor(headers.get(PRINCIPAL)));
+                actor(headers.get(PRINCIPAL)), null, read(headers, RETRY, Long::valueOf, 0L, "a number") != 0);
     }
 
     private static <T> T read(Metadata headers, Metadata.Key<String> key, Function<String, T> parser, T absent,
@@ -102,6 +104,9 @@ public final class WireContext {
         }
         if (context.actor() != null) {
             headers.put(PRINCIPAL, context.actor().principal());
+        }
+        if (context.isRetry()) {
+            headers.put(RETRY, "1");
         }
         if (context.era() != 0) {
             headers.put(ERA, Long.toString(context.era()));

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Query;
@@ -63,7 +64,11 @@ final class RememberedAnswers {
     /** @param version of the commit that gave them */
     record Found(List<MutationResult> results, long version) {}
 
-    /** Null when the request has not happened. REQUEST_ID_REUSED when another one did under this id. */
+    /**
+     * Returns null when the request has not happened.
+     *
+     * @throws NamespaceException the stored rejection of the request, or REQUEST_ID_REUSED when another request has this id
+     */
     Found find(EarlierAnswers earlier) {
         Found found = findIn(group);
         return found == null && group != Keys.MOUNT_GROUP && earlier.mayBeIn(txn, mount)
@@ -93,6 +98,14 @@ final class RememberedAnswers {
     }
 
     void remember(List<MutationResult> results, long ttlMillis) {
-        (taken ? rows(group).alternative() : rows(group)).put(ResultCodec.encode(results), ttlMillis);
+        put(ResultCodec.encode(results), ttlMillis);
+    }
+
+    void remember(NamespaceException rejection, long ttlMillis) {
+        put(ResultCodec.encode(rejection), ttlMillis);
+    }
+
+    private void put(byte[] answer, long ttlMillis) {
+        (taken ? rows(group).alternative() : rows(group)).put(answer, ttlMillis);
     }
 }

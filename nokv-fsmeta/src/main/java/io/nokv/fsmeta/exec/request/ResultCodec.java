@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.support.Limits;
@@ -50,6 +51,15 @@ final class ResultCodec {
         return out.toBytes();
     }
 
+    /** Encodes the rejection of a whole request: no results, then the reason and the message. */
+    static byte[] encode(NamespaceException rejection) {
+        ByteWriter out = new ByteWriter(128);
+        out.varint(0);
+        text(out, rejection.reason().name());
+        text(out, String.valueOf(rejection.getMessage()));
+        return out.toBytes();
+    }
+
     private static void text(ByteWriter out, String text) {
         out.bytes(text.getBytes(StandardCharsets.UTF_8));
     }
@@ -69,9 +79,13 @@ final class ResultCodec {
         }
     }
 
+    /** @throws NamespaceException the stored rejection, if the request was rejected */
     static List<MutationResult> decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int count = in.varint(NamespaceLimits.MAX_STEPS);
+        if (count == 0) {
+            throw new NamespaceException(Reason.valueOf(text(in)), text(in));
+        }
         List<MutationResult> results = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             int flags = in.u8();

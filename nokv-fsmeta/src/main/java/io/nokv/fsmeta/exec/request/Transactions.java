@@ -97,17 +97,50 @@ public final class Transactions {
     private List<MutationResult> run(List<? extends Operation> steps, boolean subtree, RequestId id,
             Consumer<List<MutationResult>> early) {
         byte[] digest = id == null ? null : RequestDigest.of(steps, subtree);
-        Done<Answers> done = run(changes -> answer(changes, steps, subtree, id, digest),
-                answers -> answers.earlierVersion != 0,
-                early == null
-                        ? null
-                        : (answers, version) -> early.accept(ResultCodec.committed(answers.results, version)));
+        Done<Answers> done;
+        try {
+            done = run(changes -> answer(changes, steps, subtree, id, digest),
+                    answers -> answers.earlierVersion != 0,
+                    early == null
+                            ? null
+                            : (answers, version) -> early.accept(ResultCodec.committed(answers.results, version)));
+        } catch (NamespaceException e) {
+            // VERSION_TOO_OLD asks the caller to send the same request again.
+            if (id == null || steps.isEmpty() || !CallContext.current().isRetry() || !e.reason().isConclusive()
+                    || e.reason() == Reason.VERSION_TOO_OLD) {
+                throw e;
+            }
+            done = storeRejection(e, steps.getFirst(), id, digest);
+        }
         if (done.value().earlierVersion != 0) {
             counters.answersRemembered.increment();
             return ResultCodec.committed(done.value().results, done.value().earlierVersion);
         }
         counters.changes.increment();
         return ResultCodec.committed(done.value().results, done.version());
+    }
+
+    /**
+     * Stores the rejection of a retry under its id and throws it. An earlier attempt that is still running then conflicts on that row and finds the
+     * rejection.
+     *
+     * @return the results of an earlier attempt that has committed meanwhile
+     */
+    private Done<Answers> storeRejection(NamespaceException rejection, Operation first, RequestId id, byte[] digest) {
+        Done<Answers> done = run(changes -> {
+            RememberedAnswers remembered = new RememberedAnswers(changes.txn, mounts.number(changes.txn, first.mount()),
+                    first, id, digest);
+            RememberedAnswers.Found earlier = remembered.find(earlierAnswers);
+            if (earlier != null) {
+                return new Answers(earlier.results(), earlier.version());
+            }
+            remembered.remember(rejection, options.requestTtlMillis());
+            return new Answers(List.of(), 0);
+        }, answers -> answers.earlierVersion != 0, null);
+        if (done.value().earlierVersion == 0) {
+            throw rejection;
+        }
+        return done;
     }
 
     /** Runs {@code body} in one transaction after the other until one commits. */

@@ -199,12 +199,15 @@ class CutLinksTest {
             backup("--data", late.toString()).expect(ExitCode.OK);
             assertEquals(1, restoredTransfers("stopped"));
 
+            // A backup advances the node's complete version.
+            backup("--addr", cluster.node(leaders.get(1)).grpcAddress()).expect(ExitCode.OK);
             transfer(writer);
-            // As after a crash: the last commit may be above the complete version, or only in the log.
+            // As after a crash: the last commit may be above the complete version, and is then rolled back whole.
             copy(cluster.data(leaders.get(1)), current);
         }
         assertEquals(1, recoveredTransfers(early, "from-early"));
         assertEquals(1, recoveredTransfers(late, "from-late"));
-        assertEquals(7, recoveredTransfers(current, "from-current"));
+        long kept = recoveredTransfers(current, "from-current");
+        assertTrue(kept == 6 || kept == 7, kept + " transfers");
     }
 }

@@ -13,6 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.fsmeta.exec.mount.LedMounts;
+import io.nokv.fsmeta.forward.Leaders;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.Reason;
@@ -24,6 +26,10 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MayFail;
+import io.nokv.base.port.Ports;
+import io.nokv.base.system.SystemClock;
+import io.nokv.base.system.SystemEntropy;
+import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.proto.cluster.v1.DrainMemberRequest;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
@@ -183,6 +189,32 @@ class SharedTransactionsTest {
             client.transact(List.of(new Mutation.Unlink("a", Namespace.ROOT_INODE, FileName.of("file")),
                     new Mutation.RemoveSubtree("b", Namespace.ROOT_INODE, FileName.of("tree"))), null);
             assertEquals("", names(c));
+        }
+    }
+
+    @Test
+    void aForwardedCallThatIsRejectedAfterAnUnansweredAttemptNeverCommits() {
+        Mutation unlink = new Mutation.Unlink("default", Namespace.ROOT_INODE, FileName.of("late"));
+        RequestId id = new RequestId(3, 4);
+        AtomicInteger attempts = new AtomicInteger();
+        try (NamespaceClient client = NamespaceClient.connect(cluster.grpcAddresses(), 1);
+                Nodes nodes = Nodes.of(cluster.config(1), cluster.config(1).cluster().hosts());
+                ThreadScheduler scheduler = new ThreadScheduler(1)) {
+            Leaders leaders = new ForwardedCalls(cluster.follower().regions().kv(), () -> client,
+                    node -> cluster.address((int) node), nodes,
+                    new Ports(new SystemClock(), new SystemEntropy(), scheduler, null));
+            assertEquals(Reason.NOT_FOUND, assertThrows(NamespaceException.class,
+                    () -> leaders.call(LedMounts.leaderKey(1), Leaders.Retry.BY_REQUEST_ID, there -> {
+                        if (attempts.incrementAndGet() == 1) {
+                            throw new NamespaceException(Reason.UNKNOWN_OUTCOME, "the attempt stalls");
+                        }
+                        return there.apply(unlink, id);
+                    })).reason());
+            client.apply(create("default", Namespace.ROOT_INODE, "late"), null);
+            // The stalled attempt arrives.
+            assertEquals(Reason.NOT_FOUND,
+                    assertThrows(NamespaceException.class, () -> client.apply(unlink, id)).reason());
+            assertTrue(client.apply(unlink, null).inodeRemoved());
         }
     }
 
