@@ -1,0 +1,55 @@
+package io.nokv.sim.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.sim.Seeds;
+import io.nokv.sim.cluster.ClusterStory.Scenario;
+import io.nokv.sim.world.SimulationFailure;
+import io.nokv.sim.world.World;
+import io.nokv.testing.Tier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the checks: each planted bug must break the expected rule within a bounded number of seeds. */
+@Tag(Tier.SLOW)
+class ClusterPlantedBugsTest {
+    private static final int MAX_SEEDS = Integer.getInteger("nokv.sim.seeds", 2_000);
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+            STALE_ROUTES_ARE_SERVED;       KEYS; the finality of reads|a complete change log
+            TIMESTAMPS_FROM_THE_CLOCK;     KEYS; the order of timestamps
+            TIMESTAMP_BEFORE_PREWRITE;     KEYS; the finality of reads|durability|isolation
+            READS_WITHOUT_LEASE;           KEYS; the finality of reads|the order of timestamps|a complete change log
+            STATUS_DOES_NOT_WAIT;          KEYS; the finality of reads
+            RUNNING_MEANS_ROLLED_BACK;     KEYS; the finality of reads|durability
+            READERS_PASS_LOCKS;            KEYS; the finality of reads
+            MARKS_ARE_NOT_SENT;            KEYS; the currency of topics
+            HOLDS_ARE_NOT_REPORTED;        KEYS; the safe point
+            SNAPSHOTS_HOLD_NOTHING;        KEYS; the safe point
+            RESOLVED_VERSION_RUNS_AHEAD;   KEYS; the finality of reads
+            GAPS_ARE_APPLIED;              KEYS; the finality of a failure|the finality of reads|durability
+            ANSWERS_BEFORE_APPLIED;        KEYS; the finality of reads|durability|isolation
+            FORMER_LEADERS_ARE_NOT_FENCED; KEYS; the finality of a failure|the finality of reads|isolation
+            """)
+    void isFound(PlantedBug bug, Scenario scenario, String rules) {
+        String only = System.getProperty("nokv.sim.bug");
+        org.junit.jupiter.api.Assumptions.assumeTrue(only == null || bug.name().matches(only));
+        int[] runs = {0};
+        boolean[] found = {false};
+        Seeds.run(ClusterPlantedBugsTest.class, "isFound", MAX_SEEDS, (seed, replay) -> {
+            if (!found[0]) {
+                runs[0]++;
+                try {
+                    new ClusterStory(new World(seed, replay), scenario, bug, null).run();
+                } catch (SimulationFailure failure) {
+                    String verdict = failure.getMessage().lines().findFirst().orElse("");
+                    found[0] = verdict.matches(".*(" + rules + ") is broken.*");
+                    System.out.println(bug + " in run " + runs[0] + ": " + verdict.substring(0, Math.min(200, verdict.length())));
+                }
+            }
+        });
+        assertTrue(found[0], bug + " is not found in " + runs[0] + " runs");
+    }
+}

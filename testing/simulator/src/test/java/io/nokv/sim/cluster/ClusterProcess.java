@@ -1,0 +1,101 @@
+package io.nokv.sim.cluster;
+
+import io.nokv.control.rpc.Rpc;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.LocalKv;
+import io.nokv.kv.cluster.ClusterKv;
+import io.nokv.kv.cluster.KvNode;
+import io.nokv.kv.gc.VersionFilter;
+import io.nokv.kv.leader.LedRegion;
+import io.nokv.kv.replica.WriteApplier;
+import io.nokv.lsm.Engine;
+import io.nokv.lsm.EngineOptions;
+import io.nokv.raft.store.Applier;
+import io.nokv.raft.store.ApplyObserver;
+import io.nokv.raft.store.RaftStore;
+import io.nokv.sim.store.StoreMachine;
+import io.nokv.sim.store.StoreUser;
+import io.nokv.sim.world.SimNode;
+import java.util.Collection;
+
+/** One life of a cluster node. It only connects the production classes to the simulator's ports. */
+final class ClusterProcess implements StoreUser, KvNode.Host {
+    private final SimulatedCluster cluster;
+    private final long id;
+    private final SimNode node;
+    private final VersionFilter filter = new VersionFilter();
+    private Rpc rpc;
+    private KvNode kv;
+    private boolean started;
+
+    ClusterProcess(SimulatedCluster cluster, long id, SimNode node) {
+        this.cluster = cluster;
+        this.id = id;
+        this.node = node;
+    }
+
+    SimNode node() {
+        return node;
+    }
+
+    KvNode kv() {
+        return kv;
+    }
+
+    ClusterKv store() {
+        return kv.store();
+    }
+
+    boolean isUp() {
+        return started && node.isAlive();
+    }
+
+    @Override
+    public EngineOptions options(EngineOptions usual) {
+        return LocalKv.optionsOf(usual.withMemtableBytes(cluster.settings().memtableBytes()), filter);
+    }
+
+    @Override
+    public Applier applier() {
+        return cluster.bug().applier(new WriteApplier());
+    }
+
+    @Override
+    public ApplyObserver observer(Engine engine) {
+        rpc = new Rpc(cluster.calls().connect(id, node, request -> rpc.handle(request)), node.scheduler());
+        kv = new KvNode(cluster.bug().engine(engine), filter, cluster.settings().kv(), node.ports(), node.clock(), rpc,
+                this);
+        return kv;
+    }
+
+    @Override
+    public void started(RaftStore store) {
+        kv.start(cluster.bug().store(store, node.scheduler()));
+        started = true;
+    }
+
+    @Override
+    public long id() {
+        return id;
+    }
+
+    @Override
+    public Collection<Long> members() {
+        return cluster.stores().machines().stream().map(StoreMachine::id).toList();
+    }
+
+    @Override
+    public boolean isIsolated() {
+        return false;
+    }
+
+    @Override
+    public Timestamp oldestSnapshot() {
+        return cluster.bug().oldestSnapshot(cluster.snapshots().isEmpty() ? Timestamp.MAX : cluster.snapshots().first());
+    }
+
+    @Override
+    public AutoCloseable leadRoot(LedRegion root) {
+        return () -> {};
+    }
+}

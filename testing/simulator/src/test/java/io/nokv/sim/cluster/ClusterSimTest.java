@@ -1,0 +1,33 @@
+package io.nokv.sim.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.sim.Seeds;
+import io.nokv.sim.cluster.ClusterStory.Scenario;
+import io.nokv.testing.Tier;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the production cluster on three to five failing machines. For a long run: {@code ./nokv test --all ClusterSimTest -Dnokv.sim.times=100}. */
+@Tag(Tier.INTEGRATION)
+class ClusterSimTest {
+    private static TreeMap<String, Integer> run(Scenario scenario, String test, int seeds) {
+        TreeMap<String, Integer> tally = new TreeMap<>();
+        Seeds.run(ClusterSimTest.class, test, seeds, (seed, replay) -> ClusterStory.run(scenario, seed, replay)
+                .forEach((what, times) -> tally.merge(what, times, Integer::sum)));
+        System.out.println(scenario + ": " + tally);
+        return tally;
+    }
+
+    private static void assertHappened(TreeMap<String, Integer> tally, String... kinds) {
+        for (String kind : kinds) {
+            assertTrue(tally.getOrDefault(kind, 0) > 0, () -> "no " + kind + " in " + tally);
+        }
+    }
+
+    @Test
+    void transactionsSurviveFaults() {
+        assertHappened(run(Scenario.KEYS, "transactionsSurviveFaults", Tier.size(3, 20)), "Commit Committed", "Read", "Splits");
+    }
+}

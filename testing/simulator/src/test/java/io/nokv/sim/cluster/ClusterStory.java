@@ -1,0 +1,155 @@
+package io.nokv.sim.cluster;
+
+import static io.nokv.sim.cluster.SimulatedCluster.MILLI;
+
+import io.nokv.base.port.Promise;
+import io.nokv.kv.KvOptions;
+import io.nokv.kv.layout.VersionedKey;
+import io.nokv.sim.Shrinking;
+import io.nokv.sim.namespace.NamespaceStory;
+import io.nokv.sim.store.StoreCluster;
+import io.nokv.sim.store.StoreFault;
+import io.nokv.sim.store.StoreFault.Kind;
+import io.nokv.sim.store.StoreRulebook;
+import io.nokv.sim.world.SimEntropy;
+import io.nokv.sim.world.SimulationFailure;
+import io.nokv.sim.world.World;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * One fault-injection run. Clients work through all nodes while regions split, merge and change leaders, and while machines crash, pause, lose
+ * their links and step their clocks. Then the faults end. The cluster must converge by itself, the clients' history must be correct, and all
+ * replicas must have the same rows.
+ */
+final class ClusterStory {
+    private static final long STORM_MILLIS = 5_000;
+    /** Splits and merges go through the leader's store, not directly to Raft. */
+    private static final Set<Kind> FAULTS = EnumSet.complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE));
+    /** Faults after which a leader does not know that it has been replaced. */
+    private static final List<Kind> DUELS = List.of(Kind.PAUSE_LEADER, Kind.ISOLATE_LEADER, Kind.HEAL, Kind.HEAL,
+            Kind.TRANSFER);
+
+    /** The clients of a run. */
+    enum Scenario {
+        /** Transactions on the key-value store. */
+        KEYS
+    }
+
+    private final World world;
+    private final SimulatedCluster cluster;
+    private final Workload workload;
+    private final List<StoreFault> faults;
+    private final TreeMap<String, Integer> tally = new TreeMap<>();
+    private boolean stopped;
+
+    /** @param kept the numbers of the seed's faults that strike; null for all */
+    ClusterStory(World world, Scenario scenario, PlantedBug bug, List<Integer> kept) {
+        this.world = world;
+        SimEntropy random = world.entropy("settings");
+        // Replicas are compared when nothing is in flight, so the store must not write all the time.
+        KvOptions options = NamespaceStory.anyKvOptions(random).withSafePointIntervalMillis(random.between(100, 1_000))
+                .withTimestampWindowMillis(random.between(100, 3_000)).withLockTtlMillis(random.between(200, 3_000));
+        if (random.chance(0.3)) {
+            options = options.withRetentionMillis(random.between(1, 200));
+        }
+        this.cluster = new SimulatedCluster(world,
+                new SimulatedCluster.Settings(null, options, random.between(8_000, random.chance(0.3) ? 20_000 : 200_000)), bug);
+        this.workload = switch (scenario) {
+            case KEYS -> new KvWorkload(cluster);
+        };
+        SimEntropy storm = world.entropy("storm");
+        List<StoreFault> all = StoreFault.storm(storm, cluster.stores().machines().size(), STORM_MILLIS,
+                storm.chance(0.4) ? DUELS : StoreFault.some(storm, FAULTS));
+        this.faults = kept == null ? all : kept.stream().map(all::get).toList();
+    }
+
+    /** Runs the story of {@code seed} and returns its tally. If it fails, it is shrunk to the faults that the failure needs. */
+    static TreeMap<String, Integer> run(Scenario scenario, long seed, String replay) {
+        List<Integer> kept = Shrinking.kept();
+        ClusterStory story = new ClusterStory(new World(seed, replay), scenario, PlantedBug.NONE, kept);
+        try {
+            return story.run();
+        } catch (SimulationFailure failure) {
+            if (kept != null || Boolean.getBoolean("nokv.sim.unshrunk")) {
+                throw failure;
+            }
+            throw Shrinking.shrunk(failure, replay, story.faults.size(), some -> fails(scenario, seed, some),
+                    number -> story.faults.get(number).shown());
+        }
+    }
+
+    private static boolean fails(Scenario scenario, long seed, List<Integer> kept) {
+        try {
+            new ClusterStory(new World(seed, "none"), scenario, PlantedBug.NONE, kept).run();
+            return false;
+        } catch (SimulationFailure failure) {
+            return true;
+        }
+    }
+
+    TreeMap<String, Integer> run() {
+        StoreCluster stores = cluster.stores();
+        world.run(() -> {
+            cluster.begin();
+            workload.start();
+            stores.aim(number -> {
+                List<byte[]> boundaries = workload.boundaries();
+                return VersionedKey.escapedBeginning(number == 0 ? new byte[0] : boundaries.get(number % boundaries.size()));
+            });
+            Promise<Void> reshaping = world.driver().scheduler().start("reshape", this::reshape);
+            stores.suffer(faults, STORM_MILLIS);
+            stores.repair();
+            stopped = true;
+            reshaping.await();
+            workload.stop();
+            converge();
+            workload.check();
+            compareReplicas();
+        });
+        tally.putAll(workload.tally());
+        tally.put("Runs", 1);
+        tally.put("Faults", faults.size());
+        tally.put("Elections", stores.rules().elections());
+        tally.put("Simulated seconds", (int) (world.nowNanos() / SimulatedCluster.SECOND));
+        return tally;
+    }
+
+    /** Splits and merges regions and moves their leaders at random. It begins with a few splits. */
+    private void reshape() {
+        SimEntropy random = world.entropy("reshape");
+        long pauseNanos = random.between(50, 600) * MILLI;
+        for (int round = 0; !stopped; round++) {
+            List<byte[]> boundaries = workload.boundaries();
+            byte[] key = boundaries.get(random.nextInt(boundaries.size()));
+            int dice = round < 4 ? 0 : random.nextInt(10);
+            if (dice < 4) {
+                tally.merge("Splits", cluster.trySplit(key) ? 1 : 0, Integer::sum);
+            } else if (dice < 6) {
+                tally.merge("Merges", cluster.tryMerge(key) ? 1 : 0, Integer::sum);
+            } else {
+                cluster.tryTransfer(key, random.between(1, cluster.stores().machines().size()));
+            }
+            cluster.pause(random.around(round < 8 ? 20 * MILLI : pauseNanos));
+        }
+    }
+
+    private void converge() {
+        cluster.await("all replicas have caught up", () -> cluster.stores().notConverged() == null);
+    }
+
+    /** Compares again if something was written meanwhile: the store does that now and then. */
+    private void compareReplicas() {
+        StoreCluster stores = cluster.stores();
+        cluster.await("the replicas can be compared", () -> {
+            converge();
+            long applied = stores.rules().applied();
+            String difference = StoredRows.difference(stores);
+            boolean wasAtRest = applied == stores.rules().applied() && stores.notConverged() == null;
+            StoreRulebook.rule(difference == null || !wasAtRest, "the equality of replicas", difference);
+            return difference == null;
+        });
+    }
+}

@@ -1,0 +1,21 @@
+package io.nokv.sim.cluster;
+
+import java.util.stream.Stream;
+
+/** The kinds of calls between nodes, by the first byte of their requests. */
+enum NodeCall {
+    LOCATE(1), TIMESTAMPS(2), STATUS(16), RESOLVE(17), COMMIT(18), PREWRITE(19), GET(20), SCAN(21), CHANGED_KEYS(22),
+    CHANGES(23), NEWS(24), CLAIM(25), REPORT_HOLDS(26), OLDEST_LOCK(27), OTHER(-1);
+
+    private static final NodeCall[] ALL = values();
+
+    private final int id;
+
+    NodeCall(int id) {
+        this.id = id;
+    }
+
+    static NodeCall of(byte[] request) {
+        return Stream.of(ALL).filter(call -> call.id == request[0]).findFirst().orElse(OTHER);
+    }
+}

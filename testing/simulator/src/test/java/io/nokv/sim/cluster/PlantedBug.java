@@ -1,0 +1,269 @@
+package io.nokv.sim.cluster;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.port.Scheduler;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.layout.FenceKey;
+import io.nokv.kv.leader.LedRegion;
+import io.nokv.lsm.Engine;
+import io.nokv.lsm.Family;
+import io.nokv.lsm.WriteBatch;
+import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.raft.region.RegionRefusal;
+import io.nokv.raft.store.Applier;
+import io.nokv.raft.store.ApplyReader;
+import io.nokv.raft.store.ProposalOutcome;
+import io.nokv.raft.store.RaftStore;
+import io.nokv.sim.cluster.SimCalls.Message;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Arrays;
+import java.util.Set;
+
+/**
+ * Mistakes that a cluster makes easily. Each is made at a port, around the production classes: in the messages between nodes, in the calls to Raft
+ * or in the engine. The checks must find every one. The constants follow the order of the invariants in {@code docs/architecture.md}.
+ */
+enum PlantedBug {
+    NONE,
+    /** A leader serves a read that was routed by a range which it no longer has. */
+    STALE_ROUTES_ARE_SERVED {
+        @Override
+        void onMessage(Message message, SimulatedCluster cluster) {
+            if (message.isRequest(NodeCall.CHANGES) || message.isRequest(NodeCall.SCAN)) {
+                ByteReader in = new ByteReader(message.bytes());
+                int call = in.u8();
+                long region = in.varint();
+                in.varint();
+                LedRegion led = cluster.process(message.callee()).kv().led(region);
+                if (led != null) {
+                    message.replace(new ByteWriter().u8(call).varint(region).varint(led.region().epoch().version())
+                            .raw(in.raw(in.remaining())).toBytes());
+                }
+            }
+        }
+    },
+    /** The timestamps of a new root begin at its clock. */
+    TIMESTAMPS_FROM_THE_CLOCK {
+        @Override
+        Engine engine(Engine right) {
+            byte[] fence = new ByteWriter(16).u8(0).u8(1).raw(FenceKey.TIMESTAMPS.key()).toBytes();
+            return proxy(Engine.class, (_, method, arguments) -> {
+                boolean isFence = method.getName().equals("get") && arguments[0] == Family.DEFAULT
+                        && Arrays.equals((byte[]) arguments[1], fence);
+                return isFence ? null : method.invoke(right, arguments);
+            });
+        }
+    },
+    /** The home fetches its timestamp without waiting for its prewrites. */
+    TIMESTAMP_BEFORE_PREWRITE {
+        @Override
+        void onMessage(Message message, SimulatedCluster cluster) {
+            if (message.isRequest(NodeCall.PREWRITE)) {
+                message.forge(new byte[]{SUCCESS, 0});
+            }
+        }
+    },
+    /** A deposed leader goes on serving reads and timestamps. */
+    READS_WITHOUT_LEASE {
+        @Override
+        Object call(RaftStore store, Scheduler scheduler, Method method, Object[] arguments)
+                throws ReflectiveOperationException {
+            return method.getName().equals("hasLease") ? true : method.invoke(store, arguments);
+        }
+    },
+    /** A status request does not wait for the commits whose timestamps are being fetched. */
+    STATUS_DOES_NOT_WAIT {
+        @Override
+        void onMessage(Message message, SimulatedCluster cluster) {
+            if (message.isRequest(NodeCall.STATUS)) {
+                message.replace(withLastLong(message.bytes(), 0));
+            }
+        }
+    },
+    /** A transaction that is still running is taken for rolled back, without a rollback record. */
+    RUNNING_MEANS_ROLLED_BACK {
+        @Override
+        void onMessage(Message message, SimulatedCluster cluster) {
+            if (message.isResponse(NodeCall.STATUS) && Arrays.equals(message.bytes(), new byte[]{SUCCESS, RUNNING})) {
+                message.replace(new byte[]{SUCCESS, ROLLED_BACK});
+            }
+        }
+    },
+    /** A reader passes a lock without asking about it. */
+    READERS_PASS_LOCKS {
+        @Override
+        void onMessage(Message message, SimulatedCluster cluster) {
+            if (message.isRequest(NodeCall.STATUS) && !Arrays.equals(message.bytes(), withLastLong(message.bytes(), 0))) {
+                message.forge(new byte[]{SUCCESS, RUNNING});
+            }
+        }
+    },
+    /** The root does not send the marks of changed topics. */
+    MARKS_ARE_NOT_SENT {
+        @Override
+        void onMessage(Message message, SimulatedCluster cluster) {
+            if (message.isRequest(NodeCall.TIMESTAMPS)) {
+                ByteReader in = new ByteReader(message.bytes());
+                ByteWriter out = new ByteWriter().u8(in.u8()).varint(in.varint()).varint(in.varint());
+                in.u64();
+                message.replace(out.u64(Long.MAX_VALUE).raw(in.raw(in.remaining())).toBytes());
+            }
+        }
+    },
+    /** The safe point ignores the readers of other nodes. */
+    HOLDS_ARE_NOT_REPORTED {
+        @Override
+        void onMessage(Message message, SimulatedCluster cluster) {
+            if (message.isRequest(NodeCall.REPORT_HOLDS)) {
+                message.replace(withLastLong(message.bytes(), Long.MAX_VALUE));
+            }
+        }
+    },
+    /** The safe point ignores snapshots. */
+    SNAPSHOTS_HOLD_NOTHING {
+        @Override
+        Timestamp oldestSnapshot(Timestamp right) {
+            return Timestamp.MAX;
+        }
+    },
+    /** A leader's resolved version ignores its locks and queued commits. */
+    RESOLVED_VERSION_RUNS_AHEAD {
+        @Override
+        void onMessage(Message message, SimulatedCluster cluster) {
+            if (message.isResponse(NodeCall.GET) && message.bytes()[0] == SUCCESS) {
+                ByteReader request = new ByteReader(message.request());
+                request.u8();
+                request.varint();
+                request.varint();
+                ByteReader in = new ByteReader(message.bytes());
+                in.u8();
+                for (long rows = in.varint(); rows > 0; rows--) {
+                    if (in.u8() != 0) {
+                        in.bytes();
+                        in.u64();
+                    }
+                }
+                byte[] rows = Arrays.copyOf(message.bytes(), message.bytes().length - in.remaining());
+                in.u64();
+                message.replace(new ByteWriter().raw(rows).u64(request.u64()).varint(in.varint()).toBytes());
+            }
+        }
+    },
+    /** The batches of deposed leaders are applied like all others. */
+    FORMER_LEADERS_ARE_NOT_FENCED {
+        @Override
+        Applier applier(Applier right) {
+            return new Renumbered(right, true);
+        }
+    },
+    /** One batch in a burst is rejected, and those after it are applied. */
+    GAPS_ARE_APPLIED {
+        @Override
+        Applier applier(Applier right) {
+            return new Renumbered(right, false);
+        }
+
+        @Override
+        Object call(RaftStore store, Scheduler scheduler, Method method, Object[] arguments)
+                throws ReflectiveOperationException {
+            if (isBatch(method, arguments)) {
+                ByteReader in = new ByteReader((byte[]) arguments[1]);
+                in.u8();
+                in.u64();
+                if (in.varint() % BETWEEN_REJECTIONS == 0) {
+                    return scheduler.completed(new ProposalOutcome.Refused(new RegionRefusal.NotLeader(1, 0)));
+                }
+            }
+            return method.invoke(store, arguments);
+        }
+    },
+    /** A batch counts as applied when it is proposed. */
+    ANSWERS_BEFORE_APPLIED {
+        @Override
+        Object call(RaftStore store, Scheduler scheduler, Method method, Object[] arguments)
+                throws ReflectiveOperationException {
+            Object result = method.invoke(store, arguments);
+            return isBatch(method, arguments) ? scheduler.completed(new ProposalOutcome.Applied(0, null)) : result;
+        }
+    };
+
+    private static final int BATCH = 2;
+    private static final int BETWEEN_REJECTIONS = 40;
+    private static final byte SUCCESS = 0;
+    private static final byte ROLLED_BACK = 1;
+    private static final byte RUNNING = 2;
+
+    void onMessage(Message message, SimulatedCluster cluster) {}
+
+    Applier applier(Applier right) {
+        return right;
+    }
+
+    Engine engine(Engine right) {
+        return right;
+    }
+
+    Timestamp oldestSnapshot(Timestamp right) {
+        return right;
+    }
+
+    Object call(RaftStore store, Scheduler scheduler, Method method, Object[] arguments)
+            throws ReflectiveOperationException {
+        return method.invoke(store, arguments);
+    }
+
+    RaftStore store(RaftStore right, Scheduler scheduler) {
+        return this == NONE
+                ? right
+                : proxy(RaftStore.class, (_, method, arguments) -> call(right, scheduler, method, arguments));
+    }
+
+    private static boolean isBatch(Method method, Object[] arguments) {
+        return method.getName().equals("propose") && ((byte[]) arguments[1])[0] == BATCH;
+    }
+
+    private static byte[] withLastLong(byte[] bytes, long value) {
+        return new ByteWriter().raw(Arrays.copyOf(bytes, bytes.length - Long.BYTES)).u64(value).toBytes();
+    }
+
+    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type},
+                (self, method, arguments) -> {
+                    try {
+                        return handler.invoke(self, method, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                }));
+    }
+
+    /** Gives every batch the next number, and with {@code ofFormerLeaders} also the current leader's token. */
+    private record Renumbered(Applier right, boolean ofFormerLeaders) implements Applier {
+        @Override
+        public Set<Family> families() {
+            return right.families();
+        }
+
+        @Override
+        public byte[] apply(RegionDescriptor region, long term, long index, byte[] command, WriteBatch into,
+                ApplyReader reader) {
+            byte[] stored = reader.get(Family.DEFAULT, new ByteWriter().raw(region.range().from()).u8(0).u8(0).toBytes());
+            if (command[0] != BATCH || stored == null
+                    || (!ofFormerLeaders && !Arrays.equals(stored, 0, Long.BYTES, command, 1, 1 + Long.BYTES))) {
+                return right.apply(region, term, index, command, into, reader);
+            }
+            ByteReader present = new ByteReader(stored);
+            ByteWriter changed = new ByteWriter(command.length + 9).u8(BATCH).u64(present.u64())
+                    .varint(present.varint() + 1);
+            ByteReader in = new ByteReader(command);
+            in.u8();
+            in.u64();
+            in.varint();
+            return right.apply(region, term, index, changed.raw(in.raw(in.remaining())).toBytes(), into, reader);
+        }
+    }
+}
