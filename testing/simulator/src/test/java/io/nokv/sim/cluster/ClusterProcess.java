@@ -2,6 +2,10 @@ package io.nokv.sim.cluster;
 
 import io.nokv.control.rpc.Rpc;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.runtime.ClusterTxnRunner;
+import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.cluster.KvNode;
@@ -26,6 +30,8 @@ final class ClusterProcess implements StoreUser, KvNode.Host {
     private final VersionFilter filter = new VersionFilter();
     private Rpc rpc;
     private KvNode kv;
+    private TxnRunner runner;
+    private NamespaceExecutor namespace;
     private boolean started;
 
     ClusterProcess(SimulatedCluster cluster, long id, SimNode node) {
@@ -44,6 +50,15 @@ final class ClusterProcess implements StoreUser, KvNode.Host {
 
     ClusterKv store() {
         return kv.store();
+    }
+
+    TxnRunner runner() {
+        return runner;
+    }
+
+    /** Returns the node's executor, or null if it has not opened one yet. */
+    NamespaceExecutor namespace() {
+        return namespace;
     }
 
     boolean isUp() {
@@ -72,6 +87,21 @@ final class ClusterProcess implements StoreUser, KvNode.Host {
     public void started(RaftStore store) {
         kv.start(cluster.bug().store(store, node.scheduler()));
         started = true;
+        if (cluster.settings().executor() != null) {
+            runner = cluster.bug().runner(new ClusterTxnRunner(kv.store(), false));
+            node.scheduler().execute("open-namespace", this::openNamespace);
+        }
+    }
+
+    private void openNamespace() {
+        while (namespace == null) {
+            try {
+                namespace = NamespaceExecutor.start(runner, node.ports(), cluster.settings().executor());
+            } catch (NamespaceException e) {
+                SimulatedCluster.requireTransient(e);
+                node.scheduler().pause(50 * SimulatedCluster.MILLI);
+            }
+        }
     }
 
     @Override
@@ -91,7 +121,15 @@ final class ClusterProcess implements StoreUser, KvNode.Host {
 
     @Override
     public Timestamp oldestSnapshot() {
-        return cluster.bug().oldestSnapshot(cluster.snapshots().isEmpty() ? Timestamp.MAX : cluster.snapshots().first());
+        if (runner == null) {
+            return cluster.bug().oldestSnapshot(cluster.snapshots().isEmpty() ? Timestamp.MAX : cluster.snapshots().first());
+        }
+        try {
+            return namespace == null ? Timestamp.ZERO : cluster.bug().oldestSnapshot(new Timestamp(namespace.oldestSnapshot()));
+        } catch (NamespaceException e) {
+            SimulatedCluster.requireTransient(e);
+            return Timestamp.ZERO;
+        }
     }
 
     @Override

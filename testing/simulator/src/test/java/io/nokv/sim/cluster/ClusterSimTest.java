@@ -27,6 +27,13 @@ class ClusterSimTest {
     }
 
     @Test
+    void aSpreadMountSurvivesFaults() {
+        TreeMap<String, Integer> tally = run(Scenario.NAMESPACE, "aSpreadMountSurvivesFaults", Tier.size(3, 20));
+        assertHappened(tally, "Change done", "Watch resumed", "Splits");
+        assertTrue(tally.getOrDefault("Histories decided", 0) * 10 >= tally.get("Runs") * 6, tally::toString);
+    }
+
+    @Test
     void transactionsSurviveFaults() {
         assertHappened(run(Scenario.KEYS, "transactionsSurviveFaults", Tier.size(3, 20)), "Commit Committed", "Read", "Splits");
     }

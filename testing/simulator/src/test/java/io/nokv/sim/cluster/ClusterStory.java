@@ -35,7 +35,9 @@ final class ClusterStory {
     /** The clients of a run. */
     enum Scenario {
         /** Transactions on the key-value store. */
-        KEYS
+        KEYS,
+        /** File system calls on one mount. */
+        NAMESPACE
     }
 
     private final World world;
@@ -52,13 +54,17 @@ final class ClusterStory {
         // Replicas are compared when nothing is in flight, so the store must not write all the time.
         KvOptions options = NamespaceStory.anyKvOptions(random).withSafePointIntervalMillis(random.between(100, 1_000))
                 .withTimestampWindowMillis(random.between(100, 3_000)).withLockTtlMillis(random.between(200, 3_000));
-        if (random.chance(0.3)) {
-            options = options.withRetentionMillis(random.between(1, 200));
+        if (scenario != Scenario.KEYS) {
+            options = options.withRetentionMillis(random.between(1_000, 8_000));
+        } else if (random.chance(0.4)) {
+            options = options.withRetentionMillis(random.between(1, 200)).withSafePointIntervalMillis(random.between(100, 200));
         }
         this.cluster = new SimulatedCluster(world,
-                new SimulatedCluster.Settings(null, options, random.between(8_000, random.chance(0.3) ? 20_000 : 200_000)), bug);
+                new SimulatedCluster.Settings(null, options, scenario == Scenario.KEYS ? null : NamespaceStory.anyExecutorOptions(random), random.between(8_000, random.chance(0.3) ? 20_000 : 200_000)), bug);
+        cluster.calls().lateMessages(random.chance(0.7) ? 0.2 : 0);
         this.workload = switch (scenario) {
             case KEYS -> new KvWorkload(cluster);
+            case NAMESPACE -> new NamespaceWorkload(cluster);
         };
         SimEntropy storm = world.entropy("storm");
         List<StoreFault> all = StoreFault.storm(storm, cluster.stores().machines().size(), STORM_MILLIS,

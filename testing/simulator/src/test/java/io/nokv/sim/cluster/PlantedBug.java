@@ -4,6 +4,7 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.lsm.Engine;
@@ -38,7 +39,8 @@ enum PlantedBug {
                 int call = in.u8();
                 long region = in.varint();
                 in.varint();
-                LedRegion led = cluster.process(message.callee()).kv().led(region);
+                ClusterProcess callee = cluster.process(message.callee());
+                LedRegion led = callee.isUp() ? callee.kv().led(region) : null;
                 if (led != null) {
                     message.replace(new ByteWriter().u8(call).varint(region).varint(led.region().epoch().version())
                             .raw(in.raw(in.remaining())).toBytes());
@@ -204,6 +206,10 @@ enum PlantedBug {
     }
 
     Engine engine(Engine right) {
+        return right;
+    }
+
+    TxnRunner runner(TxnRunner right) {
         return right;
     }
 

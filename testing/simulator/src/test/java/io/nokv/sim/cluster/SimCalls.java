@@ -26,6 +26,7 @@ import java.util.function.UnaryOperator;
  */
 final class SimCalls {
     private static final long RETRANSMIT_NANOS = 20_000_000L;
+    private static final long LATE_NANOS = 5_000_000L;
     private static final long KEEPALIVE_NANOS = 3_000_000_000L;
 
     /** A request or a response that has just been sent. An observer may change or hold it. */
@@ -129,6 +130,7 @@ final class SimCalls {
     private final TreeMap<Long, Endpoint> endpoints = new TreeMap<>();
     private final List<Consumer<Message>> observers = new ArrayList<>();
     private double silentDeaths = 0.5;
+    private double lateMessages;
 
     SimCalls(World world) {
         this.world = world;
@@ -139,6 +141,11 @@ final class SimCalls {
     /** Sets the chance that a process that starts from now on dies without resetting its connections. */
     void silentDeaths(double chance) {
         silentDeaths = chance;
+    }
+
+    /** Sets the chance that a message is late by some milliseconds, as when it waits for a thread. That widens the windows of races. */
+    void lateMessages(double chance) {
+        lateMessages = chance;
     }
 
     /** Shows every message to {@code observer} until the returned action runs. */
@@ -215,7 +222,9 @@ final class SimCalls {
 
     private void transmit(Message message) {
         long breaksAt = world.nowNanos() + random.between(0, KEEPALIVE_NANOS);
-        network.after(world.net().reliableDelayNanos(message.caller(), message.callee()), "transmit", () -> {
+        long nanos = world.net().reliableDelayNanos(message.caller(), message.callee())
+                + (random.chance(lateMessages) ? random.around(LATE_NANOS) : 0);
+        network.after(nanos, "transmit", () -> {
             while (isCut(message.caller(), message.callee())) {
                 if (world.nowNanos() > breaksAt) {
                     message.reset();

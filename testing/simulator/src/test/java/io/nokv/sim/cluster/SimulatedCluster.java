@@ -1,10 +1,15 @@
 package io.nokv.sim.cluster;
 
+import static io.nokv.sim.store.StoreRulebook.rule;
+
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.lsm.Engine;
@@ -19,10 +24,13 @@ import io.nokv.sim.world.SimNode;
 import io.nokv.sim.world.World;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -34,6 +42,8 @@ final class SimulatedCluster {
     private static final long AWAIT_NANOS = 60 * SECOND;
     private static final RaftStoreOptions.Topology MANUAL = new RaftStoreOptions.Topology(0, 0, 100);
 
+    private static final Set<Reason> TRANSIENT = EnumSet.of(Reason.OVERLOADED, Reason.UNKNOWN_OUTCOME, Reason.CONFLICT);
+
     /** Clock steps and leader changes are the usual case here. */
     private static final Logger QUIET = Logger.getLogger("io.nokv");
 
@@ -41,16 +51,23 @@ final class SimulatedCluster {
         QUIET.setLevel(Level.SEVERE);
     }
 
-    /** @param shape the number of nodes and their Raft options; null to draw them from the seed */
-    record Settings(StoreCluster.Shape shape, KvOptions kv, long memtableBytes) {
+    /**
+     * @param shape the number of nodes and their Raft options; null to draw them from the seed
+     * @param executor null if the nodes run no namespace
+     */
+    record Settings(StoreCluster.Shape shape, KvOptions kv, ExecutorOptions executor, long memtableBytes) {
         /** Returns the timeouts of a real server. Nodes 1 to 3 begin with the replicas. */
         static Settings production(int nodes) {
             return new Settings(new StoreCluster.Shape(nodes,
-                    RaftStoreOptions.defaults().withSleepTicks(0).withTopology(MANUAL)), KvOptions.defaults(), 1 << 20);
+                    RaftStoreOptions.defaults().withSleepTicks(0).withTopology(MANUAL)), KvOptions.defaults(), null, 1 << 20);
         }
 
         Settings withKv(KvOptions options) {
-            return new Settings(shape, options, memtableBytes);
+            return new Settings(shape, options, executor, memtableBytes);
+        }
+
+        Settings withNamespace() {
+            return new Settings(shape, kv, ExecutorOptions.DEFAULT, memtableBytes);
         }
     }
 
@@ -115,6 +132,11 @@ final class SimulatedCluster {
         return processes.values().stream().filter(ClusterProcess::isUp).toList();
     }
 
+    /** Returns the processes whose namespace is open. */
+    List<ClusterProcess> serving() {
+        return running().stream().filter(process -> process.namespace() != null).toList();
+    }
+
     /** Starts all nodes with one region, and waits until it issues timestamps. */
     void begin() {
         stores.begin(false);
@@ -164,6 +186,34 @@ final class SimulatedCluster {
                     + world.waiting("client"::equals) + stores.state());
         }
         return result.await();
+    }
+
+    /** Starts {@code work} on a process. The promise tells whether it ended without a transient error; any other error fails the run. */
+    Promise<Boolean> attempt(ClusterProcess process, Consumer<ClusterProcess> work) {
+        Promise<Boolean> result = world.driver().scheduler().promise();
+        process.node().whenKilled(() -> result.complete(false));
+        process.node().scheduler().execute("client", () -> {
+            try {
+                work.accept(process);
+                result.complete(true);
+            } catch (NamespaceException | NokvException e) {
+                requireTransient(e);
+                result.complete(false);
+            }
+        });
+        return result;
+    }
+
+    /** Repeats {@code work} on a node with a namespace until it succeeds. */
+    void insist(String what, Consumer<ClusterProcess> work) {
+        await(what, () -> {
+            if (serving().isEmpty()) {
+                return false;
+            }
+            Promise<Boolean> done = attempt(serving().getLast(), work);
+            rule(settles(done, AWAIT_NANOS), "progress", what + world.waiting("client"::equals));
+            return done.await();
+        });
     }
 
     // ---- regions -------------------------------------------------------------------------------------------------
@@ -266,6 +316,14 @@ final class SimulatedCluster {
                 world.net().cut(id, other.id());
                 world.net().cut(other.id(), id);
             }
+        }
+    }
+
+    /** Throws {@code failure} unless the call may succeed when the cluster is whole again. */
+    static void requireTransient(RuntimeException failure) {
+        Reason reason = failure instanceof NokvException below ? Reason.of(below.code()) : ((NamespaceException) failure).reason();
+        if (!TRANSIENT.contains(reason)) {
+            throw failure;
         }
     }
 

@@ -79,6 +79,11 @@ public final class Clients {
         return pending.length;
     }
 
+    /** Returns the directories that the clients work in; some may have been removed. */
+    public List<Long> directories() {
+        return List.copyOf(directories);
+    }
+
     /** How often each kind of call ended in each way. */
     public TreeMap<String, Integer> tally() {
         TreeMap<String, Integer> tally = new TreeMap<>();
