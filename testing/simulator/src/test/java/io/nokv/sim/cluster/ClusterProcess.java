@@ -1,16 +1,25 @@
 package io.nokv.sim.cluster;
 
+import io.nokv.control.coordinator.Coordinator;
+import io.nokv.control.coordinator.CoordinatorOptions;
+import io.nokv.control.members.Member;
+import io.nokv.control.members.MemberList;
+import io.nokv.control.node.ControlNode;
+import io.nokv.control.node.MajorityClock;
+import io.nokv.control.node.RootFollower;
 import io.nokv.control.rpc.Rpc;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.runtime.ClusterTxnRunner;
+import io.nokv.fsmeta.runtime.ControlPlane;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.cluster.KvNode;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.leader.LedRegion;
+import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.kv.replica.WriteApplier;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
@@ -21,15 +30,19 @@ import io.nokv.sim.store.StoreMachine;
 import io.nokv.sim.store.StoreUser;
 import io.nokv.sim.world.SimNode;
 import java.util.Collection;
+import java.util.TreeMap;
 
 /** One life of a cluster node. It only connects the production classes to the simulator's ports. */
-final class ClusterProcess implements StoreUser, KvNode.Host {
+final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
     private final SimulatedCluster cluster;
     private final long id;
     private final SimNode node;
     private final VersionFilter filter = new VersionFilter();
     private Rpc rpc;
     private KvNode kv;
+    private RootFollower follower;
+    /** Null if the cluster runs without a coordinator. */
+    private ControlPlane control;
     private TxnRunner runner;
     private NamespaceExecutor namespace;
     private boolean started;
@@ -50,6 +63,11 @@ final class ClusterProcess implements StoreUser, KvNode.Host {
 
     ClusterKv store() {
         return kv.store();
+    }
+
+    /** Returns null unless this node leads the root of a cluster that has a coordinator. */
+    Coordinator coordinator() {
+        return control == null ? null : control.node().coordinator();
     }
 
     TxnRunner runner() {
@@ -78,13 +96,34 @@ final class ClusterProcess implements StoreUser, KvNode.Host {
     @Override
     public ApplyObserver observer(Engine engine) {
         rpc = new Rpc(cluster.calls().connect(id, node, request -> rpc.handle(request)), node.scheduler());
-        kv = new KvNode(cluster.bug().engine(engine), filter, cluster.settings().kv(), node.ports(), node.clock(), rpc,
-                this);
+        CoordinatorOptions options = cluster.settings().coordinator();
+        MajorityClock clock = new MajorityClock(node.clock());
+        follower = new RootFollower(range -> ReplicaCopy.localRows(engine, range));
+        kv = new KvNode(cluster.bug().engine(engine), filter, cluster.settings().kv(), node.ports(), clock, rpc, this);
+        if (options != null) {
+            control = new ControlPlane(new ControlNode(rpc, kv.router().routes(), follower, clock, options, node.ports(), this),
+                    kv, engine, node.ports());
+        }
         return kv;
     }
 
     @Override
     public void started(RaftStore store) {
+        if (control == null) {
+            serve(store);
+        } else {
+            node.scheduler().execute("join", () -> {
+                while (!cluster.isAdmitted(id)) {
+                    node.scheduler().pause(10 * SimulatedCluster.MILLI);
+                }
+                follower.readReplica();
+                control.start(store);
+                serve(store);
+            });
+        }
+    }
+
+    private void serve(RaftStore store) {
         kv.start(cluster.bug().store(store, node.scheduler()));
         started = true;
         if (cluster.settings().executor() != null) {
@@ -111,7 +150,11 @@ final class ClusterProcess implements StoreUser, KvNode.Host {
 
     @Override
     public Collection<Long> members() {
-        return cluster.stores().machines().stream().map(StoreMachine::id).toList();
+        if (control == null) {
+            return cluster.stores().machines().stream().map(StoreMachine::id).toList();
+        }
+        MemberList known = follower.members();
+        return known.byId().isEmpty() ? cluster.admitted() : known.present().stream().map(Member::id).toList();
     }
 
     @Override
@@ -134,6 +177,29 @@ final class ClusterProcess implements StoreUser, KvNode.Host {
 
     @Override
     public AutoCloseable leadRoot(LedRegion root) {
-        return () -> {};
+        return control == null ? () -> {} : control.leadRoot(root);
+    }
+
+    @Override
+    public void checkClock() {
+        if (control != null) {
+            control.node().awaitCheckedClock();
+        }
+    }
+
+    @Override
+    public ControlNode.Machine machine() {
+        return new ControlNode.Machine("", true, 0, 0);
+    }
+
+    @Override
+    public MemberList founders() {
+        return new MemberList("simulated", new TreeMap<>()).with(
+                SimulatedCluster.FOUNDERS.stream().map(founder -> SimulatedCluster.member(founder, Member.State.ACTIVE)).toList());
+    }
+
+    @Override
+    public void removed() {
+        cluster.world().driver().scheduler().execute("exit", cluster.stores().machine(id)::lose);
     }
 }

@@ -3,6 +3,12 @@ package io.nokv.sim.cluster;
 import static io.nokv.sim.cluster.SimulatedCluster.MILLI;
 
 import io.nokv.base.port.Promise;
+import io.nokv.control.coordinator.Answer;
+import io.nokv.control.coordinator.CoordinatorOptions;
+import io.nokv.control.members.Member;
+import io.nokv.control.regions.Boundary;
+import io.nokv.control.schedule.Scheduling;
+import io.nokv.fsmeta.runtime.KeyPosition;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.sim.Shrinking;
@@ -10,6 +16,7 @@ import io.nokv.sim.namespace.NamespaceStory;
 import io.nokv.sim.store.StoreCluster;
 import io.nokv.sim.store.StoreFault;
 import io.nokv.sim.store.StoreFault.Kind;
+import io.nokv.sim.store.StoreMachine;
 import io.nokv.sim.store.StoreRulebook;
 import io.nokv.sim.world.SimEntropy;
 import io.nokv.sim.world.SimulationFailure;
@@ -28,6 +35,8 @@ final class ClusterStory {
     private static final long STORM_MILLIS = 5_000;
     /** Splits and merges go through the leader's store, not directly to Raft. */
     private static final Set<Kind> FAULTS = EnumSet.complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE));
+    /** Only the coordinator changes the replicas of a region. */
+    private static final Set<Kind> COORDINATED_FAULTS = EnumSet.complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE, Kind.CHANGE));
     /** Faults after which a leader does not know that it has been replaced. */
     private static final List<Kind> DUELS = List.of(Kind.PAUSE_LEADER, Kind.ISOLATE_LEADER, Kind.HEAL, Kind.HEAL,
             Kind.TRANSFER);
@@ -36,11 +45,14 @@ final class ClusterStory {
     enum Scenario {
         /** Transactions on the key-value store. */
         KEYS,
-        /** File system calls on one mount. */
-        NAMESPACE
+        /** File system calls on one mount, with the coordinator. */
+        NAMESPACE,
+        /** The same, while members are lost, removed and added. */
+        MEMBERS
     }
 
     private final World world;
+    private final Scenario scenario;
     private final SimulatedCluster cluster;
     private final Workload workload;
     private final List<StoreFault> faults;
@@ -50,26 +62,36 @@ final class ClusterStory {
     /** @param kept the numbers of the seed's faults that strike; null for all */
     ClusterStory(World world, Scenario scenario, PlantedBug bug, List<Integer> kept) {
         this.world = world;
+        this.scenario = scenario;
         SimEntropy random = world.entropy("settings");
-        // Replicas are compared when nothing is in flight, so the store must not write all the time.
-        KvOptions options = NamespaceStory.anyKvOptions(random).withSafePointIntervalMillis(random.between(100, 1_000))
-                .withTimestampWindowMillis(random.between(100, 3_000)).withLockTtlMillis(random.between(200, 3_000));
-        if (scenario != Scenario.KEYS) {
-            options = options.withRetentionMillis(random.between(1_000, 8_000));
-        } else if (random.chance(0.4)) {
-            options = options.withRetentionMillis(random.between(1, 200)).withSafePointIntervalMillis(random.between(100, 200));
-        }
-        this.cluster = new SimulatedCluster(world,
-                new SimulatedCluster.Settings(null, options, scenario == Scenario.KEYS ? null : NamespaceStory.anyExecutorOptions(random), random.between(8_000, random.chance(0.3) ? 20_000 : 200_000)), bug);
+        this.cluster = new SimulatedCluster(world, settings(scenario, random), bug);
         cluster.calls().lateMessages(random.chance(0.7) ? 0.2 : 0);
         this.workload = switch (scenario) {
             case KEYS -> new KvWorkload(cluster);
-            case NAMESPACE -> new NamespaceWorkload(cluster);
+            case NAMESPACE, MEMBERS -> new NamespaceWorkload(cluster);
         };
         SimEntropy storm = world.entropy("storm");
         List<StoreFault> all = StoreFault.storm(storm, cluster.stores().machines().size(), STORM_MILLIS,
-                storm.chance(0.4) ? DUELS : StoreFault.some(storm, FAULTS));
+                storm.chance(0.4) ? DUELS : StoreFault.some(storm, scenario == Scenario.KEYS ? FAULTS : COORDINATED_FAULTS));
         this.faults = kept == null ? all : kept.stream().map(all::get).toList();
+    }
+
+    private static SimulatedCluster.Settings settings(Scenario scenario, SimEntropy random) {
+        // Replicas are compared when nothing is in flight, so the store must not write all the time.
+        KvOptions options = NamespaceStory.anyKvOptions(random).withSafePointIntervalMillis(random.between(100, 1_000))
+                .withTimestampWindowMillis(random.between(100, 3_000)).withLockTtlMillis(random.between(200, 3_000));
+        long memtableBytes = random.between(8_000, random.chance(0.3) ? 20_000 : 200_000);
+        if (scenario == Scenario.KEYS) {
+            return new SimulatedCluster.Settings(null, random.chance(0.4)
+                    ? options.withRetentionMillis(random.between(1, 200)).withSafePointIntervalMillis(random.between(100, 200))
+                    : options, null, null, memtableBytes);
+        }
+        // The time after which a spare node replaces a member is shorter than some faults.
+        CoordinatorOptions coordinator = new CoordinatorOptions(random.between(20, 60) * MILLI,
+                scenario == Scenario.MEMBERS ? random.between(1_000, 4_000) * MILLI : 0,
+                Scheduling.DEFAULT.with(scheduling -> scheduling.replicas = random.chance(0.5) ? 3 : Scheduling.EVERY_NODE));
+        return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(1_000, 8_000)),
+                NamespaceStory.anyExecutorOptions(random), coordinator, memtableBytes);
     }
 
     /** Runs the story of {@code seed} and returns its tally. If it fails, it is shrunk to the faults that the failure needs. */
@@ -100,7 +122,14 @@ final class ClusterStory {
         StoreCluster stores = cluster.stores();
         world.run(() -> {
             cluster.begin();
+            if (scenario == Scenario.NAMESPACE) {
+                stores.machines().stream().map(StoreMachine::id).filter(id -> !cluster.isAdmitted(id))
+                        .forEach(id -> cluster.join(id, Member.State.ACTIVE));
+            }
             workload.start();
+            Promise<Void> operator = scenario == Scenario.MEMBERS
+                    ? new ClusterOperator(cluster, tally).start()
+                    : world.driver().scheduler().completed(null);
             stores.aim(number -> {
                 List<byte[]> boundaries = workload.boundaries();
                 return VersionedKey.escapedBeginning(number == 0 ? new byte[0] : boundaries.get(number % boundaries.size()));
@@ -110,6 +139,7 @@ final class ClusterStory {
             stores.repair();
             stopped = true;
             reshaping.await();
+            operator.await();
             workload.stop();
             converge();
             workload.check();
@@ -132,14 +162,25 @@ final class ClusterStory {
             byte[] key = boundaries.get(random.nextInt(boundaries.size()));
             int dice = round < 4 ? 0 : random.nextInt(10);
             if (dice < 4) {
-                tally.merge("Splits", cluster.trySplit(key) ? 1 : 0, Integer::sum);
+                tally.merge("Splits", split(key) ? 1 : 0, Integer::sum);
             } else if (dice < 6) {
-                tally.merge("Merges", cluster.tryMerge(key) ? 1 : 0, Integer::sum);
+                tally.merge("Merges", merge(key) ? 1 : 0, Integer::sum);
             } else {
                 cluster.tryTransfer(key, random.between(1, cluster.stores().machines().size()));
             }
             cluster.pause(random.around(round < 8 ? 20 * MILLI : pauseNanos));
         }
+    }
+
+    private boolean split(byte[] key) {
+        return scenario == Scenario.KEYS ? cluster.trySplit(key) : cluster.tryRequest(coordinator -> coordinator.ranges()
+                .split(new Boundary(VersionedKey.escapedBeginning(key)), List.of(KeyPosition.DATA_START))) instanceof Answer.Done;
+    }
+
+    private boolean merge(byte[] key) {
+        SimulatedCluster.Leader leader = cluster.leaderOf(key);
+        return scenario == Scenario.KEYS || leader == null ? cluster.tryMerge(key) : cluster.tryRequest(
+                coordinator -> coordinator.ranges().merge(leader.region().region().id(), null)) instanceof Answer.Done;
     }
 
     private void converge() {

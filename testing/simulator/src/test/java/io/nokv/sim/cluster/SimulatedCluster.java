@@ -2,10 +2,16 @@ package io.nokv.sim.cluster;
 
 import static io.nokv.sim.store.StoreRulebook.rule;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
+import io.nokv.control.coordinator.Answer;
+import io.nokv.control.coordinator.Coordinator;
+import io.nokv.control.coordinator.CoordinatorOptions;
+import io.nokv.control.members.Member;
 import io.nokv.control.rpc.Patience;
+import io.nokv.control.schedule.Scheduling;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -39,6 +45,7 @@ import java.util.logging.Logger;
 final class SimulatedCluster {
     static final long MILLI = 1_000_000L;
     static final long SECOND = 1_000_000_000L;
+    static final List<Long> FOUNDERS = List.of(1L, 2L, 3L);
     private static final long AWAIT_NANOS = 60 * SECOND;
     private static final RaftStoreOptions.Topology MANUAL = new RaftStoreOptions.Topology(0, 0, 100);
 
@@ -54,20 +61,23 @@ final class SimulatedCluster {
     /**
      * @param shape the number of nodes and their Raft options; null to draw them from the seed
      * @param executor null if the nodes run no namespace
+     * @param coordinator null if the nodes run no control plane
      */
-    record Settings(StoreCluster.Shape shape, KvOptions kv, ExecutorOptions executor, long memtableBytes) {
+    record Settings(StoreCluster.Shape shape, KvOptions kv, ExecutorOptions executor, CoordinatorOptions coordinator, long memtableBytes) {
         /** Returns the timeouts of a real server. Nodes 1 to 3 begin with the replicas. */
         static Settings production(int nodes) {
             return new Settings(new StoreCluster.Shape(nodes,
-                    RaftStoreOptions.defaults().withSleepTicks(0).withTopology(MANUAL)), KvOptions.defaults(), null, 1 << 20);
+                    RaftStoreOptions.defaults().withSleepTicks(0).withTopology(MANUAL)), KvOptions.defaults(), null, null, 1 << 20);
         }
 
         Settings withKv(KvOptions options) {
-            return new Settings(shape, options, executor, memtableBytes);
+            return new Settings(shape, options, executor, coordinator, memtableBytes);
         }
 
+        /** Adds the namespace, and a coordinator that keeps three replicas of each region. */
         Settings withNamespace() {
-            return new Settings(shape, kv, ExecutorOptions.DEFAULT, memtableBytes);
+            return new Settings(shape, kv, ExecutorOptions.DEFAULT, new CoordinatorOptions(CoordinatorOptions.DEFAULT.periodNanos(), 0,
+                    Scheduling.DEFAULT.with(scheduling -> scheduling.replicas = 3)), memtableBytes);
         }
     }
 
@@ -80,6 +90,7 @@ final class SimulatedCluster {
     private final SimCalls calls;
     private final StoreCluster stores;
     private final TreeMap<Long, ClusterProcess> processes = new TreeMap<>();
+    private final TreeSet<Long> admitted = new TreeSet<>(FOUNDERS);
     private final TreeSet<Timestamp> snapshots = new TreeSet<>();
 
     SimulatedCluster(World world, Settings settings, PlantedBug bug) {
@@ -214,6 +225,44 @@ final class SimulatedCluster {
             rule(settles(done, AWAIT_NANOS), "progress", what + world.waiting("client"::equals));
             return done.await();
         });
+    }
+
+    // ---- members -------------------------------------------------------------------------------------------------
+
+    static Member member(long id, Member.State state) {
+        return new Member(id, "s" + id, "directory " + id, state);
+    }
+
+    /** Returns whether node {@code id} may take part. As in the server, a node waits until the coordinator has accepted it. */
+    boolean isAdmitted(long id) {
+        return admitted.contains(id);
+    }
+
+    List<Long> admitted() {
+        return List.copyOf(admitted);
+    }
+
+    void join(long id, Member.State state) {
+        Member member = member(id, state);
+        request("node " + id + " has joined",
+                coordinator -> coordinator.members().join(member.directory(), member.address(), id, state));
+        admitted.add(id);
+    }
+
+    /** Repeats a request at whichever node is the coordinator, until it is done. */
+    void request(String what, Function<Coordinator, Answer> request) {
+        await(what, () -> tryRequest(request) instanceof Answer.Done);
+    }
+
+    /** Sends a request to the coordinator, and waits for a few seconds. */
+    Answer tryRequest(Function<Coordinator, Answer> request) {
+        Answer[] answer = {new Answer.NotLeader()};
+        Leader root = leaderOf(Bytes.EMPTY);
+        Coordinator coordinator = root == null ? null : root.process.coordinator();
+        if (coordinator != null) {
+            settles(attempt(root.process, _ -> answer[0] = request.apply(coordinator)), 3 * SECOND);
+        }
+        return answer[0];
     }
 
     // ---- regions -------------------------------------------------------------------------------------------------
