@@ -26,6 +26,7 @@ class ClusterPlantedBugsTest {
             RUNNING_MEANS_ROLLED_BACK;     KEYS; the finality of reads|durability
             READERS_PASS_LOCKS;            KEYS; the finality of reads
             MARKS_ARE_NOT_SENT;            KEYS; the currency of topics
+            ALLOWANCES_ARE_UNBOUNDED;      NAMESPACE; the limit of a quota
             HOLDS_ARE_NOT_REPORTED;        KEYS; the safe point
             SNAPSHOTS_HOLD_NOTHING;        KEYS; the safe point
             RESOLVED_VERSION_RUNS_AHEAD;   KEYS; the finality of reads

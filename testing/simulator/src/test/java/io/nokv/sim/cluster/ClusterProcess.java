@@ -124,7 +124,7 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
     }
 
     private void serve(RaftStore store) {
-        kv.start(cluster.bug().store(store, node.scheduler()));
+        kv.start(cluster.wrapped(store, node));
         started = true;
         if (cluster.settings().executor() != null) {
             runner = cluster.bug().runner(new ClusterTxnRunner(kv.store(), false));

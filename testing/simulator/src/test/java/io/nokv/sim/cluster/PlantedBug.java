@@ -2,8 +2,11 @@ package io.nokv.sim.cluster;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.codec.CounterRecord.Delta;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.leader.LedRegion;
@@ -18,11 +21,11 @@ import io.nokv.raft.store.ProposalOutcome;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.sim.cluster.SimCalls.Message;
 import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Mistakes that a cluster makes easily. Each is made at a port, around the production classes: in the messages between nodes, in the calls to Raft
@@ -53,7 +56,7 @@ enum PlantedBug {
         @Override
         Engine engine(Engine right) {
             byte[] fence = new ByteWriter(16).u8(0).u8(1).raw(FenceKey.TIMESTAMPS.key()).toBytes();
-            return proxy(Engine.class, (_, method, arguments) -> {
+            return Proxies.of(Engine.class, (_, method, arguments) -> {
                 boolean isFence = method.getName().equals("get") && arguments[0] == Family.DEFAULT
                         && Arrays.equals((byte[]) arguments[1], fence);
                 return isFence ? null : method.invoke(right, arguments);
@@ -116,6 +119,19 @@ enum PlantedBug {
             }
         }
     },
+    /** A region spends more than the allowance that it has of a quota. */
+    ALLOWANCES_ARE_UNBOUNDED {
+        @Override
+        TxnRunner runner(TxnRunner right) {
+            return withTransactions(right, txn -> (_, method, arguments) -> {
+                if (method.getName().equals("add")) {
+                    arguments[1] = ((List<?>) arguments[1]).stream().map(Delta.class::cast)
+                            .map(delta -> new Delta(delta.slot(), delta.change(), delta.operand(), Long.MIN_VALUE, Long.MAX_VALUE)).toList();
+                }
+                return method.invoke(txn, arguments);
+            });
+        }
+    },
     /** The safe point ignores the readers of other nodes. */
     HOLDS_ARE_NOT_REPORTED {
         @Override
@@ -153,6 +169,18 @@ enum PlantedBug {
                 in.u64();
                 message.replace(new ByteWriter().raw(rows).u64(request.u64()).varint(in.varint()).toBytes());
             }
+        }
+    },
+    /** Every change checks a row of the root, as it would if it did not cache the mount's settings. */
+    COMMITS_CHECK_THE_ROOT {
+        @Override
+        TxnRunner runner(TxnRunner right) {
+            return withTransactions(right, txn -> (_, method, arguments) -> {
+                if (method.getName().equals("commit") && !txn.isReadOnly()) {
+                    txn.check(Keys.mount(1));
+                }
+                return method.invoke(txn, arguments);
+            });
         }
     },
     /** The batches of deposed leaders are applied like all others. */
@@ -225,7 +253,7 @@ enum PlantedBug {
     RaftStore store(RaftStore right, Scheduler scheduler) {
         return this == NONE
                 ? right
-                : proxy(RaftStore.class, (_, method, arguments) -> call(right, scheduler, method, arguments));
+                : Proxies.of(RaftStore.class, (_, method, arguments) -> call(right, scheduler, method, arguments));
     }
 
     private static boolean isBatch(Method method, Object[] arguments) {
@@ -236,15 +264,12 @@ enum PlantedBug {
         return new ByteWriter().raw(Arrays.copyOf(bytes, bytes.length - Long.BYTES)).u64(value).toBytes();
     }
 
-    private static <T> T proxy(Class<T> type, InvocationHandler handler) {
-        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type},
-                (self, method, arguments) -> {
-                    try {
-                        return handler.invoke(self, method, arguments);
-                    } catch (InvocationTargetException e) {
-                        throw e.getCause();
-                    }
-                }));
+    /** Returns a runner whose transactions pass each call to {@code handler}, together with the real transaction. */
+    private static TxnRunner withTransactions(TxnRunner right, Function<Txn, InvocationHandler> handler) {
+        return Proxies.of(TxnRunner.class, (_, method, arguments) -> {
+            Object result = method.invoke(right, arguments);
+            return result instanceof Txn txn ? Proxies.of(Txn.class, handler.apply(txn)) : result;
+        });
     }
 
     /** Gives every batch the next number, and with {@code ofFormerLeaders} also the current leader's token. */

@@ -21,6 +21,7 @@ import io.nokv.kv.leader.LedRegion;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
+import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RaftStoreOptions;
 import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.store.TopologyOutcome;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -92,6 +94,7 @@ final class SimulatedCluster {
     private final TreeMap<Long, ClusterProcess> processes = new TreeMap<>();
     private final TreeSet<Long> admitted = new TreeSet<>(FOUNDERS);
     private final TreeSet<Timestamp> snapshots = new TreeSet<>();
+    private BiFunction<RaftStore, SimNode, RaftStore> wrapper = (store, _) -> store;
 
     SimulatedCluster(World world, Settings settings, PlantedBug bug) {
         this.world = world;
@@ -133,6 +136,15 @@ final class SimulatedCluster {
     /** Returns the versions that a test without a namespace declares as snapshots. */
     TreeSet<Timestamp> snapshots() {
         return snapshots;
+    }
+
+    /** Wraps the Raft store of each process that starts from now on. */
+    void wrapRaftStores(BiFunction<RaftStore, SimNode, RaftStore> by) {
+        wrapper = by;
+    }
+
+    RaftStore wrapped(RaftStore store, SimNode node) {
+        return wrapper.apply(bug.store(store, node.scheduler()), node);
     }
 
     ClusterProcess process(long id) {

@@ -26,7 +26,7 @@ public final class StoreMachine {
 
     private final long id;
     private final StoreCluster cluster;
-    private final SimDisk disk;
+    private SimDisk disk;
     private final SimEntropy random;
     private final RaftLogOptions logOptions;
     private SimNode node;
@@ -78,6 +78,12 @@ public final class StoreMachine {
     public void lose() {
         crash();
         lost = true;
+    }
+
+    /** Stops the machine and gives it an empty disk. */
+    public void replaceDisk() {
+        crash();
+        disk = new SimDisk(cluster.world(), "s" + id);
     }
 
     public boolean isLost() {

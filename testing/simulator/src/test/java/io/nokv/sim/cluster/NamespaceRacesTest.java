@@ -1,0 +1,131 @@
+package io.nokv.sim.cluster;
+
+import static io.nokv.sim.cluster.SimulatedCluster.MILLI;
+import static io.nokv.sim.cluster.SimulatedCluster.SECOND;
+import static io.nokv.sim.cluster.SpreadMount.create;
+import static io.nokv.sim.namespace.Clients.MOUNT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.base.port.Promise;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.sim.cluster.SimCalls.Message;
+import io.nokv.sim.namespace.NamespaceStory;
+import io.nokv.sim.world.Knobs;
+import io.nokv.sim.world.World;
+import io.nokv.testing.Tier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Forces the races between a mount's settings and its regions. Directories {@code a} and {@code b} and the root have three different leaders. */
+@Tag(Tier.INTEGRATION)
+class NamespaceRacesTest {
+    private final World world = new World(1, Knobs.calm(), "run the test again", null);
+    private final SimulatedCluster cluster = new SimulatedCluster(world,
+            SimulatedCluster.Settings.production(3).withNamespace(), PlantedBug.NONE);
+    private long root;
+    private long a;
+    private long b;
+    private long aLeader;
+    private long bLeader;
+
+    private void run(Runnable script) {
+        world.run(() -> {
+            SpreadMount mount = new SpreadMount(cluster, 4);
+            root = mount.rootLeader();
+            a = mount.directoryApartFrom(root);
+            aLeader = mount.leaderOf(a);
+            b = mount.directoryApartFrom(root, aLeader);
+            bLeader = mount.leaderOf(b);
+            script.run();
+            cluster.insist("the mount is checked", process -> NamespaceStory.audit(process.namespace(), process.runner()));
+        });
+    }
+
+    private MutationResult apply(long node, Mutation mutation) {
+        return cluster.on(node, process -> process.namespace().apply(mutation, null));
+    }
+
+    private void assertOverQuota(long node, Mutation mutation) {
+        assertEquals(Reason.QUOTA_EXCEEDED, assertThrows(NamespaceException.class, () -> apply(node, mutation)).reason());
+    }
+
+    private long usedInodes() {
+        return cluster.on(root, process -> process.namespace().quota(MOUNT, Namespace.ROOT_INODE).usedInodes());
+    }
+
+    private void limitInodes(long limit) {
+        cluster.on(root, process -> process.namespace().setQuota(MOUNT, Namespace.ROOT_INODE, 0, limit));
+    }
+
+    @Test
+    void loweringALimitVoidsTheAllowancesOfAllRegions() {
+        run(() -> {
+            limitInodes(100_000);
+            for (int i = 0; i < 3; i++) {
+                apply(aLeader, create(a, "f" + i));
+                apply(bLeader, create(b, "f" + i));
+            }
+            limitInodes(usedInodes() - 2);
+            assertOverQuota(aLeader, create(a, "x"));
+            assertOverQuota(bLeader, create(b, "x"));
+
+            // Space that is freed while the usage is above the limit creates no allowance.
+            for (int i = 0; i < 2; i++) {
+                apply(aLeader, new Mutation.Unlink(MOUNT, a, FileName.of("f" + i)));
+                assertOverQuota(aLeader, create(a, "x"));
+            }
+            apply(aLeader, new Mutation.Unlink(MOUNT, a, FileName.of("f2")));
+            apply(bLeader, create(b, "x"));
+            assertOverQuota(aLeader, create(a, "x"));
+        });
+    }
+
+    @Test
+    void aChangeThatWasEvaluatedBeforeALimitWasLoweredRunsAgain() {
+        run(() -> {
+            limitInodes(100_000);
+            apply(bLeader, create(a, "first"));
+            Promise<Message> sent = cluster.calls().holdNext(message -> message.isRequest(NodeCall.COMMIT) && message.caller() == bLeader);
+            Promise<MutationResult> late = cluster.start(cluster.process(bLeader), process -> process.namespace().apply(create(a, "late"), null));
+            assertTrue(cluster.settles(sent, SECOND));
+            limitInodes(usedInodes());
+            assertFalse(late.isDone());
+
+            sent.await().release();
+            assertTrue(cluster.settles(late, 500 * MILLI));
+            assertEquals(Reason.QUOTA_EXCEEDED, assertThrows(NamespaceException.class, late::await).reason());
+        });
+    }
+
+    @Test
+    void aRejectionDoesNotRestOnALimitThatHasBeenRaised() {
+        run(() -> {
+            limitInodes(usedInodes());
+            assertOverQuota(aLeader, create(a, "x"));
+            limitInodes(usedInodes() + 1);
+            apply(aLeader, create(a, "x"));
+            assertOverQuota(bLeader, create(b, "x"));
+        });
+    }
+
+    @Test
+    void theVersionOfAListingOfAnIdleRegionHasTheFilesOfOtherRegions() {
+        run(() -> {
+            cluster.pause(3 * SECOND);
+            long file = apply(bLeader, create(b, "x")).entry().inode();
+            long found = cluster.on(aLeader, process -> {
+                long version = process.namespace().readDirPlus(MOUNT, a, null, 10, 0).version();
+                return process.namespace().lookup(MOUNT, b, FileName.of("x"), version).inode();
+            });
+            assertEquals(file, found);
+        });
+    }
+}

@@ -1,0 +1,95 @@
+package io.nokv.sim.cluster;
+
+import static io.nokv.sim.namespace.Clients.MOUNT;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.control.members.Member;
+import io.nokv.control.regions.Boundary;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.runtime.KeyPosition;
+import io.nokv.kv.layout.VersionedKey;
+import io.nokv.raft.store.RegionStatus;
+import io.nokv.sim.store.StoreMachine;
+import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.function.BiPredicate;
+
+/** One mount with a region for each of its directories, which the coordinator has spread over all stores. Scheduling is paused afterwards. */
+final class SpreadMount {
+    private final SimulatedCluster cluster;
+    private final List<Long> directories = new ArrayList<>();
+
+    /** Starts {@code cluster}, which has a namespace, and waits until it is balanced. */
+    SpreadMount(SimulatedCluster cluster, int directoryCount) {
+        this.cluster = cluster;
+        cluster.begin();
+        cluster.stores().machines().stream().map(StoreMachine::id).filter(id -> !cluster.isAdmitted(id))
+                .forEach(id -> cluster.join(id, Member.State.ACTIVE));
+        cluster.await("all nodes serve", () -> cluster.serving().size() == cluster.stores().machines().size());
+        cluster.on(1, process -> {
+            process.namespace().registerMount(MOUNT);
+            for (int i = 0; i < directoryCount; i++) {
+                directories.add(process.namespace().apply(mkdir(Namespace.ROOT_INODE, "d" + i), null).entry().inode());
+            }
+            return directories;
+        });
+        List<Boundary> boundaries = directories.stream()
+                .map(directory -> new Boundary(VersionedKey.escapedBeginning(MountKeys.of(directory)))).toList();
+        cluster.request("the mount is split", coordinator -> coordinator.ranges().split(KeyPosition.DATA_START, boundaries));
+        for (int seconds = 0; !isBalanced(); seconds++) {
+            if (seconds == 600) {
+                throw new AssertionError("the coordinator does not balance the cluster: " + layout());
+            }
+            cluster.pause(SimulatedCluster.SECOND);
+        }
+        cluster.request("scheduling is paused", coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
+        cluster.await("the last moves have ended", () -> cluster.stores().notConverged() == null
+                && cluster.leaders().size() == cluster.stores().leaders().size());
+    }
+
+    static Mutation mkdir(long parent, String name) {
+        return new Mutation.Create(MOUNT, parent, FileName.of(name), NewInode.directory(0755));
+    }
+
+    static Mutation create(long parent, String name) {
+        return new Mutation.Create(MOUNT, parent, FileName.of(name), NewInode.file(0644));
+    }
+
+    List<Long> directories() {
+        return directories;
+    }
+
+    long rootLeader() {
+        return cluster.awaitLeader(Bytes.EMPTY).process().id();
+    }
+
+    long leaderOf(long directory) {
+        return cluster.awaitLeader(MountKeys.of(directory)).process().id();
+    }
+
+    /** Returns a directory that none of {@code nodes} leads. */
+    long directoryApartFrom(Long... nodes) {
+        return directories.stream().filter(directory -> !List.of(nodes).contains(leaderOf(directory))).findFirst().orElseThrow();
+    }
+
+    private IntSummaryStatistics perStore(BiPredicate<StoreMachine, RegionStatus> counts) {
+        return cluster.stores().machines().stream()
+                .mapToInt(machine -> (int) machine.store().regions().stream().filter(region -> counts.test(machine, region)).count())
+                .summaryStatistics();
+    }
+
+    private boolean isBalanced() {
+        IntSummaryStatistics leaders = perStore((_, region) -> region.isLeader());
+        IntSummaryStatistics replicas = perStore((_, _) -> true);
+        return leaders.getMax() - leaders.getMin() <= 1 && replicas.getMax() - replicas.getMin() <= 2
+                && replicas.getSum() == 3 * leaders.getSum();
+    }
+
+    String layout() {
+        return "leaders " + perStore((_, region) -> region.isLeader()) + ", replicas " + perStore((_, _) -> true);
+    }
+}
