@@ -73,6 +73,9 @@ public final class ScaleBenchmark implements Callable<Integer> {
         for (int size : sizes) {
             try (ScaleCluster cluster = new ScaleCluster(directory)) {
                 cluster.start(program, size);
+                if (before == null) {
+                    cluster.keepThreeReplicas();
+                }
                 List<Directory> directories = cluster.createDirectories(directoryCount, before == null);
                 System.out.println(size + " stores: " + cluster.awaitBalance());
                 switch (mode) {

@@ -1,5 +1,6 @@
 package io.nokv.benchmark.scale;
 
+import com.google.protobuf.ByteString;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -20,8 +21,8 @@ import io.nokv.server.cluster.Nodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,6 +32,9 @@ import java.util.function.Supplier;
 final class ScaleCluster implements AutoCloseable {
     static final String MOUNT = "default";
     static final long ROOT_REGION = 1;
+    private static final int REPLICAS = 3;
+    /** Longer than the coordinator waits before it gives leaders to a node that has returned. */
+    private static final long QUIET_NANOS = 12_000_000_000L;
     private static final long CALL_MILLIS = 60_000;
     private static final long BALANCE_NANOS = 300_000_000_000L;
 
@@ -106,7 +110,7 @@ final class ScaleCluster implements AutoCloseable {
     }
 
     private long split(String name) {
-        SplitMountRequest request = SplitMountRequest.newBuilder().setMount(MOUNT + ":/" + name).build();
+        SplitMountRequest request = SplitMountRequest.newBuilder().setMount(MOUNT).setPath(ByteString.copyFromUtf8("/" + name)).build();
         return retried(() -> nodes.at(stores.getFirst().nodeAddress(), CALL_MILLIS).splitMount(request)).getRegionId();
     }
 
@@ -147,32 +151,40 @@ final class ScaleCluster implements AutoCloseable {
                 .setScheduling(SetSchedulingRequest.newBuilder().setPaused(paused).build()));
     }
 
-    /** Waits until every region has a leader and three replicas, and until leaders and replicas are level. Returns the layout as text. */
+    /** Makes the coordinator keep three replicas of each region, instead of one on every node. */
+    void keepThreeReplicas() {
+        retried(() -> nodes.at(stores.getFirst().nodeAddress(), CALL_MILLIS)
+                .setScheduling(SetSchedulingRequest.newBuilder().setReplicas(REPLICAS).build()));
+    }
+
+    /** Waits until every region has a leader and enough replicas, and the coordinator has stopped moving them. Returns the layout as text. */
     String awaitBalance() throws IOException {
         long deadline = System.nanoTime() + BALANCE_NANOS;
+        String last = "";
+        long changed = System.nanoTime();
         while (true) {
-            Map<Long, Region> regions = regions();
+            Collection<Region> regions = regions().values();
             List<Long> leaders = new ArrayList<>();
             List<Long> replicas = new ArrayList<>();
             for (long id : byId.keySet()) {
-                leaders.add(regions.values().stream().filter(region -> region.getLeaderId() == id).count());
-                replicas.add(regions.values().stream().filter(region -> region.getMembersList().contains(id)).count());
+                leaders.add(regions.stream().filter(region -> region.getLeaderId() == id).count());
+                replicas.add(regions.stream().filter(region -> region.getMembersList().contains(id)).count());
             }
-            boolean whole = regions.values().stream().allMatch(
-                    region -> region.getLeaderId() != 0 && region.getMembersCount() >= Math.min(3, stores.size()));
             String layout = regions.size() + " regions, leaders per store " + leaders + ", replicas " + replicas;
-            if (whole && spread(leaders) <= 1 && spread(replicas) <= 2 && Collections.min(replicas) > 0) {
+            long now = System.nanoTime();
+            changed = layout.equals(last) ? changed : now;
+            last = layout;
+            boolean whole = !replicas.contains(0L) && regions.stream()
+                    .allMatch(region -> region.getLeaderId() != 0 && region.getMembersCount() >= REPLICAS);
+            boolean level = Collections.max(leaders) - Collections.min(leaders) <= 1;
+            if (whole && now - changed > (level ? QUIET_NANOS / 6 : QUIET_NANOS)) {
                 return layout;
             }
-            if (System.nanoTime() - deadline > 0) {
-                throw new IOException("the cluster did not balance itself: " + layout);
+            if (now - deadline > 0) {
+                throw new IOException("the cluster did not come to rest: " + layout);
             }
             Pause.millis(200);
         }
-    }
-
-    private static long spread(List<Long> counts) {
-        return Collections.max(counts, Comparator.naturalOrder()) - Collections.min(counts);
     }
 
     private void killAll() {

@@ -4,6 +4,7 @@ import io.nokv.base.port.Net;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /**
  * The network of a world. Every link has its own delay, loss and duplication; messages overtake each other when their
@@ -51,7 +52,7 @@ public final class SimNet implements Net {
     private final TreeMap<Pair, Link> links = new TreeMap<>();
     private final TreeMap<Pair, Boolean> cuts = new TreeMap<>();
     private Link usual = Link.good();
-    private long sent;
+    private BiConsumer<Long, Long> onSend = (_, _) -> {};
 
     SimNet(World world, SimEntropy random) {
         this.world = world;
@@ -116,9 +117,9 @@ public final class SimNet implements Net {
         return nanos;
     }
 
-    /** Returns how many messages have been sent. */
-    public long sent() {
-        return sent;
+    /** Tells {@code observer} the sender and the receiver of every message from now on. */
+    public void observe(BiConsumer<Long, Long> observer) {
+        onSend = observer;
     }
 
     /** Ends the cut in this direction. */
@@ -137,7 +138,7 @@ public final class SimNet implements Net {
     public void send(long fromNode, long toNode, Lane lane, byte[] message) {
         Pair pair = new Pair(fromNode, toNode);
         Link link = links.getOrDefault(pair, usual);
-        sent++;
+        onSend.accept(fromNode, toNode);
         boolean lost = cuts.containsKey(pair) || random.chance(link.loss);
         int copies = lost ? 0 : random.chance(link.duplication) ? 2 : 1;
         world.note("send", fromNode, toNode, copies);

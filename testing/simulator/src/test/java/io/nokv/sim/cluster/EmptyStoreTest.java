@@ -14,6 +14,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.sim.store.StoreCluster;
 import io.nokv.sim.world.Knobs;
+import io.nokv.sim.world.SimulationFailure;
 import io.nokv.sim.world.World;
 import io.nokv.testing.Tier;
 import java.util.List;
@@ -74,6 +75,11 @@ class EmptyStoreTest {
     @Test
     @Tag(Tier.SLOW)
     void anEmptyFounderWouldOutvoteTheData() {
-        assertFalse(survives(true));
+        try {
+            assertFalse(survives(true));
+        } catch (SimulationFailure failure) {
+            // Raft's own rules notice first if the new leader overwrites the entry of the file.
+            assertTrue(String.valueOf(failure.getCause().getCause()).contains("state-machine safety is broken"), failure::getMessage);
+        }
     }
 }

@@ -113,7 +113,8 @@ final class OperationCosts {
                 calls.merge(message.call(), 1, Integer::sum);
             }
         });
-        long sentBefore = world.net().sent();
+        long[] raftMessages = {0};
+        world.net().observe((_, _) -> raftMessages[0]++);
         written.clear();
         counting = true;
         Promise<Long> answer = cluster.start(cluster.process(home), process -> operation.apply(process.namespace()));
@@ -132,7 +133,7 @@ final class OperationCosts {
         counting = false;
         stop.run();
         result.accept(answer.await());
-        return new Cost(steps, written.size(), calls, world.net().sent() - sentBefore);
+        return new Cost(steps, written.size(), calls, raftMessages[0]);
     }
 
     /** While an operation is counted, the outcomes of all proposals are held back and released in rounds. */

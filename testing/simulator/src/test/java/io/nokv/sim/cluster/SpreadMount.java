@@ -11,15 +11,16 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.runtime.KeyPosition;
 import io.nokv.kv.layout.VersionedKey;
-import io.nokv.raft.store.RegionStatus;
 import io.nokv.sim.store.StoreMachine;
 import java.util.ArrayList;
-import java.util.IntSummaryStatistics;
 import java.util.List;
-import java.util.function.BiPredicate;
 
 /** One mount with a region for each of its directories, which the coordinator has spread over all stores. Scheduling is paused afterwards. */
 final class SpreadMount {
+    /** Longer than the coordinator lets a new leader or store settle. */
+    private static final int QUIET_SECONDS = 5;
+    private static final int MAX_SECONDS = 600;
+
     private final SimulatedCluster cluster;
     private final List<Long> directories = new ArrayList<>();
 
@@ -40,11 +41,13 @@ final class SpreadMount {
         List<Boundary> boundaries = directories.stream()
                 .map(directory -> new Boundary(VersionedKey.escapedBeginning(MountKeys.of(directory)))).toList();
         cluster.request("the mount is split", coordinator -> coordinator.ranges().split(KeyPosition.DATA_START, boundaries));
-        for (int seconds = 0; !isBalanced(); seconds++) {
-            if (seconds == 600) {
-                throw new AssertionError("the coordinator does not balance the cluster: " + layout());
+        for (int seconds = 0, quiet = 0; quiet < QUIET_SECONDS; seconds++) {
+            if (seconds == MAX_SECONDS) {
+                throw new AssertionError("the coordinator does not come to rest" + cluster.stores().state());
             }
+            List<String> before = placement();
             cluster.pause(SimulatedCluster.SECOND);
+            quiet = before.equals(placement()) ? quiet + 1 : 0;
         }
         cluster.request("scheduling is paused", coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
         cluster.await("the last moves have ended", () -> cluster.stores().notConverged() == null
@@ -76,20 +79,8 @@ final class SpreadMount {
         return directories.stream().filter(directory -> !List.of(nodes).contains(leaderOf(directory))).findFirst().orElseThrow();
     }
 
-    private IntSummaryStatistics perStore(BiPredicate<StoreMachine, RegionStatus> counts) {
-        return cluster.stores().machines().stream()
-                .mapToInt(machine -> (int) machine.store().regions().stream().filter(region -> counts.test(machine, region)).count())
-                .summaryStatistics();
-    }
-
-    private boolean isBalanced() {
-        IntSummaryStatistics leaders = perStore((_, region) -> region.isLeader());
-        IntSummaryStatistics replicas = perStore((_, _) -> true);
-        return leaders.getMax() - leaders.getMin() <= 1 && replicas.getMax() - replicas.getMin() <= 2
-                && replicas.getSum() == 3 * leaders.getSum();
-    }
-
-    String layout() {
-        return "leaders " + perStore((_, region) -> region.isLeader()) + ", replicas " + perStore((_, _) -> true);
+    private List<String> placement() {
+        return cluster.stores().machines().stream().flatMap(machine -> machine.store().regions().stream()
+                .map(region -> machine.id() + " " + region.region() + " " + region.isLeader())).toList();
     }
 }
