@@ -12,8 +12,8 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.proto.cluster.v1.GetNodeRequest;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
-import io.nokv.proto.cluster.v1.Node;
 import io.nokv.proto.cluster.v1.Region;
 import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
@@ -69,11 +69,7 @@ final class ScaleCluster implements AutoCloseable {
         }
         for (StoreProcess store : stores) {
             store.awaitReady();
-            Node node = nodes.ask(store.nodeAddress());
-            if (node == null) {
-                throw new IOException("the store at " + store.nodeAddress() + " does not answer");
-            }
-            byId.put(node.getId(), store);
+            byId.put(retried(() -> nodes.at(store.nodeAddress(), CALL_MILLIS).getNode(GetNodeRequest.getDefaultInstance())).getId(), store);
         }
     }
 
