@@ -1,6 +1,7 @@
 package io.nokv.raft.store.topology;
 
 import io.nokv.base.port.Scheduler;
+import io.nokv.raft.region.RegionEpoch;
 import io.nokv.raft.storage.RaftLogs;
 import io.nokv.raft.store.RaftStoreSetup;
 import io.nokv.raft.store.apply.ApplyFlow;
@@ -53,11 +54,22 @@ public final class MergeResponder {
             }
             AppliedRegion target = apply.regions().get(request.region());
             boolean over = target == null || !target.region().epoch().equals(request.epoch());
-            boolean certain = target != null && target.record.refusals()
-                    .contains(new RegionRecord.Refusal(request.sourceId(), request.epoch().version()));
+            boolean certain = target != null && (target.record.refusals()
+                    .contains(new RegionRecord.Refusal(request.sourceId(), request.epoch().version()))
+                    || endedWithoutMerge(target.region().epoch(), request.epoch(), source.region().epoch()));
             if (certain || over) {
                 messenger.deliver(toStore, new Control.Refused(request.sourceId(), request.atIndex(), certain));
             }
         });
+    }
+
+    /**
+     * Returns whether the target has left the epoch {@code named} without absorbing the source, which would have raised its version above both.
+     * That happens when the replica of a lost store is replaced, and that store never responds.
+     */
+    private static boolean endedWithoutMerge(RegionEpoch target, RegionEpoch named, RegionEpoch source) {
+        boolean isLater = target.version() > named.version()
+                || (target.version() == named.version() && target.confVersion() > named.confVersion());
+        return isLater && target.version() <= Math.max(named.version(), source.version());
     }
 }
