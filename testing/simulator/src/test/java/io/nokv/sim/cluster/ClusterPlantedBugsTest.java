@@ -1,6 +1,7 @@
 package io.nokv.sim.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.nokv.sim.Seeds;
 import io.nokv.sim.cluster.ClusterStory.Scenario;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks the checks: each planted bug must break the expected rule within a bounded number of seeds. */
+/** Checks the checks: each planted bug must break the expected rule within a bounded number of seeds. {@code -Dnokv.sim.bug=REGEX} selects bugs. */
 @Tag(Tier.SLOW)
 class ClusterPlantedBugsTest {
     private static final int MAX_SEEDS = Integer.getInteger("nokv.sim.seeds", 2_000);
@@ -36,7 +37,7 @@ class ClusterPlantedBugsTest {
             """)
     void isFound(PlantedBug bug, Scenario scenario, String rules) {
         String only = System.getProperty("nokv.sim.bug");
-        org.junit.jupiter.api.Assumptions.assumeTrue(only == null || bug.name().matches(only));
+        assumeTrue(only == null || bug.name().matches(only));
         int[] runs = {0};
         boolean[] found = {false};
         Seeds.run(ClusterPlantedBugsTest.class, "isFound", MAX_SEEDS, (seed, replay) -> {

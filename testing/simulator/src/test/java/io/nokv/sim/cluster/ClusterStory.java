@@ -11,6 +11,8 @@ import io.nokv.control.schedule.Scheduling;
 import io.nokv.fsmeta.runtime.KeyPosition;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.layout.VersionedKey;
+import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.raft.store.RegionStatus;
 import io.nokv.sim.Shrinking;
 import io.nokv.sim.namespace.NamespaceStory;
 import io.nokv.sim.store.StoreCluster;
@@ -33,6 +35,7 @@ import java.util.TreeMap;
  */
 final class ClusterStory {
     private static final long STORM_MILLIS = 5_000;
+    private static final int MAX_COMPARISONS = 300;
     /** Splits and merges go through the leader's store, not directly to Raft. */
     private static final Set<Kind> FAULTS = EnumSet.complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE));
     /** Only the coordinator changes the replicas of a region. */
@@ -187,16 +190,18 @@ final class ClusterStory {
         cluster.await("all replicas have caught up", () -> cluster.stores().notConverged() == null);
     }
 
-    /** Compares again if something was written meanwhile: the store does that now and then. */
+    /** Reading takes time and the store writes now and then, so each region is compared until its replicas are equal once. */
     private void compareReplicas() {
-        StoreCluster stores = cluster.stores();
-        cluster.await("the replicas can be compared", () -> {
-            converge();
-            long applied = stores.rules().applied();
-            String difference = StoredRows.difference(stores);
-            boolean wasAtRest = applied == stores.rules().applied() && stores.notConverged() == null;
-            StoreRulebook.rule(difference == null || !wasAtRest, "the equality of replicas", difference);
-            return difference == null;
-        });
+        converge();
+        for (RegionStatus region : cluster.stores().leaders()) {
+            String difference = StoredRows.difference(cluster.stores(), region.region());
+            for (int attempt = 0; difference != null && attempt < MAX_COMPARISONS; attempt++) {
+                cluster.pause(37 * MILLI);
+                difference = StoredRows.difference(cluster.stores(), region.region());
+            }
+            RegionDescriptor compared = region.region();
+            boolean hasMoved = cluster.stores().leaders().stream().noneMatch(now -> now.region().equals(compared));
+            StoreRulebook.rule(difference == null || hasMoved, "the equality of replicas", difference);
+        }
     }
 }

@@ -213,6 +213,10 @@ final class ClusterWatcher {
 
     private void hear(LocalNamespace namespace, long directory, TreeMap<Long, Watch> open, int mine) {
         Copy copy = copies.get(directory);
+        if (copy == null) {
+            // A later session has dropped it.
+            return;
+        }
         try {
             Watch watch = open.get(directory);
             if (watch == null) {

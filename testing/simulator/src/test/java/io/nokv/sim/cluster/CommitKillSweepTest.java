@@ -5,6 +5,7 @@ import static io.nokv.sim.cluster.SimulatedCluster.SECOND;
 import static io.nokv.sim.cluster.ThreeRegions.CLIENT;
 import static io.nokv.sim.cluster.ThreeRegions.OTHER_CLIENT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.port.Promise;
@@ -73,6 +74,11 @@ class CommitKillSweepTest {
                 return;
             }
             String where = "node " + victim + " killed after step " + step + (silent ? ", silently" : "");
+            if (victim != ThreeRegions.ROOT_LEADER) {
+                Promise<CommitAnswer> bystander = c.increment(OTHER_CLIENT, victim == ThreeRegions.A_LEADER ? "b2" : "ax1");
+                assertFalse(c.blocks(bystander), where + ": another region is delayed");
+                c.committed(bystander);
+            }
             if (contended) {
                 Promise<CommitAnswer> writer = c.increment(OTHER_CLIENT, "a1", "b1", "b2");
                 List<Long> seen = c.counters(OTHER_CLIENT, "a1", "b1");

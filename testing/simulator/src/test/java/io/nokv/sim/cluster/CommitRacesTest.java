@@ -11,6 +11,7 @@ import static io.nokv.sim.cluster.ThreeRegions.ROOT_LEADER;
 import static io.nokv.sim.cluster.ThreeRegions.increments;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,6 +23,9 @@ import io.nokv.control.time.Topics;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.store.WriteSet;
+import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.raft.store.PeerChange;
+import io.nokv.raft.store.TopologyOutcome;
 import io.nokv.sim.cluster.SimCalls.Message;
 import io.nokv.sim.world.SimNode;
 import io.nokv.testing.Tier;
@@ -154,6 +158,20 @@ class CommitRacesTest {
             retry.run();
             assertTrue(c.committed(commit).isAfter(read));
             assertEquals(List.of(1L, 1L, 1L), c.counters(CLIENT, "a1", "ax1", "b1"));
+        });
+    }
+
+    @Test
+    void aRegionThawsWhenItsMergeTargetDropsAStoreThatIsLost() {
+        ThreeRegions.run(c -> {
+            c.cluster.stores().machine(ROOT_LEADER).lose();
+            assertFalse(c.cluster.tryMerge(bytes("b")));
+            RegionDescriptor target = c.cluster.awaitLeader(bytes("a")).region().region();
+            assertInstanceOf(TopologyOutcome.Done.class, c.cluster.on(A_LEADER, _ -> c.cluster.stores().machine(A_LEADER).store()
+                    .changePeers(target.header(), List.of(new PeerChange.Remove(ROOT_LEADER))).await()));
+
+            c.cluster.awaitLeader(bytes("b"));
+            c.committed(c.increment(CLIENT, "a1", "b1"));
         });
     }
 

@@ -8,6 +8,7 @@ import static io.nokv.sim.store.StoreRulebook.rule;
 import io.nokv.base.port.Promise;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.RequestId;
@@ -18,6 +19,7 @@ import io.nokv.sim.check.Linearizability.Verdict;
 import io.nokv.sim.check.NamespaceAnswer;
 import io.nokv.sim.check.NamespaceCall;
 import io.nokv.sim.check.NamespaceModel;
+import io.nokv.sim.check.Operation;
 import io.nokv.sim.check.Tree;
 import io.nokv.sim.namespace.Clients;
 import io.nokv.sim.namespace.NamespaceStory;
@@ -25,6 +27,7 @@ import io.nokv.sim.world.SimEntropy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -34,8 +37,11 @@ import java.util.stream.Stream;
  */
 final class NamespaceWorkload implements Workload {
     private static final int CALLS_EACH = 50;
+    private static final int TRASH_DIRECTORIES = 2;
     private static final int MAX_SNAPSHOTS = 4;
     private static final long MAX_CONFIGURATIONS = 400_000;
+
+    private record Attempt(RequestId id, ClusterProcess process, Promise<NamespaceAnswer> answer) {}
 
     private final SimulatedCluster cluster;
     private final SimEntropy random;
@@ -46,6 +52,7 @@ final class NamespaceWorkload implements Workload {
     private final long patienceNanos;
     private final List<Promise<Void>> running = new ArrayList<>();
     private final List<Map.Entry<ClusterProcess, Promise<?>>> calls = new ArrayList<>();
+    private final List<Attempt> unanswered = new ArrayList<>();
     /** The tree of each snapshot as it was first read; empty if that failed. */
     private final TreeMap<Long, List<Entry>> snapshots = new TreeMap<>();
     private final TreeMap<String, Integer> tally = new TreeMap<>();
@@ -119,10 +126,18 @@ final class NamespaceWorkload implements Workload {
     private NamespaceAnswer ask(NamespaceCall call, RequestId id) {
         cluster.await("a node serves", () -> !cluster.serving().isEmpty());
         ClusterProcess process = anyServing();
+        unanswered.removeIf(earlier -> earlier.answer.isDone() || !earlier.process.isUp());
+        boolean wasRunning = unanswered.stream().anyMatch(earlier -> Objects.equals(earlier.id, id));
         Promise<NamespaceAnswer> answer = cluster.world().driver().scheduler().promise();
         process.node().scheduler().execute("client", () -> answer.complete(Clients.ask(process.namespace(), call, id)));
         calls.add(Map.entry(process, answer));
-        return cluster.settles(answer, patienceNanos) ? answer.await() : null;
+        if (!cluster.settles(answer, patienceNanos)) {
+            unanswered.add(new Attempt(id, process, answer));
+            return null;
+        }
+        // Rejections are not stored under the request id, so one is not final while an earlier attempt still runs on another node.
+        boolean isFinal = !(answer.await() instanceof NamespaceAnswer.Refused) || id == null || !wasRunning;
+        return isFinal ? answer.await() : null;
     }
 
     /** Checks the quota while the faults go on, and takes a few snapshots. */
@@ -137,8 +152,18 @@ final class NamespaceWorkload implements Workload {
 
     private void requireWithinLimit(ClusterProcess process) {
         Quota quota = process.namespace().quota(MOUNT, Namespace.ROOT_INODE);
-        rule(quota.limitInodes() == inodeLimit && (inodeLimit == 0 || quota.usedInodes() <= inodeLimit),
+        // The directories that hold removed trees in the trash may exceed the limit.
+        long exempt = TRASH_DIRECTORIES * clients.operations().stream().filter(NamespaceWorkload::mayHaveRemovedATree).count();
+        rule(quota.limitInodes() == inodeLimit && (inodeLimit == 0 || quota.usedInodes() <= inodeLimit + exempt),
                 "the limit of a quota", quota);
+    }
+
+    private static boolean mayHaveRemovedATree(Operation<NamespaceCall, NamespaceAnswer> operation) {
+        return !(operation.result() instanceof NamespaceAnswer.Refused) && switch (operation.call()) {
+            case NamespaceCall.Change change -> change.mutation() instanceof Mutation.RemoveSubtree;
+            case NamespaceCall.Transact transact -> transact.steps().stream().anyMatch(Mutation.RemoveSubtree.class::isInstance);
+            default -> false;
+        };
     }
 
     @Override

@@ -29,7 +29,7 @@ import java.util.function.Function;
 
 /**
  * Mistakes that a cluster makes easily. Each is made at a port, around the production classes: in the messages between nodes, in the calls to Raft
- * or in the engine. The checks must find every one. The constants follow the order of the invariants in {@code docs/architecture.md}.
+ * or in the engine. The checks must find every one.
  */
 enum PlantedBug {
     NONE,

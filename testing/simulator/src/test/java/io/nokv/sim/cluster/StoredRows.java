@@ -7,7 +7,7 @@ import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.Peer;
-import io.nokv.raft.store.RegionStatus;
+import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.sim.store.StoreCluster;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -18,18 +18,15 @@ import java.util.List;
 final class StoredRows {
     private StoredRows() {}
 
-    /** Returns the first difference between a replica and its leader, or null if there is none. */
-    static String difference(StoreCluster cluster) {
-        for (RegionStatus leader : cluster.leaders()) {
-            KeyRange range = leader.region().range();
-            List<Peer> peers = leader.region().peers();
-            List<String> expected = of(cluster.machine(peers.getFirst().storeId()).engine(), range);
-            for (Peer peer : peers.subList(1, peers.size())) {
-                List<String> rows = of(cluster.machine(peer.storeId()).engine(), range);
-                if (!rows.equals(expected)) {
-                    return "in " + leader.region() + ", store " + peer.storeId() + " has " + without(rows, expected)
-                            + " and lacks " + without(expected, rows);
-                }
+    /** Returns the first difference between two replicas of {@code region}, or null if there is none. */
+    static String difference(StoreCluster cluster, RegionDescriptor region) {
+        List<Peer> peers = region.peers();
+        List<String> expected = of(cluster.machine(peers.getFirst().storeId()).engine(), region.range());
+        for (Peer peer : peers.subList(1, peers.size())) {
+            List<String> rows = of(cluster.machine(peer.storeId()).engine(), region.range());
+            if (!rows.equals(expected)) {
+                return "in " + region + ", store " + peer.storeId() + " has " + without(rows, expected) + " and lacks "
+                        + without(expected, rows);
             }
         }
         return null;
@@ -39,10 +36,8 @@ final class StoredRows {
         List<String> out = new ArrayList<>();
         for (Family family : List.of(Family.DEFAULT, Family.LOCK, Family.WRITE)) {
             try (Cursor cursor = engine.cursor(family, Range.ALL, null)) {
-                for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
-                    if (range.contains(cursor.key())) {
-                        out.add(family + " " + Bytes.show(cursor.key()) + " " + Arrays.hashCode(cursor.value()));
-                    }
+                for (cursor.seek(range.from()); cursor.isValid() && range.contains(cursor.key()); cursor.next()) {
+                    out.add(family + " " + Bytes.show(cursor.key()) + " " + Arrays.hashCode(cursor.value()));
                 }
             }
         }
