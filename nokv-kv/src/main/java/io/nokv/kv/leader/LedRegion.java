@@ -53,6 +53,8 @@ public final class LedRegion implements AutoCloseable {
     private final Counters counters = new Counters();
     private final BackgroundWork background;
     private final VersionFilter.Work filtering;
+    /** A version that was issued before a successful check of the lease, so every later leader commits above it. */
+    private volatile Timestamp leased = Timestamp.ZERO;
     private volatile boolean closed;
 
     LedRegion(RegionContext node, RegionDescriptor region, long term, ReplicatedEngine engine, Runnable lease) {
@@ -126,10 +128,18 @@ public final class LedRegion implements AutoCloseable {
         }
     }
 
+    private void beginRead(Timestamp at) {
+        requireLease();
+        if (at.isAfter(leased)) {
+            // A lost update only lowers the resolved version.
+            leased = at;
+        }
+        queue.awaitPlaced(at);
+    }
+
     /** Reads rows; null where there is none. It waits for the replication of these keys only. */
     public List<StoredRow> get(List<byte[]> wanted, Timestamp at, LockHandler handler) {
-        requireLease();
-        queue.awaitPlaced(at);
+        beginRead(at);
         List<StoredRow> rows = new ArrayList<>(wanted.size());
         Set<Timestamp> passed = new HashSet<>(0);
         Timestamp newest = Timestamp.ZERO;
@@ -156,8 +166,7 @@ public final class LedRegion implements AutoCloseable {
 
     /** Waits until the applied rows of {@code range} have everything up to {@code at}, and returns the reader of these rows. */
     public SnapshotReader complete(KeyRange range, Timestamp at, LockHandler handler) {
-        requireLease();
-        queue.awaitPlaced(at);
+        beginRead(at);
         Set<Timestamp> passed = new HashSet<>(0);
         // A lock that is written from now on belongs to a commit above this version.
         for (Map.Entry<byte[], LockRecord> entry : locks.within(range).entrySet()) {
@@ -179,8 +188,7 @@ public final class LedRegion implements AutoCloseable {
 
     /** Returns the annotations of the commits above {@code after}, up to {@code last}, whose home was here; close them. */
     public CommittedChanges changes(Timestamp after, Timestamp last) {
-        requireLease();
-        queue.awaitPlaced(last);
+        beginRead(last);
         queue.awaitDurable(last);
         engine.changeLog().await();
         return changes.read(after, last);
@@ -189,7 +197,7 @@ public final class LedRegion implements AutoCloseable {
     /** Returns what replicas may read without asking. Does not wait. */
     public Position position() {
         // In this order: a lock that is missed here is gone, or belongs to a later commit.
-        Timestamp resolved = Timestamp.min(queue.settled(), locks.oldest());
+        Timestamp resolved = Timestamp.min(Timestamp.min(leased, queue.settled()), locks.oldest());
         return new Position(writes.resolutionsAreDurable() ? resolved : Timestamp.ZERO, engine.durableIndex());
     }
 
