@@ -29,21 +29,26 @@ class SimulatedScaleTest {
     private static final long MESSAGE_NANOS = 1_000 * Long.getLong("nokv.sim.messageMicros", 20);
     private static final long SYNC_NANOS = 500_000;
     private static final int DIRECTORIES_PER_STORE = 4;
-    private static final int CLIENTS_PER_STORE = Integer.getInteger("nokv.sim.clients", 128);
-    private static final long WARM_UP_NANOS = 150 * MILLI;
-    private static final long MEASURED_NANOS = 300 * MILLI;
+    private static final int CLIENTS_PER_STORE = Integer.getInteger("nokv.sim.clients", 96);
+    private static final int SETTLING_CREATES_PER_CLIENT = 3;
+    private static final int MEASURED_CREATES_PER_CLIENT = 6;
+    /** A small cluster is measured for at least so many creates. */
+    private static final int MIN_CREATES = 12_000;
+    private static final int JIT_CREATES = 60_000;
 
     /** One simulated cluster. */
     private static final class Run {
         private final World world = new World(1, new Knobs(0, 0, 50_000, 0, SYNC_NANOS, 0, 0, Long.MAX_VALUE), "none", null);
         private final SimulatedCluster cluster;
         private final int stores;
+        private final int minCreates;
         private boolean loaded;
         private long created;
         private long names;
         private double perStore;
 
-        Run(int stores) {
+        Run(int stores, int minCreates) {
+            this.minCreates = minCreates;
             this.stores = stores;
             this.cluster = new SimulatedCluster(world, SimulatedCluster.Settings.production(stores).withNamespace(), PlantedBug.NONE);
             world.useQueues((_, step) -> {
@@ -73,19 +78,28 @@ class SimulatedScaleTest {
             for (int i = 0; i < CLIENTS_PER_STORE * stores; i++) {
                 next(mount.directories(), leaders, random);
             }
-            cluster.pause(WARM_UP_NANOS);
+            runUntil((long) SETTLING_CREATES_PER_CLIENT * CLIENTS_PER_STORE * stores);
             SimNode root = cluster.process(mount.rootLeader()).node();
             long createdBefore = created;
             long busyBefore = busyNanos();
             long rootBefore = root.processor().busyNanos();
-            cluster.pause(MEASURED_NANOS);
+            long nanos = runUntil(created + Math.max(minCreates, MEASURED_CREATES_PER_CLIENT * CLIENTS_PER_STORE * stores));
             long count = created - createdBefore;
             long busy = busyNanos() - busyBefore;
-            perStore = count * 1e9 / MEASURED_NANOS / stores;
+            perStore = count * 1e9 / nanos / stores;
             System.out.printf(Locale.ROOT,
                     "simulated, %3d stores: %,7.0f creates/s, %,5.0f per store, %3.0f us of CPU each; CPU use: mean %2.0f %%, root's leader %2.0f %%%n",
-                    stores, perStore * stores, perStore, busy / 1e3 / count, 100.0 * busy / MEASURED_NANOS / stores,
-                    100.0 * (root.processor().busyNanos() - rootBefore) / MEASURED_NANOS);
+                    stores, perStore * stores, perStore, busy / 1e3 / count, 100.0 * busy / nanos / stores,
+                    100.0 * (root.processor().busyNanos() - rootBefore) / nanos);
+        }
+
+        /** Returns the virtual time until so many files have been created in all. */
+        private long runUntil(long total) {
+            long began = world.nowNanos();
+            while (created < total) {
+                cluster.pause(MILLI);
+            }
+            return world.nowNanos() - began;
         }
 
         /** Sends one client's next create, to a random directory. */
@@ -109,10 +123,9 @@ class SimulatedScaleTest {
     /** The figures depend on the machine and its load, so only a collapse fails the test. */
     @Test
     void moreStoresCreateMoreFiles() {
-        System.out.println("The first two runs only warm up the JVM.");
-        Stream.of(6, 6).forEach(Run::new);
+        System.out.printf(Locale.ROOT, "Warm-up ended at %.0f creates/s per store.%n", new Run(6, JIT_CREATES).perStore);
         TreeMap<Integer, Double> perStore = new TreeMap<>();
-        Stream.of(STORES.split(",")).map(Integer::valueOf).forEach(stores -> perStore.put(stores, new Run(stores).perStore));
+        Stream.of(STORES.split(",")).map(Integer::valueOf).forEach(stores -> perStore.put(stores, new Run(stores, MIN_CREATES).perStore));
         perStore.forEach((stores, rate) -> {
             int fewer = perStore.containsKey(12) && stores > 12 ? 12 : perStore.firstKey();
             System.out.printf(Locale.ROOT, "simulated: per store at %d over that at %d: %.2f%n", stores, fewer, rate / perStore.get(fewer));
