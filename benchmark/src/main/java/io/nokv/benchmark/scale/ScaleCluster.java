@@ -69,7 +69,9 @@ final class ScaleCluster implements AutoCloseable {
         }
         for (StoreProcess store : stores) {
             store.awaitReady();
-            byId.put(retried(() -> nodes.at(store.nodeAddress(), CALL_MILLIS).getNode(GetNodeRequest.getDefaultInstance())).getId(), store);
+            byId.put(retried(
+                    () -> nodes.at(store.nodeAddress(), CALL_MILLIS).getNode(GetNodeRequest.getDefaultInstance()))
+                    .getId(), store);
         }
     }
 
@@ -106,7 +108,8 @@ final class ScaleCluster implements AutoCloseable {
     }
 
     private long split(String name) {
-        SplitMountRequest request = SplitMountRequest.newBuilder().setMount(MOUNT).setPath(ByteString.copyFromUtf8("/" + name)).build();
+        SplitMountRequest request = SplitMountRequest.newBuilder().setMount(MOUNT)
+                .setPath(ByteString.copyFromUtf8("/" + name)).build();
         return retried(() -> nodes.at(stores.getFirst().nodeAddress(), CALL_MILLIS).splitMount(request)).getRegionId();
     }
 

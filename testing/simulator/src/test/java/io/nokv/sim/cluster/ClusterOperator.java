@@ -119,9 +119,11 @@ final class ClusterOperator {
         boolean allLed = stores.machines().stream().filter(StoreMachine::isUp)
                 .flatMap(machine -> machine.store().regions().stream())
                 .allMatch(replica -> leaders.stream().anyMatch(leader -> leader.regionId() == replica.regionId()));
-        return allLed && !leaders.isEmpty() && leaders.stream().map(leader -> leader.region().peers()).allMatch(peers -> peers
-                .stream().filter(peer -> peer.role() == Peer.Role.VOTER).count() == VOTERS
-                && peers.stream().allMatch(peer -> peer.storeId() != gone && !stores.machine(peer.storeId()).isLost()
-                        && (peer.role() == Peer.Role.VOTER || peer.role() == Peer.Role.LEARNER)));
+        return allLed && !leaders.isEmpty()
+                && leaders.stream().map(leader -> leader.region().peers()).allMatch(peers -> peers
+                        .stream().filter(peer -> peer.role() == Peer.Role.VOTER).count() == VOTERS
+                        && peers.stream()
+                                .allMatch(peer -> peer.storeId() != gone && !stores.machine(peer.storeId()).isLost()
+                                        && (peer.role() == Peer.Role.VOTER || peer.role() == Peer.Role.LEARNER)));
     }
 }

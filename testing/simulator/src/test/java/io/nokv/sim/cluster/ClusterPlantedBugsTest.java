@@ -48,7 +48,8 @@ class ClusterPlantedBugsTest {
                 } catch (SimulationFailure failure) {
                     String verdict = failure.getMessage().lines().findFirst().orElse("");
                     found[0] = verdict.matches(".*(" + rules + ") is broken.*");
-                    System.out.println(bug + " in run " + runs[0] + ": " + verdict.substring(0, Math.min(200, verdict.length())));
+                    System.out.println(
+                            bug + " in run " + runs[0] + ": " + verdict.substring(0, Math.min(200, verdict.length())));
                 }
             }
         });

@@ -101,7 +101,8 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
         follower = new RootFollower(range -> ReplicaCopy.localRows(engine, range));
         kv = new KvNode(cluster.bug().engine(engine), filter, cluster.settings().kv(), node.ports(), clock, rpc, this);
         if (options != null) {
-            control = new ControlPlane(new ControlNode(rpc, kv.router().routes(), follower, clock, options, node.ports(), this),
+            control = new ControlPlane(
+                    new ControlNode(rpc, kv.router().routes(), follower, clock, options, node.ports(), this),
                     kv, engine, node.ports());
         }
         return kv;
@@ -165,10 +166,13 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
     @Override
     public Timestamp oldestSnapshot() {
         if (runner == null) {
-            return cluster.bug().oldestSnapshot(cluster.snapshots().isEmpty() ? Timestamp.MAX : cluster.snapshots().first());
+            return cluster.bug()
+                    .oldestSnapshot(cluster.snapshots().isEmpty() ? Timestamp.MAX : cluster.snapshots().first());
         }
         try {
-            return namespace == null ? Timestamp.ZERO : cluster.bug().oldestSnapshot(new Timestamp(namespace.oldestSnapshot()));
+            return namespace == null
+                    ? Timestamp.ZERO
+                    : cluster.bug().oldestSnapshot(new Timestamp(namespace.oldestSnapshot()));
         } catch (NamespaceException e) {
             SimulatedCluster.requireTransient(e);
             return Timestamp.ZERO;
@@ -195,7 +199,8 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
     @Override
     public MemberList founders() {
         return new MemberList("simulated", new TreeMap<>()).with(
-                SimulatedCluster.FOUNDERS.stream().map(founder -> SimulatedCluster.member(founder, Member.State.ACTIVE)).toList());
+                SimulatedCluster.FOUNDERS.stream().map(founder -> SimulatedCluster.member(founder, Member.State.ACTIVE))
+                        .toList());
     }
 
     @Override

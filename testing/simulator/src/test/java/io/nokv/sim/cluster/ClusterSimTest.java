@@ -35,11 +35,13 @@ class ClusterSimTest {
 
     @Test
     void nothingIsLostWhileMembersChange() {
-        assertHappened(run(Scenario.MEMBERS, "nothingIsLostWhileMembersChange", Tier.size(2, 10)), "Member joined", "Change done");
+        assertHappened(run(Scenario.MEMBERS, "nothingIsLostWhileMembersChange", Tier.size(2, 10)), "Member joined",
+                "Change done");
     }
 
     @Test
     void transactionsSurviveFaults() {
-        assertHappened(run(Scenario.KEYS, "transactionsSurviveFaults", Tier.size(3, 20)), "Commit Committed", "Read", "Splits");
+        assertHappened(run(Scenario.KEYS, "transactionsSurviveFaults", Tier.size(3, 20)), "Commit Committed", "Read",
+                "Splits");
     }
 }

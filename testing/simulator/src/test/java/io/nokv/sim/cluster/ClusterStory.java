@@ -39,7 +39,8 @@ final class ClusterStory {
     /** Splits and merges go through the leader's store, not directly to Raft. */
     private static final Set<Kind> FAULTS = EnumSet.complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE));
     /** Only the coordinator changes the replicas of a region. */
-    private static final Set<Kind> COORDINATED_FAULTS = EnumSet.complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE, Kind.CHANGE));
+    private static final Set<Kind> COORDINATED_FAULTS = EnumSet
+            .complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE, Kind.CHANGE));
     /** Faults after which a leader does not know that it has been replaced. */
     private static final List<Kind> DUELS = List.of(Kind.PAUSE_LEADER, Kind.ISOLATE_LEADER, Kind.HEAL, Kind.HEAL,
             Kind.TRANSFER);
@@ -75,7 +76,9 @@ final class ClusterStory {
         };
         SimEntropy storm = world.entropy("storm");
         List<StoreFault> all = StoreFault.storm(storm, cluster.stores().machines().size(), STORM_MILLIS,
-                storm.chance(0.4) ? DUELS : StoreFault.some(storm, scenario == Scenario.KEYS ? FAULTS : COORDINATED_FAULTS));
+                storm.chance(0.4)
+                        ? DUELS
+                        : StoreFault.some(storm, scenario == Scenario.KEYS ? FAULTS : COORDINATED_FAULTS));
         this.faults = kept == null ? all : kept.stream().map(all::get).toList();
     }
 
@@ -86,13 +89,15 @@ final class ClusterStory {
         long memtableBytes = random.between(8_000, random.chance(0.3) ? 20_000 : 200_000);
         if (scenario == Scenario.KEYS) {
             return new SimulatedCluster.Settings(null, random.chance(0.4)
-                    ? options.withRetentionMillis(random.between(1, 200)).withSafePointIntervalMillis(random.between(100, 200))
+                    ? options.withRetentionMillis(random.between(1, 200))
+                            .withSafePointIntervalMillis(random.between(100, 200))
                     : options, null, null, memtableBytes);
         }
         // The time after which a spare node replaces a member is shorter than some faults.
         CoordinatorOptions coordinator = new CoordinatorOptions(random.between(20, 60) * MILLI,
                 scenario == Scenario.MEMBERS ? random.between(1_000, 4_000) * MILLI : 0,
-                Scheduling.DEFAULT.with(scheduling -> scheduling.replicas = random.chance(0.5) ? 3 : Scheduling.EVERY_NODE));
+                Scheduling.DEFAULT
+                        .with(scheduling -> scheduling.replicas = random.chance(0.5) ? 3 : Scheduling.EVERY_NODE));
         return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(1_000, 8_000)),
                 NamespaceStory.anyExecutorOptions(random), coordinator, memtableBytes);
     }
@@ -135,7 +140,8 @@ final class ClusterStory {
                     : world.driver().scheduler().completed(null);
             stores.aim(number -> {
                 List<byte[]> boundaries = workload.boundaries();
-                return VersionedKey.escapedBeginning(number == 0 ? new byte[0] : boundaries.get(number % boundaries.size()));
+                return VersionedKey
+                        .escapedBeginning(number == 0 ? new byte[0] : boundaries.get(number % boundaries.size()));
             });
             Promise<Void> reshaping = world.driver().scheduler().start("reshape", this::reshape);
             stores.suffer(faults, STORM_MILLIS);
@@ -176,14 +182,20 @@ final class ClusterStory {
     }
 
     private boolean split(byte[] key) {
-        return scenario == Scenario.KEYS ? cluster.trySplit(key) : cluster.tryRequest(coordinator -> coordinator.ranges()
-                .split(new Boundary(VersionedKey.escapedBeginning(key)), List.of(KeyPosition.DATA_START))) instanceof Answer.Done;
+        return scenario == Scenario.KEYS
+                ? cluster.trySplit(key)
+                : cluster.tryRequest(coordinator -> coordinator.ranges()
+                        .split(new Boundary(VersionedKey.escapedBeginning(key)),
+                                List.of(KeyPosition.DATA_START))) instanceof Answer.Done;
     }
 
     private boolean merge(byte[] key) {
         SimulatedCluster.Leader leader = cluster.leaderOf(key);
-        return scenario == Scenario.KEYS || leader == null ? cluster.tryMerge(key) : cluster.tryRequest(
-                coordinator -> coordinator.ranges().merge(leader.region().region().id(), null)) instanceof Answer.Done;
+        return scenario == Scenario.KEYS || leader == null
+                ? cluster.tryMerge(key)
+                : cluster.tryRequest(
+                        coordinator -> coordinator.ranges().merge(leader.region().region().id(),
+                                null)) instanceof Answer.Done;
     }
 
     private void converge() {

@@ -75,7 +75,8 @@ class CommitKillSweepTest {
             }
             String where = "node " + victim + " killed after step " + step + (silent ? ", silently" : "");
             if (victim != ThreeRegions.ROOT_LEADER) {
-                Promise<CommitAnswer> bystander = c.increment(OTHER_CLIENT, victim == ThreeRegions.A_LEADER ? "b2" : "ax1");
+                Promise<CommitAnswer> bystander = c.increment(OTHER_CLIENT,
+                        victim == ThreeRegions.A_LEADER ? "b2" : "ax1");
                 assertFalse(c.blocks(bystander), where + ": another region is delayed");
                 c.committed(bystander);
             }
@@ -88,7 +89,8 @@ class CommitKillSweepTest {
             if (victim != CLIENT) {
                 c.committed(commit);
             }
-            c.cluster.await("every region has a leader and no lock", () -> c.cluster.leaders().size() == 3 && c.cluster.locks() == 0);
+            c.cluster.await("every region has a leader and no lock",
+                    () -> c.cluster.leaders().size() == 3 && c.cluster.locks() == 0);
             long nanos = world.nowNanos() - killed.await();
             longestNanos = Math.max(longestNanos, nanos);
             assertTrue(nanos <= DEADLINE_NANOS, where + ": blocked for " + nanos / MILLI + " ms");

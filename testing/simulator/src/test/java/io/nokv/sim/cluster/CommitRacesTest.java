@@ -48,7 +48,8 @@ class CommitRacesTest {
         ThreeRegions.run(c -> {
             Timestamp before = c.version(OTHER_CLIENT);
             Promise<Message> issued = c.holdCommitTimestamp(A_LEADER);
-            Promise<CommitAnswer> change = c.commit(CLIENT, new Topics(List.of(TOPIC), Map.of(TOPIC, before)), increments("a1"));
+            Promise<CommitAnswer> change = c.commit(CLIENT, new Topics(List.of(TOPIC), Map.of(TOPIC, before)),
+                    increments("a1"));
             Message timestamp = c.await(issued);
 
             assertEquals(new CommitAnswer.Outdated(TOPIC),
@@ -76,7 +77,8 @@ class CommitRacesTest {
 
             c.cluster.pause(CommitKillSweepTest.DEADLINE_NANOS);
             assertEquals(0, c.cluster.locks());
-            c.cluster.await("the safe point has passed the lock", () -> c.cluster.process(CLIENT).store().safePoint().isAfter(locked));
+            c.cluster.await("the safe point has passed the lock",
+                    () -> c.cluster.process(CLIENT).store().safePoint().isAfter(locked));
             assertEquals(List.of(0L, 0L), c.counters(CLIENT, "a1", "b1"));
         });
     }
@@ -167,8 +169,9 @@ class CommitRacesTest {
             c.cluster.stores().machine(ROOT_LEADER).lose();
             assertFalse(c.cluster.tryMerge(bytes("b")));
             RegionDescriptor target = c.cluster.awaitLeader(bytes("a")).region().region();
-            assertInstanceOf(TopologyOutcome.Done.class, c.cluster.on(A_LEADER, _ -> c.cluster.stores().machine(A_LEADER).store()
-                    .changePeers(target.header(), List.of(new PeerChange.Remove(ROOT_LEADER))).await()));
+            assertInstanceOf(TopologyOutcome.Done.class,
+                    c.cluster.on(A_LEADER, _ -> c.cluster.stores().machine(A_LEADER).store()
+                            .changePeers(target.header(), List.of(new PeerChange.Remove(ROOT_LEADER))).await()));
 
             c.cluster.awaitLeader(bytes("b"));
             c.committed(c.increment(CLIENT, "a1", "b1"));
@@ -182,7 +185,8 @@ class CommitRacesTest {
             deposed.freeze();
             c.cluster.isolate(ROOT_LEADER);
             Timestamp acknowledged = c.committed(c.increment(CLIENT, "a1"));
-            Promise<Timestamp> version = c.cluster.start(c.cluster.process(ROOT_LEADER), process -> process.store().readVersion());
+            Promise<Timestamp> version = c.cluster.start(c.cluster.process(ROOT_LEADER),
+                    process -> process.store().readVersion());
             assertTrue(c.cluster.process(ROOT_LEADER).kv().leadsRoot());
 
             deposed.thaw();
@@ -274,7 +278,8 @@ class CommitRacesTest {
     @Test
     void theSafePointStaysBelowALockWhoseTransactionHasCommitted() {
         ThreeRegions.run(EAGER_COLLECTION, c -> {
-            Runnable release = c.calls.holdAll(message -> message.isRequest(NodeCall.RESOLVE) || message.isRequest(NodeCall.STATUS));
+            Runnable release = c.calls
+                    .holdAll(message -> message.isRequest(NodeCall.RESOLVE) || message.isRequest(NodeCall.STATUS));
             Timestamp version = c.committed(c.increment(CLIENT, "a1", "a2", "b1"));
             c.committed(c.increment(CLIENT, "a1", "a2"));
             c.cluster.pause(5 * SECOND);
@@ -282,7 +287,8 @@ class CommitRacesTest {
             assertTrue(c.cluster.awaitLeader(bytes("a1")).region().safePoint().isBefore(version));
 
             release.run();
-            c.cluster.await("the safe point moves on", () -> c.cluster.awaitLeader(bytes("a1")).region().safePoint().isAfter(version));
+            c.cluster.await("the safe point moves on",
+                    () -> c.cluster.awaitLeader(bytes("a1")).region().safePoint().isAfter(version));
             assertEquals(List.of(2L, 1L), c.counters(CLIENT, "a1", "b1"));
         });
     }

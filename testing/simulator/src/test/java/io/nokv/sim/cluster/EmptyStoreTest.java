@@ -30,7 +30,8 @@ class EmptyStoreTest {
     /** Returns whether the file is still there. */
     private static boolean survives(boolean foundsAgain) {
         World world = new World(1, Knobs.calm(), "run the test again", null);
-        SimulatedCluster cluster = new SimulatedCluster(world, SimulatedCluster.Settings.production(3).withNamespace(), PlantedBug.NONE);
+        SimulatedCluster cluster = new SimulatedCluster(world, SimulatedCluster.Settings.production(3).withNamespace(),
+                PlantedBug.NONE);
         StoreCluster stores = cluster.stores();
         boolean[] found = {false};
         world.run(() -> {
@@ -63,7 +64,8 @@ class EmptyStoreTest {
     }
 
     private static Answer askToJoin(SimulatedCluster cluster) {
-        return cluster.tryRequest(coordinator -> coordinator.members().join("another directory", "s2", 2, Member.State.ACTIVE));
+        return cluster.tryRequest(
+                coordinator -> coordinator.members().join("another directory", "s2", 2, Member.State.ACTIVE));
     }
 
     @Test
@@ -79,7 +81,8 @@ class EmptyStoreTest {
             assertFalse(survives(true));
         } catch (SimulationFailure failure) {
             // Raft's own rules notice first if the new leader overwrites the entry of the file.
-            assertTrue(String.valueOf(failure.getCause().getCause()).contains("state-machine safety is broken"), failure::getMessage);
+            assertTrue(String.valueOf(failure.getCause().getCause()).contains("state-machine safety is broken"),
+                    failure::getMessage);
         }
     }
 }

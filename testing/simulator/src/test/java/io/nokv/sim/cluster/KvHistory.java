@@ -129,7 +129,8 @@ final class KvHistory {
         read("the final scan", at, _ -> true, rows);
         reads.forEach(this::checkRead);
         for (Changes seen : changes) {
-            List<Map.Entry<Timestamp, Integer>> expected = committed.subMap(seen.after, false, seen.last, true).entrySet()
+            List<Map.Entry<Timestamp, Integer>> expected = committed.subMap(seen.after, false, seen.last, true)
+                    .entrySet()
                     .stream().map(commit -> Map.entry(commit.getKey(), commit.getValue().id)).toList();
             rule(expected.equals(seen.commits), "a complete change log", seen + " instead of " + expected);
         }
@@ -159,8 +160,10 @@ final class KvHistory {
     }
 
     private void replay(Timestamp commitTs, Transaction transaction) {
-        transaction.writes.topics().required().forEach((topic, since) -> rule(!isAnnounced(topic, since, commitTs.previous()),
-                "the currency of topics", transaction + " committed at " + commitTs + " on the settings of " + since));
+        transaction.writes.topics().required()
+                .forEach((topic, since) -> rule(!isAnnounced(topic, since, commitTs.previous()),
+                        "the currency of topics",
+                        transaction + " committed at " + commitTs + " on the settings of " + since));
         for (Mutation mutation : transaction.writes.mutations()) {
             TreeMap<Timestamp, byte[]> row = versions.computeIfAbsent(text(mutation.key()), _ -> new TreeMap<>());
             byte[] before = row.isEmpty() ? null : row.lastEntry().getValue();

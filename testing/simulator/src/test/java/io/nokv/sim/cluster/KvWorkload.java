@@ -96,15 +96,17 @@ final class KvWorkload implements Workload {
 
     /** Commits one mutation in every group, and retries until that succeeds. */
     private void commitEverywhere(Function<String, Mutation> mutation) {
-        cluster.await("a transaction over all regions commits", () -> cluster.on(cluster.running().getFirst().id(), process -> {
-            try {
-                List<Mutation> all = IntStream.range(0, GROUPS).mapToObj(KvWorkload::group).map(mutation).toList();
-                return commit(process.store(), process.store().readVersion(), all, Topics.NONE);
-            } catch (NokvException e) {
-                requireExpected(e);
-                return false;
-            }
-        }));
+        cluster.await("a transaction over all regions commits",
+                () -> cluster.on(cluster.running().getFirst().id(), process -> {
+                    try {
+                        List<Mutation> all = IntStream.range(0, GROUPS).mapToObj(KvWorkload::group).map(mutation)
+                                .toList();
+                        return commit(process.store(), process.store().readVersion(), all, Topics.NONE);
+                    } catch (NokvException e) {
+                        requireExpected(e);
+                        return false;
+                    }
+                }));
     }
 
     private void call() {
@@ -115,7 +117,9 @@ final class KvWorkload implements Workload {
         int dice = random.nextInt(100);
         Consumer<ClusterProcess> operation = dice < 50
                 ? this::transact
-                : dice < 70 ? this::readPresent : dice < 86 ? this::readNamed : dice < 97 ? this::follow : this::readHeld;
+                : dice < 70
+                        ? this::readPresent
+                        : dice < 86 ? this::readNamed : dice < 97 ? this::follow : this::readHeld;
         ClusterProcess target = running.get(random.nextInt(running.size()));
         Promise<Boolean> done = cluster.world().driver().scheduler().promise();
         target.node().scheduler().execute("client", () -> {
@@ -191,7 +195,8 @@ final class KvWorkload implements Workload {
         String marker = text(Arrays.copyOf(mutations.get(random.nextInt(mutations.size())).key(), 2)) + "m" + id;
         List<Mutation> all = new ArrayList<>(mutations);
         all.add(new Mutation.Put(bytes(marker), Bytes.EMPTY, 0));
-        WriteSet writes = new WriteSet(version, all, new Annotation(bytes(Integer.toString(id)), 1 + random.nextInt(3)), topics);
+        WriteSet writes = new WriteSet(version, all, new Annotation(bytes(Integer.toString(id)), 1 + random.nextInt(3)),
+                topics);
         SafePoint.Hold hold = kv.hold(version, "transaction");
         KvHistory.Transaction transaction = history.begin(id, marker, writes);
         try (hold) {
@@ -264,7 +269,8 @@ final class KvWorkload implements Workload {
             count("Read held");
         } catch (NokvException e) {
             // The hold of a node that is cut off for ten seconds expires.
-            rule(e.code() != FailureCode.VERSION_TOO_OLD || (!isSnapshot && cluster.world().nowNanos() - began > 4 * SECOND),
+            rule(e.code() != FailureCode.VERSION_TOO_OLD
+                    || (!isSnapshot && cluster.world().nowNanos() - began > 4 * SECOND),
                     "the safe point", e.getMessage());
             throw e;
         } finally {

@@ -45,7 +45,8 @@ class NamespaceRacesTest {
             b = mount.directoryApartFrom(root, aLeader);
             bLeader = mount.leaderOf(b);
             script.run();
-            cluster.insist("the mount is checked", process -> NamespaceStory.audit(process.namespace(), process.runner()));
+            cluster.insist("the mount is checked",
+                    process -> NamespaceStory.audit(process.namespace(), process.runner()));
         });
     }
 
@@ -54,7 +55,8 @@ class NamespaceRacesTest {
     }
 
     private void assertOverQuota(long node, Mutation mutation) {
-        assertEquals(Reason.QUOTA_EXCEEDED, assertThrows(NamespaceException.class, () -> apply(node, mutation)).reason());
+        assertEquals(Reason.QUOTA_EXCEEDED,
+                assertThrows(NamespaceException.class, () -> apply(node, mutation)).reason());
     }
 
     private long usedInodes() {
@@ -93,8 +95,10 @@ class NamespaceRacesTest {
         run(() -> {
             limitInodes(100_000);
             apply(bLeader, create(a, "first"));
-            Promise<Message> sent = cluster.calls().holdNext(message -> message.isRequest(NodeCall.COMMIT) && message.caller() == bLeader);
-            Promise<MutationResult> late = cluster.start(cluster.process(bLeader), process -> process.namespace().apply(create(a, "late"), null));
+            Promise<Message> sent = cluster.calls()
+                    .holdNext(message -> message.isRequest(NodeCall.COMMIT) && message.caller() == bLeader);
+            Promise<MutationResult> late = cluster.start(cluster.process(bLeader),
+                    process -> process.namespace().apply(create(a, "late"), null));
             assertTrue(cluster.settles(sent, SECOND));
             limitInodes(usedInodes());
             assertFalse(late.isDone());

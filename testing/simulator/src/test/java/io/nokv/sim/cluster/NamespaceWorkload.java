@@ -153,7 +153,8 @@ final class NamespaceWorkload implements Workload {
     private void requireWithinLimit(ClusterProcess process) {
         Quota quota = process.namespace().quota(MOUNT, Namespace.ROOT_INODE);
         // The directories that hold removed trees in the trash may exceed the limit.
-        long exempt = TRASH_DIRECTORIES * clients.operations().stream().filter(NamespaceWorkload::mayHaveRemovedATree).count();
+        long exempt = TRASH_DIRECTORIES
+                * clients.operations().stream().filter(NamespaceWorkload::mayHaveRemovedATree).count();
         rule(quota.limitInodes() == inodeLimit && (inodeLimit == 0 || quota.usedInodes() <= inodeLimit + exempt),
                 "the limit of a quota", quota);
     }
@@ -161,7 +162,8 @@ final class NamespaceWorkload implements Workload {
     private static boolean mayHaveRemovedATree(Operation<NamespaceCall, NamespaceAnswer> operation) {
         return !(operation.result() instanceof NamespaceAnswer.Refused) && switch (operation.call()) {
             case NamespaceCall.Change change -> change.mutation() instanceof Mutation.RemoveSubtree;
-            case NamespaceCall.Transact transact -> transact.steps().stream().anyMatch(Mutation.RemoveSubtree.class::isInstance);
+            case NamespaceCall.Transact transact ->
+                transact.steps().stream().anyMatch(Mutation.RemoveSubtree.class::isInstance);
             default -> false;
         };
     }

@@ -18,7 +18,8 @@ class OperationCostTest {
     private static void assertFileOperationsStayInTheirRegion(Map<String, Cost> costs) {
         for (String operation : List.of("create", "setattr", "unlink")) {
             Cost cost = costs.get(operation);
-            assertEquals(List.of(1, 1, Set.of(NodeCall.TIMESTAMPS)), List.of(cost.steps(), cost.regions(), cost.calls().keySet()),
+            assertEquals(List.of(1, 1, Set.of(NodeCall.TIMESTAMPS)),
+                    List.of(cost.steps(), cost.regions(), cost.calls().keySet()),
                     operation + ": steps, regions and calls");
         }
     }
@@ -26,14 +27,16 @@ class OperationCostTest {
     @Test
     void costsAreBoundedAndTheSameOnFewAndManyStores() {
         Map<String, Cost> costs = OperationCosts.measure(6, PlantedBug.NONE);
-        costs.forEach((operation, cost) -> System.out.println(operation + ": " + cost.messages() + " messages, " + cost));
+        costs.forEach(
+                (operation, cost) -> System.out.println(operation + ": " + cost.messages() + " messages, " + cost));
         assertFileOperationsStayInTheirRegion(costs);
         assertEquals(new Cost(0, 0, Map.of(NodeCall.TIMESTAMPS, 1), 0), costs.get("stat"));
         for (String operation : List.of("mkdir", "rename")) {
             Cost cost = costs.get(operation);
             assertTrue(cost.steps() <= 2 && cost.regions() >= 2, operation + ": " + cost);
         }
-        assertEquals(costs, OperationCosts.measure(Integer.getInteger("nokv.sim.stores", Tier.size(9, 100)), PlantedBug.NONE));
+        assertEquals(costs,
+                OperationCosts.measure(Integer.getInteger("nokv.sim.stores", Tier.size(9, 100)), PlantedBug.NONE));
     }
 
     @Test

@@ -82,7 +82,8 @@ final class OperationCosts {
             change("setattr", new Mutation.SetAttr(MOUNT, file, 0600, null, null, null, null, null, null));
             change("unlink", new Mutation.Unlink(MOUNT, directory, name));
             cluster.on(home, process -> process.namespace().apply(SpreadMount.create(source, name.escaped()), null));
-            change("rename", new Mutation.Rename(MOUNT, source, name, MOUNT, directory, name, Mutation.RenameMode.REPLACE));
+            change("rename",
+                    new Mutation.Rename(MOUNT, source, name, MOUNT, directory, name, Mutation.RenameMode.REPLACE));
         }
         // Only directories whose region has a third leader count, because calls within a node are no messages.
         for (int i = 0; samples.getOrDefault("mkdir", List.of()).size() < WARM_UP + SAMPLES; i++) {
@@ -97,7 +98,8 @@ final class OperationCosts {
 
     private long change(String name, Mutation mutation) {
         long[] inode = {0};
-        record(name, count(namespace -> namespace.apply(mutation, null).entry().inode(), changed -> inode[0] = changed));
+        record(name,
+                count(namespace -> namespace.apply(mutation, null).entry().inode(), changed -> inode[0] = changed));
         return inode[0];
     }
 

@@ -102,7 +102,8 @@ enum PlantedBug {
     READERS_PASS_LOCKS {
         @Override
         void onMessage(Message message, SimulatedCluster cluster) {
-            if (message.isRequest(NodeCall.STATUS) && !Arrays.equals(message.bytes(), withLastLong(message.bytes(), 0))) {
+            if (message.isRequest(NodeCall.STATUS)
+                    && !Arrays.equals(message.bytes(), withLastLong(message.bytes(), 0))) {
                 message.forge(new byte[]{SUCCESS, RUNNING});
             }
         }
@@ -126,7 +127,9 @@ enum PlantedBug {
             return withTransactions(right, txn -> (_, method, arguments) -> {
                 if (method.getName().equals("add")) {
                     arguments[1] = ((List<?>) arguments[1]).stream().map(Delta.class::cast)
-                            .map(delta -> new Delta(delta.slot(), delta.change(), delta.operand(), Long.MIN_VALUE, Long.MAX_VALUE)).toList();
+                            .map(delta -> new Delta(delta.slot(), delta.change(), delta.operand(), Long.MIN_VALUE,
+                                    Long.MAX_VALUE))
+                            .toList();
                 }
                 return method.invoke(txn, arguments);
             });
@@ -282,7 +285,8 @@ enum PlantedBug {
         @Override
         public byte[] apply(RegionDescriptor region, long term, long index, byte[] command, WriteBatch into,
                 ApplyReader reader) {
-            byte[] stored = reader.get(Family.DEFAULT, new ByteWriter().raw(region.range().from()).u8(0).u8(0).toBytes());
+            byte[] stored = reader.get(Family.DEFAULT,
+                    new ByteWriter().raw(region.range().from()).u8(0).u8(0).toBytes());
             if (command[0] != BATCH || stored == null
                     || (!ofFormerLeaders && !Arrays.equals(stored, 0, Long.BYTES, command, 1, 1 + Long.BYTES))) {
                 return right.apply(region, term, index, command, into, reader);

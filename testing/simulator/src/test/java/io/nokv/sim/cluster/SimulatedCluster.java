@@ -65,11 +65,13 @@ final class SimulatedCluster {
      * @param executor null if the nodes run no namespace
      * @param coordinator null if the nodes run no control plane
      */
-    record Settings(StoreCluster.Shape shape, KvOptions kv, ExecutorOptions executor, CoordinatorOptions coordinator, long memtableBytes) {
+    record Settings(StoreCluster.Shape shape, KvOptions kv, ExecutorOptions executor, CoordinatorOptions coordinator,
+            long memtableBytes) {
         /** Returns the timeouts of a real server. Nodes 1 to 3 begin with the replicas. */
         static Settings production(int nodes) {
             return new Settings(new StoreCluster.Shape(nodes,
-                    RaftStoreOptions.defaults().withSleepTicks(0).withTopology(MANUAL)), KvOptions.defaults(), null, null, 1 << 20);
+                    RaftStoreOptions.defaults().withSleepTicks(0).withTopology(MANUAL)), KvOptions.defaults(), null,
+                    null, 1 << 20);
         }
 
         Settings withKv(KvOptions options) {
@@ -78,8 +80,10 @@ final class SimulatedCluster {
 
         /** Adds the namespace, and a coordinator that keeps three replicas of each region. */
         Settings withNamespace() {
-            return new Settings(shape, kv, ExecutorOptions.DEFAULT, new CoordinatorOptions(CoordinatorOptions.DEFAULT.periodNanos(), 0,
-                    Scheduling.DEFAULT.with(scheduling -> scheduling.replicas = 3)), memtableBytes);
+            return new Settings(shape, kv, ExecutorOptions.DEFAULT,
+                    new CoordinatorOptions(CoordinatorOptions.DEFAULT.periodNanos(), 0,
+                            Scheduling.DEFAULT.with(scheduling -> scheduling.replicas = 3)),
+                    memtableBytes);
         }
     }
 
@@ -318,7 +322,8 @@ final class SimulatedCluster {
             return false;
         }
         byte[] start = leader.region.region().range().from();
-        return stores.leaders().stream().filter(status -> Arrays.equals(status.region().range().to(), start)).findFirst()
+        return stores.leaders().stream().filter(status -> Arrays.equals(status.region().range().to(), start))
+                .findFirst()
                 .map(RegionStatus::regionId).map(target -> isDone(start(leader.process,
                         process -> process.kv().leaderships().merge(leader.region.region().id(), target))))
                 .orElse(false);
@@ -382,7 +387,9 @@ final class SimulatedCluster {
 
     /** Throws {@code failure} unless the call may succeed when the cluster is whole again. */
     static void requireTransient(RuntimeException failure) {
-        Reason reason = failure instanceof NokvException below ? Reason.of(below.code()) : ((NamespaceException) failure).reason();
+        Reason reason = failure instanceof NokvException below
+                ? Reason.of(below.code())
+                : ((NamespaceException) failure).reason();
         if (!TRANSIENT.contains(reason)) {
             throw failure;
         }

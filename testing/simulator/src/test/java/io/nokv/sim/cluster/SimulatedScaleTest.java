@@ -38,7 +38,8 @@ class SimulatedScaleTest {
 
     /** One simulated cluster. */
     private static final class Run {
-        private final World world = new World(1, new Knobs(0, 0, 50_000, 0, SYNC_NANOS, 0, 0, Long.MAX_VALUE), "none", null);
+        private final World world = new World(1, new Knobs(0, 0, 50_000, 0, SYNC_NANOS, 0, 0, Long.MAX_VALUE), "none",
+                null);
         private final SimulatedCluster cluster;
         private final int stores;
         private final int minCreates;
@@ -50,7 +51,8 @@ class SimulatedScaleTest {
         Run(int stores, int minCreates) {
             this.minCreates = minCreates;
             this.stores = stores;
-            this.cluster = new SimulatedCluster(world, SimulatedCluster.Settings.production(stores).withNamespace(), PlantedBug.NONE);
+            this.cluster = new SimulatedCluster(world, SimulatedCluster.Settings.production(stores).withNamespace(),
+                    PlantedBug.NONE);
             world.useQueues((_, step) -> {
                 long before = loaded ? THREADS.getCurrentThreadCpuTime() : 0;
                 step.run();
@@ -69,7 +71,8 @@ class SimulatedScaleTest {
             // The first change of a directory fills caches, which is no part of the steady state.
             for (int i = 0; i < leaders.size(); i++) {
                 long directory = mount.directories().get(i);
-                cluster.on(leaders.get(i), process -> process.namespace().apply(SpreadMount.create(directory, "first"), null));
+                cluster.on(leaders.get(i),
+                        process -> process.namespace().apply(SpreadMount.create(directory, "first"), null));
             }
             world.net().observe((from, to) -> List.of(from, to).forEach(this::charge));
             cluster.calls().observe(message -> List.of(message.caller(), message.callee()).forEach(this::charge));
@@ -83,7 +86,8 @@ class SimulatedScaleTest {
             long createdBefore = created;
             long busyBefore = busyNanos();
             long rootBefore = root.processor().busyNanos();
-            long nanos = runUntil(created + Math.max(minCreates, MEASURED_CREATES_PER_CLIENT * CLIENTS_PER_STORE * stores));
+            long nanos = runUntil(
+                    created + Math.max(minCreates, MEASURED_CREATES_PER_CLIENT * CLIENTS_PER_STORE * stores));
             long count = created - createdBefore;
             long busy = busyNanos() - busyBefore;
             perStore = count * 1e9 / nanos / stores;
@@ -123,12 +127,15 @@ class SimulatedScaleTest {
     /** The figures depend on the machine and its load, so only a collapse fails the test. */
     @Test
     void moreStoresCreateMoreFiles() {
-        System.out.printf(Locale.ROOT, "Warm-up ended at %.0f creates/s per store.%n", new Run(6, JIT_CREATES).perStore);
+        System.out.printf(Locale.ROOT, "Warm-up ended at %.0f creates/s per store.%n",
+                new Run(6, JIT_CREATES).perStore);
         TreeMap<Integer, Double> perStore = new TreeMap<>();
-        Stream.of(STORES.split(",")).map(Integer::valueOf).forEach(stores -> perStore.put(stores, new Run(stores, MIN_CREATES).perStore));
+        Stream.of(STORES.split(",")).map(Integer::valueOf)
+                .forEach(stores -> perStore.put(stores, new Run(stores, MIN_CREATES).perStore));
         perStore.forEach((stores, rate) -> {
             int fewer = perStore.containsKey(12) && stores > 12 ? 12 : perStore.firstKey();
-            System.out.printf(Locale.ROOT, "simulated: per store at %d over that at %d: %.2f%n", stores, fewer, rate / perStore.get(fewer));
+            System.out.printf(Locale.ROOT, "simulated: per store at %d over that at %d: %.2f%n", stores, fewer,
+                    rate / perStore.get(fewer));
             assertTrue(stores == fewer || rate * stores > perStore.get(fewer) * fewer, perStore::toString);
         });
     }

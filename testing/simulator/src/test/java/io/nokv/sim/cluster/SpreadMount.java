@@ -40,7 +40,8 @@ final class SpreadMount {
         });
         List<Boundary> boundaries = directories.stream()
                 .map(directory -> new Boundary(VersionedKey.escapedBeginning(MountKeys.of(directory)))).toList();
-        cluster.request("the mount is split", coordinator -> coordinator.ranges().split(KeyPosition.DATA_START, boundaries));
+        cluster.request("the mount is split",
+                coordinator -> coordinator.ranges().split(KeyPosition.DATA_START, boundaries));
         for (int seconds = 0, quiet = 0; quiet < QUIET_SECONDS; seconds++) {
             if (seconds == MAX_SECONDS) {
                 throw new AssertionError("the coordinator does not come to rest" + cluster.stores().state());
@@ -49,7 +50,8 @@ final class SpreadMount {
             cluster.pause(SimulatedCluster.SECOND);
             quiet = before.equals(placement()) ? quiet + 1 : 0;
         }
-        cluster.request("scheduling is paused", coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
+        cluster.request("scheduling is paused",
+                coordinator -> coordinator.schedule(now -> now.with(next -> next.paused = true)));
         cluster.await("the last moves have ended", () -> cluster.stores().notConverged() == null
                 && cluster.leaders().size() == cluster.stores().leaders().size());
     }
@@ -76,7 +78,8 @@ final class SpreadMount {
 
     /** Returns a directory that none of {@code nodes} leads. */
     long directoryApartFrom(Long... nodes) {
-        return directories.stream().filter(directory -> !List.of(nodes).contains(leaderOf(directory))).findFirst().orElseThrow();
+        return directories.stream().filter(directory -> !List.of(nodes).contains(leaderOf(directory))).findFirst()
+                .orElseThrow();
     }
 
     private List<String> placement() {

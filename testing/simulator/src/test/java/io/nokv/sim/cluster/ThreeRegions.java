@@ -68,7 +68,8 @@ final class ThreeRegions {
         cluster.lead(bytes("b"), B_LEADER);
         byte[] zero = new CounterRecord(Bytes.EMPTY, 0).encode();
         committed(commit(CLIENT, Topics.NONE,
-                Stream.of("a1", "a2", "ax1", "b1", "b2").<Mutation>map(key -> new Mutation.Put(bytes(key), zero, 0)).toList()));
+                Stream.of("a1", "a2", "ax1", "b1", "b2").<Mutation>map(key -> new Mutation.Put(bytes(key), zero, 0))
+                        .toList()));
         // Every node learns the routes.
         for (ClusterProcess process : cluster.running()) {
             counters(process.id(), "a1", "b1");
@@ -78,7 +79,8 @@ final class ThreeRegions {
 
     static List<Mutation> increments(String... keys) {
         return Stream.of(keys)
-                .<Mutation>map(key -> new Mutation.Add(bytes(key), List.of(CounterRecord.Delta.add(0, 1)), false)).toList();
+                .<Mutation>map(key -> new Mutation.Add(bytes(key), List.of(CounterRecord.Delta.add(0, 1)), false))
+                .toList();
     }
 
     /** Starts a transaction on {@code node} that adds one to each of the counters. */
