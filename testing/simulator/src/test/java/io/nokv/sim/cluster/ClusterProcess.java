@@ -23,6 +23,7 @@ import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.kv.replica.WriteApplier;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
+import io.nokv.lsm.wal.LogLimits;
 import io.nokv.raft.store.Applier;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
@@ -34,6 +35,9 @@ import java.util.TreeMap;
 
 /** One life of a cluster node. It only connects the production classes to the simulator's ports. */
 final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
+    private static final long CACHE_BYTES = 2 << 20;
+    private static final long SEGMENT_BYTES = 1 << 20;
+
     private final SimulatedCluster cluster;
     private final long id;
     private final SimNode node;
@@ -85,7 +89,13 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
 
     @Override
     public EngineOptions options(EngineOptions usual) {
-        return LocalKv.optionsOf(usual.withMemtableBytes(cluster.settings().memtableBytes()), filter);
+        // Fault-injection runs have tiny tables and logs, so that they flush and compact all the time.
+        EngineOptions base = cluster.settings().shape() == null
+                ? usual
+                : EngineOptions.defaults().withBlockCacheBytes(CACHE_BYTES).withRowCacheBytes(CACHE_BYTES).withLog(
+                        new EngineOptions.Log(SEGMENT_BYTES, SEGMENT_BYTES, LogLimits.of(32 * SEGMENT_BYTES),
+                                usual.log().consumers()));
+        return LocalKv.optionsOf(base.withMemtableBytes(cluster.settings().memtableBytes()), filter);
     }
 
     @Override

@@ -71,7 +71,7 @@ final class SimulatedCluster {
         static Settings production(int nodes) {
             return new Settings(new StoreCluster.Shape(nodes,
                     RaftStoreOptions.defaults().withSleepTicks(0).withTopology(MANUAL)), KvOptions.defaults(), null,
-                    null, 1 << 20);
+                    null, 8 << 20);
         }
 
         Settings withKv(KvOptions options) {
