@@ -13,7 +13,7 @@ import io.nokv.sim.store.StoreMachine;
 import io.nokv.sim.world.SimEntropy;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Map;
 
 /** Replaces members through the coordinator while the faults go on. Some are lost with their disks first, and some are replaced by spare nodes. */
 final class ClusterOperator {
@@ -22,10 +22,10 @@ final class ClusterOperator {
     private final SimulatedCluster cluster;
     private final StoreCluster stores;
     private final SimEntropy random;
-    private final TreeMap<String, Integer> tally;
+    private final Map<String, Integer> tally;
     private long lastId = VOTERS;
 
-    ClusterOperator(SimulatedCluster cluster, TreeMap<String, Integer> tally) {
+    ClusterOperator(SimulatedCluster cluster, Map<String, Integer> tally) {
         this.cluster = cluster;
         this.stores = cluster.stores();
         this.random = cluster.world().entropy("operator");

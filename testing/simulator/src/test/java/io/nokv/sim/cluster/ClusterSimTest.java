@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.sim.Seeds;
 import io.nokv.sim.cluster.ClusterStory.Scenario;
 import io.nokv.testing.Tier;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -12,15 +13,15 @@ import org.junit.jupiter.api.Test;
 /** Runs the production cluster on three to five failing machines. For a long run: {@code ./nokv test --all ClusterSimTest -Dnokv.sim.times=100}. */
 @Tag(Tier.INTEGRATION)
 class ClusterSimTest {
-    private static TreeMap<String, Integer> run(Scenario scenario, String test, int seeds) {
-        TreeMap<String, Integer> tally = new TreeMap<>();
+    private static Map<String, Integer> run(Scenario scenario, String test, int seeds) {
+        Map<String, Integer> tally = new TreeMap<>();
         Seeds.run(ClusterSimTest.class, test, seeds, (seed, replay) -> ClusterStory.run(scenario, seed, replay)
                 .forEach((what, times) -> tally.merge(what, times, Integer::sum)));
         System.out.println(scenario + ": " + tally);
         return tally;
     }
 
-    private static void assertHappened(TreeMap<String, Integer> tally, String... kinds) {
+    private static void assertHappened(Map<String, Integer> tally, String... kinds) {
         for (String kind : kinds) {
             assertTrue(tally.getOrDefault(kind, 0) > 0, () -> "no " + kind + " in " + tally);
         }
@@ -28,7 +29,7 @@ class ClusterSimTest {
 
     @Test
     void aSpreadMountSurvivesFaults() {
-        TreeMap<String, Integer> tally = run(Scenario.NAMESPACE, "aSpreadMountSurvivesFaults", Tier.size(3, 20));
+        Map<String, Integer> tally = run(Scenario.NAMESPACE, "aSpreadMountSurvivesFaults", Tier.size(3, 20));
         assertHappened(tally, "Change done", "Watch resumed", "Splits");
         assertTrue(tally.getOrDefault("Histories decided", 0) * 10 >= tally.get("Runs") * 6, tally::toString);
     }

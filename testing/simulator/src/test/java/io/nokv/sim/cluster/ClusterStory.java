@@ -25,6 +25,7 @@ import io.nokv.sim.world.SimulationFailure;
 import io.nokv.sim.world.World;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -60,7 +61,7 @@ final class ClusterStory {
     private final SimulatedCluster cluster;
     private final Workload workload;
     private final List<StoreFault> faults;
-    private final TreeMap<String, Integer> tally = new TreeMap<>();
+    private final Map<String, Integer> tally = new TreeMap<>();
     private boolean stopped;
 
     /** @param kept the numbers of the seed's faults that strike; null for all */
@@ -103,7 +104,7 @@ final class ClusterStory {
     }
 
     /** Runs the story of {@code seed} and returns its tally. If it fails, it is shrunk to the faults that the failure needs. */
-    static TreeMap<String, Integer> run(Scenario scenario, long seed, String replay) {
+    static Map<String, Integer> run(Scenario scenario, long seed, String replay) {
         List<Integer> kept = Shrinking.kept();
         ClusterStory story = new ClusterStory(new World(seed, replay), scenario, PlantedBug.NONE, kept);
         try {
@@ -126,7 +127,7 @@ final class ClusterStory {
         }
     }
 
-    TreeMap<String, Integer> run() {
+    Map<String, Integer> run() {
         StoreCluster stores = cluster.stores();
         world.run(() -> {
             cluster.begin();
@@ -191,7 +192,7 @@ final class ClusterStory {
 
     private boolean merge(byte[] key) {
         SimulatedCluster.Leader leader = cluster.leaderOf(key);
-        return scenario == Scenario.KEYS || leader == null
+        return (scenario == Scenario.KEYS || leader == null)
                 ? cluster.tryMerge(key)
                 : cluster.tryRequest(
                         coordinator -> coordinator.ranges().merge(leader.region().region().id(),

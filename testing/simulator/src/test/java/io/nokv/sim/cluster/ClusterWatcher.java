@@ -18,6 +18,7 @@ import io.nokv.sim.world.World;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -211,7 +212,7 @@ final class ClusterWatcher {
         }
     }
 
-    private void hear(LocalNamespace namespace, long directory, TreeMap<Long, Watch> open, int mine) {
+    private void hear(LocalNamespace namespace, long directory, Map<Long, Watch> open, int mine) {
         Copy copy = copies.get(directory);
         if (copy == null) {
             // A later session has dropped it.

@@ -41,7 +41,7 @@ class EmptyStoreTest {
             cluster.await("all have the mount", () -> stores.notConverged() == null && cluster.serving().size() == 3);
             RegionDescriptor first = stores.leaders().getFirst().region();
             cluster.isolate(3);
-            cluster.on(1, process -> process.namespace().apply(SpreadMount.create(Namespace.ROOT_INODE, "f"), null));
+            cluster.on(1, process -> process.namespace().apply(SpreadMount.newFile(Namespace.ROOT_INODE, "f"), null));
             stores.machine(1).crash();
             stores.machine(2).replaceDisk();
             world.net().heal();

@@ -2,7 +2,7 @@ package io.nokv.sim.cluster;
 
 import static io.nokv.sim.cluster.SimulatedCluster.MILLI;
 import static io.nokv.sim.cluster.SimulatedCluster.SECOND;
-import static io.nokv.sim.cluster.SpreadMount.create;
+import static io.nokv.sim.cluster.SpreadMount.newFile;
 import static io.nokv.sim.namespace.Clients.MOUNT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -72,21 +72,21 @@ class NamespaceRacesTest {
         run(() -> {
             limitInodes(100_000);
             for (int i = 0; i < 3; i++) {
-                apply(aLeader, create(a, "f" + i));
-                apply(bLeader, create(b, "f" + i));
+                apply(aLeader, newFile(a, "f" + i));
+                apply(bLeader, newFile(b, "f" + i));
             }
             limitInodes(usedInodes() - 2);
-            assertOverQuota(aLeader, create(a, "x"));
-            assertOverQuota(bLeader, create(b, "x"));
+            assertOverQuota(aLeader, newFile(a, "x"));
+            assertOverQuota(bLeader, newFile(b, "x"));
 
             // Space that is freed while the usage is above the limit creates no allowance.
             for (int i = 0; i < 2; i++) {
                 apply(aLeader, new Mutation.Unlink(MOUNT, a, FileName.of("f" + i)));
-                assertOverQuota(aLeader, create(a, "x"));
+                assertOverQuota(aLeader, newFile(a, "x"));
             }
             apply(aLeader, new Mutation.Unlink(MOUNT, a, FileName.of("f2")));
-            apply(bLeader, create(b, "x"));
-            assertOverQuota(aLeader, create(a, "x"));
+            apply(bLeader, newFile(b, "x"));
+            assertOverQuota(aLeader, newFile(a, "x"));
         });
     }
 
@@ -94,11 +94,11 @@ class NamespaceRacesTest {
     void aChangeThatWasEvaluatedBeforeALimitWasLoweredRunsAgain() {
         run(() -> {
             limitInodes(100_000);
-            apply(bLeader, create(a, "first"));
+            apply(bLeader, newFile(a, "first"));
             Promise<Message> sent = cluster.calls()
                     .holdNext(message -> message.isRequest(NodeCall.COMMIT) && message.caller() == bLeader);
             Promise<MutationResult> late = cluster.start(cluster.process(bLeader),
-                    process -> process.namespace().apply(create(a, "late"), null));
+                    process -> process.namespace().apply(newFile(a, "late"), null));
             assertTrue(cluster.settles(sent, SECOND));
             limitInodes(usedInodes());
             assertFalse(late.isDone());
@@ -113,10 +113,10 @@ class NamespaceRacesTest {
     void aRejectionDoesNotRestOnALimitThatHasBeenRaised() {
         run(() -> {
             limitInodes(usedInodes());
-            assertOverQuota(aLeader, create(a, "x"));
+            assertOverQuota(aLeader, newFile(a, "x"));
             limitInodes(usedInodes() + 1);
-            apply(aLeader, create(a, "x"));
-            assertOverQuota(bLeader, create(b, "x"));
+            apply(aLeader, newFile(a, "x"));
+            assertOverQuota(bLeader, newFile(b, "x"));
         });
     }
 
@@ -124,7 +124,7 @@ class NamespaceRacesTest {
     void theVersionOfAListingOfAnIdleRegionHasTheFilesOfOtherRegions() {
         run(() -> {
             cluster.pause(3 * SECOND);
-            long file = apply(bLeader, create(b, "x")).entry().inode();
+            long file = apply(bLeader, newFile(b, "x")).entry().inode();
             long found = cluster.on(aLeader, process -> {
                 long version = process.namespace().readDirPlus(MOUNT, a, null, 10, 0).version();
                 return process.namespace().lookup(MOUNT, b, FileName.of("x"), version).inode();

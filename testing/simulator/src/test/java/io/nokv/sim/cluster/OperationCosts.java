@@ -77,11 +77,11 @@ final class OperationCosts {
         world.net().setUsual(new SimNet.Link(0, 0, 0));
         for (int i = 0; i < WARM_UP + SAMPLES; i++) {
             FileName name = FileName.of("f" + i);
-            long file = change("create", SpreadMount.create(directory, name.escaped()));
+            long file = change("create", SpreadMount.newFile(directory, name.escaped()));
             record("stat", count(namespace -> namespace.lookup(MOUNT, directory, name, 0).inode(), _ -> {}));
             change("setattr", new Mutation.SetAttr(MOUNT, file, 0600, null, null, null, null, null, null));
             change("unlink", new Mutation.Unlink(MOUNT, directory, name));
-            cluster.on(home, process -> process.namespace().apply(SpreadMount.create(source, name.escaped()), null));
+            cluster.on(home, process -> process.namespace().apply(SpreadMount.newFile(source, name.escaped()), null));
             change("rename",
                     new Mutation.Rename(MOUNT, source, name, MOUNT, directory, name, Mutation.RenameMode.REPLACE));
         }

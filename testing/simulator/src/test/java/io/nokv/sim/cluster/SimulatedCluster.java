@@ -33,6 +33,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -138,7 +139,7 @@ final class SimulatedCluster {
     }
 
     /** Returns the versions that a test without a namespace declares as snapshots. */
-    TreeSet<Timestamp> snapshots() {
+    NavigableSet<Timestamp> snapshots() {
         return snapshots;
     }
 

@@ -72,7 +72,7 @@ class SimulatedScaleTest {
             for (int i = 0; i < leaders.size(); i++) {
                 long directory = mount.directories().get(i);
                 cluster.on(leaders.get(i),
-                        process -> process.namespace().apply(SpreadMount.create(directory, "first"), null));
+                        process -> process.namespace().apply(SpreadMount.newFile(directory, "first"), null));
             }
             world.net().observe((from, to) -> List.of(from, to).forEach(this::charge));
             cluster.calls().observe(message -> List.of(message.caller(), message.callee()).forEach(this::charge));
@@ -112,7 +112,7 @@ class SimulatedScaleTest {
             ClusterProcess process = cluster.process(leaders.get(chosen));
             process.node().scheduler().execute("client", () -> {
                 charge(process.id());
-                process.namespace().apply(SpreadMount.create(directories.get(chosen), "f" + names++), null);
+                process.namespace().apply(SpreadMount.newFile(directories.get(chosen), "f" + names++), null);
                 charge(process.id());
                 created++;
                 next(directories, leaders, random);

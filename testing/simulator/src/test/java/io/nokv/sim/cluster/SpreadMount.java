@@ -60,7 +60,7 @@ final class SpreadMount {
         return new Mutation.Create(MOUNT, parent, FileName.of(name), NewInode.directory(0755));
     }
 
-    static Mutation create(long parent, String name) {
+    static Mutation newFile(long parent, String name) {
         return new Mutation.Create(MOUNT, parent, FileName.of(name), NewInode.file(0644));
     }
 
