@@ -56,6 +56,10 @@ public final class StoppedNode implements AutoCloseable {
         StoppedNode stopped = new StoppedNode(ports, Engine.open(DataDirectory.ENGINE,
                 ofNode.withLog(options.log().withConsumers(List.of(logs))), ports));
         try {
+            if (!ReplicaCut.hasAllRegions(stopped.node)) {
+                throw NokvException.invalid("this node lacks a region of its cluster, so it is no whole database;"
+                        + " use a node that has every region (nokv cluster operators --replicas all)");
+            }
             stopped.remove();
             stopped.node.checkpoint(COPY);
             detach(COPY, options, ports);

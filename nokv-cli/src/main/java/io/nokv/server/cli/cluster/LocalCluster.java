@@ -158,7 +158,8 @@ final class LocalCluster {
         while (true) {
             Map<Integer, Node> all = nodes.askAll(members);
             boolean serves = all.values().stream().anyMatch(node -> node != null && node.getServes());
-            boolean complete = all.values().stream().allMatch(node -> node != null && node.getTerm() != 0 && node.getNotReady().isEmpty());
+            boolean complete = all.values().stream()
+                    .allMatch(node -> node != null && node.getTerm() != 0 && node.getNotReady().isEmpty());
             boolean runs = all.keySet().stream().anyMatch(number -> process(number).isPresent());
             if (serves && complete || !runs || System.nanoTime() > end) {
                 return all;

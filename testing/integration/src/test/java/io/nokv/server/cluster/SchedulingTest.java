@@ -126,6 +126,7 @@ class SchedulingTest {
         assertEquals("region " + regions.get(1).getId() + " is merged into region 1",
                 run("merge " + regions.get(1).getId()).expect(0).out().strip());
         assertEquals(List.of("9"), query(cluster.follower(), "SELECT count(*) FROM entries"));
+        aNodeWithoutReplicasServesClients();
     }
 
     private void wrongPlacesAreRejected() {
@@ -154,18 +155,18 @@ class SchedulingTest {
         cluster.clock(leader).step(0);
     }
 
-    @Test
-    void aNodeWithoutReplicasServesClients() throws SQLException {
+    private void aNodeWithoutReplicasServesClients() throws SQLException {
         run("operators --replicas 3").expect(0);
-        run("split default:/d1").expect(0);
         ClusterNode gateway = cluster.node(cluster.join(ClusterSection.GATEWAY));
-        assertEquals(List.of("8"), query(gateway, "SELECT count(*) FROM entries"));
+        assertEquals(List.of("9"), query(gateway, "SELECT count(*) FROM entries"));
         assertEquals(List.of("4"), query(gateway, "SELECT subject FROM root_events WHERE detail LIKE '%GATEWAY%'"));
         assertTrue(run("events").expect(0).out().contains("state=GATEWAY"));
         Await.value("the gateway to be ready", gateway::describe,
                 node -> node.getLeaderId() != 0 && (node.getProblem() + node.getNotReady()).isEmpty());
         assertEquals(List.of(), gateway.regions().all());
         assertTrue(cluster.remove((int) gateway.id()).contains("was removed"));
+        assertTrue(CapturedRun.of("fsck", "--data", directory.resolve("joined1").toString()).err()
+                .contains("this node lacks a region of its cluster"));
     }
 
     @Test
