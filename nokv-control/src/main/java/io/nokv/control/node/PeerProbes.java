@@ -89,7 +89,9 @@ final class PeerProbes {
         Set<Long> before = connected;
         Set<Long> now = ConcurrentHashMap.newKeySet();
         connected = now;
-        if (reachesCoordinator) {
+        RegionStatus root = store.status(RootRows.REGION);
+        // The root's own leader has no link to lose; its heartbeats are late only when it is overloaded.
+        if (reachesCoordinator || (root != null && root.isLeader())) {
             return;
         }
         List<RegionStatus> led = store.regions().stream().filter(status -> status.isLeader() && status.region() != null)
