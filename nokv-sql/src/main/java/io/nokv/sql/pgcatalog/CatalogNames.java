@@ -53,7 +53,7 @@ public final class CatalogNames implements ObjectNames {
         throw switch (type) {
             case REGCLASS -> SqlState.UNDEFINED_TABLE.failure("relation" + what);
             case REGPROC, REGPROCEDURE -> SqlState.UNDEFINED_FUNCTION.failure("function" + what);
-            case REGNAMESPACE -> new SqlFailure("3F000", "UNDEFINED_SCHEMA", "schema" + what, null);
+            case REGNAMESPACE -> new SqlFailure("3F000", "UNKNOWN_SCHEMA", "schema" + what, null);
             default -> SqlState.UNDEFINED_OBJECT.failure((type == Column.Type.REGROLE ? "role" : "type") + what);
         };
     }

@@ -103,8 +103,8 @@ class PostgresMetadataTest {
                         + " AND table_schema IN (SELECT trim(p[n]) FROM " + path + " p, generate_series(array_lower("
                         + path + ", 1), 9) AS n)"));
         assertEquals(List.of("{a,\"\",NULL} {} {a,b} {\"A. b\",c}"),
-                values("SELECT string_to_array('a..x', '.', 'x') || ' ' || string_to_array('', '.')"
-                        + " || ' ' || string_to_array('ab', NULL) || ' ' || parse_ident('\"A. b\" . C') AS v"));
+                values("SELECT string_to_array('a..x', '.', 'x')::text || ' ' || string_to_array('', '.')::text"
+                        + " || ' ' || string_to_array('ab', NULL)::text || ' ' || parse_ident('\"A. b\" . C')::text AS v"));
         assertEquals("22023",
                 assertThrows(SQLException.class, () -> values("SELECT parse_ident('a.') AS v")).getSQLState());
     }
