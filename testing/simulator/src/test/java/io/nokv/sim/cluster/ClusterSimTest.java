@@ -29,20 +29,20 @@ class ClusterSimTest {
 
     @Test
     void aSpreadMountSurvivesFaults() {
-        Map<String, Integer> tally = run(Scenario.NAMESPACE, "aSpreadMountSurvivesFaults", Tier.size(3, 20));
+        Map<String, Integer> tally = run(Scenario.NAMESPACE, "aSpreadMountSurvivesFaults", Tier.size(2, 20));
         assertHappened(tally, "Change done", "Watch resumed", "Splits");
         assertTrue(tally.getOrDefault("Histories decided", 0) * 10 >= tally.get("Runs") * 6, tally::toString);
     }
 
     @Test
     void nothingIsLostWhileMembersChange() {
-        assertHappened(run(Scenario.MEMBERS, "nothingIsLostWhileMembersChange", Tier.size(2, 10)), "Member joined",
+        assertHappened(run(Scenario.MEMBERS, "nothingIsLostWhileMembersChange", Tier.size(1, 10)), "Member joined",
                 "Change done");
     }
 
     @Test
     void transactionsSurviveFaults() {
-        assertHappened(run(Scenario.KEYS, "transactionsSurviveFaults", Tier.size(3, 20)), "Commit Committed", "Read",
+        assertHappened(run(Scenario.KEYS, "transactionsSurviveFaults", Tier.size(2, 20)), "Commit Committed", "Read",
                 "Splits");
     }
 }

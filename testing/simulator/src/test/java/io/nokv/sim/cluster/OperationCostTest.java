@@ -36,7 +36,7 @@ class OperationCostTest {
             assertTrue(cost.steps() <= 2 && cost.regions() >= 2, operation + ": " + cost);
         }
         assertEquals(costs,
-                OperationCosts.measure(Integer.getInteger("nokv.sim.stores", Tier.size(9, 100)), PlantedBug.NONE));
+                OperationCosts.measure(Integer.getInteger("nokv.sim.stores", Tier.size(8, 100)), PlantedBug.NONE));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.nokv.sim.cluster;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.CounterRecord.Delta;
+import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.record.Keys;
@@ -208,7 +209,10 @@ enum PlantedBug {
                 in.u8();
                 in.u64();
                 if (in.varint() % BETWEEN_REJECTIONS == 0) {
-                    return scheduler.completed(new ProposalOutcome.Refused(new RegionRefusal.NotLeader(1, 0)));
+                    Promise<ProposalOutcome> late = scheduler.promise();
+                    scheduler.after(5 * SimulatedCluster.MILLI, "rejection",
+                            () -> late.complete(new ProposalOutcome.Refused(new RegionRefusal.NotLeader(1, 0))));
+                    return late;
                 }
             }
             return method.invoke(store, arguments);
@@ -225,7 +229,7 @@ enum PlantedBug {
     };
 
     private static final int BATCH = 2;
-    private static final int BETWEEN_REJECTIONS = 40;
+    private static final int BETWEEN_REJECTIONS = 10;
     private static final byte SUCCESS = 0;
     private static final byte ROLLED_BACK = 1;
     private static final byte RUNNING = 2;
