@@ -203,7 +203,7 @@ final class ClusterStory {
         cluster.await("all replicas have caught up", () -> cluster.stores().notConverged() == null);
     }
 
-    /** Reading takes time and the store writes now and then, so each region is compared until its replicas are equal once. */
+    /** A write may be in flight, so each region is compared until its replicas are equal once. */
     private void compareReplicas() {
         converge();
         for (RegionStatus region : cluster.stores().leaders()) {

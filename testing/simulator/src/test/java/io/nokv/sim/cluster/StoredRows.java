@@ -5,8 +5,8 @@ import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
+import io.nokv.lsm.Snapshot;
 import io.nokv.raft.region.KeyRange;
-import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.sim.store.StoreCluster;
 import java.util.ArrayList;
@@ -18,24 +18,30 @@ import java.util.List;
 final class StoredRows {
     private StoredRows() {}
 
-    /** Returns the first difference between two replicas of {@code region}, or null if there is none. */
+    /** Returns the first difference between two replicas of {@code region} at this moment, or null if there is none. */
     static String difference(StoreCluster cluster, RegionDescriptor region) {
-        List<Peer> peers = region.peers();
-        List<String> expected = of(cluster.machine(peers.getFirst().storeId()).engine(), region.range());
-        for (Peer peer : peers.subList(1, peers.size())) {
-            List<String> rows = of(cluster.machine(peer.storeId()).engine(), region.range());
-            if (!rows.equals(expected)) {
-                return "in " + region + ", store " + peer.storeId() + " has " + without(rows, expected) + " and lacks "
-                        + without(expected, rows);
+        List<Engine> engines = region.peers().stream().map(peer -> cluster.machine(peer.storeId()).engine()).toList();
+        List<Snapshot> snapshots = engines.stream().map(Engine::snapshot).toList();
+        try {
+            List<String> expected = of(engines.getFirst(), snapshots.getFirst(), region.range());
+            for (int i = 1; i < engines.size(); i++) {
+                List<String> rows = of(engines.get(i), snapshots.get(i), region.range());
+                if (!rows.equals(expected)) {
+                    return "in " + region + ", " + region.peers().get(i) + " has " + without(rows, expected)
+                            + " and lacks "
+                            + without(expected, rows);
+                }
             }
+            return null;
+        } finally {
+            snapshots.forEach(Snapshot::close);
         }
-        return null;
     }
 
-    private static List<String> of(Engine engine, KeyRange range) {
+    private static List<String> of(Engine engine, Snapshot snapshot, KeyRange range) {
         List<String> out = new ArrayList<>();
         for (Family family : List.of(Family.DEFAULT, Family.LOCK, Family.WRITE)) {
-            try (Cursor cursor = engine.cursor(family, Range.ALL, null)) {
+            try (Cursor cursor = engine.cursor(family, Range.ALL, snapshot)) {
                 for (cursor.seek(range.from()); cursor.isValid() && range.contains(cursor.key()); cursor.next()) {
                     out.add(family + " " + Bytes.show(cursor.key()) + " " + Arrays.hashCode(cursor.value()));
                 }
