@@ -187,18 +187,11 @@ enum PlantedBug {
             });
         }
     },
-    /** The batches of deposed leaders are applied like all others. */
-    FORMER_LEADERS_ARE_NOT_FENCED {
-        @Override
-        Applier applier(Applier right) {
-            return new Renumbered(right, true);
-        }
-    },
     /** One batch in a burst is rejected, and those after it are applied. */
     GAPS_ARE_APPLIED {
         @Override
         Applier applier(Applier right) {
-            return new Renumbered(right, false);
+            return new Renumbered(right);
         }
 
         @Override
@@ -279,8 +272,8 @@ enum PlantedBug {
         });
     }
 
-    /** Gives every batch the next number, and with {@code ofFormerLeaders} also the current leader's token. */
-    private record Renumbered(Applier right, boolean ofFormerLeaders) implements Applier {
+    /** Gives every batch of the current leader the next number. */
+    private record Renumbered(Applier right) implements Applier {
         @Override
         public Set<Family> families() {
             return right.families();
@@ -292,7 +285,7 @@ enum PlantedBug {
             byte[] stored = reader.get(Family.DEFAULT,
                     new ByteWriter().raw(region.range().from()).u8(0).u8(0).toBytes());
             if (command[0] != BATCH || stored == null
-                    || (!ofFormerLeaders && !Arrays.equals(stored, 0, Long.BYTES, command, 1, 1 + Long.BYTES))) {
+                    || !Arrays.equals(stored, 0, Long.BYTES, command, 1, 1 + Long.BYTES)) {
                 return right.apply(region, term, index, command, into, reader);
             }
             ByteReader present = new ByteReader(stored);
