@@ -63,9 +63,15 @@ final class ThreeRegions {
         cluster.begin();
         cluster.split(bytes("a"));
         cluster.split(bytes("b"));
-        cluster.lead(Bytes.EMPTY, ROOT_LEADER);
-        cluster.lead(bytes("a"), A_LEADER);
-        cluster.lead(bytes("b"), B_LEADER);
+        cluster.await("the regions have their leaders", () -> {
+            cluster.lead(Bytes.EMPTY, ROOT_LEADER);
+            cluster.lead(bytes("a"), A_LEADER);
+            cluster.lead(bytes("b"), B_LEADER);
+            // A transfer that was requested during a split may still move another region.
+            cluster.pause(100 * SimulatedCluster.MILLI);
+            return cluster.leaders().stream().map(leader -> leader.process().id()).toList()
+                    .equals(List.of(ROOT_LEADER, A_LEADER, B_LEADER));
+        });
         byte[] zero = new CounterRecord(Bytes.EMPTY, 0).encode();
         committed(commit(CLIENT, Topics.NONE,
                 Stream.of("a1", "a2", "ax1", "b1", "b2").<Mutation>map(key -> new Mutation.Put(bytes(key), zero, 0))
@@ -73,6 +79,8 @@ final class ThreeRegions {
         // Every node learns the routes.
         for (ClusterProcess process : cluster.running()) {
             counters(process.id(), "a1", "b1");
+            // Learning of a split drops the cached route of the root.
+            version(process.id());
         }
         cluster.await("the first locks are resolved", () -> cluster.locks() == 0);
     }
