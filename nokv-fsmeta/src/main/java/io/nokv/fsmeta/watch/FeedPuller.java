@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.watch;
 
 import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NodeIsolated;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -18,7 +19,7 @@ final class FeedPuller {
     /** The pause between pulls, so that a busy store is read in batches. */
     private static final long BATCH_NANOS = 2_000_000L;
     private static final long RETRY_NANOS = 100_000_000L;
-    /** After failing for this long, watchers receive the failure, so that their clients resume on another node. */
+    /** After failing for this long, or at once on an isolated node, watchers receive the failure, so that their clients resume on another node. */
     private static final long MAX_OUTAGE_NANOS = 10_000_000_000L;
 
     private final ChangeFeed feed;
@@ -51,7 +52,7 @@ final class FeedPuller {
                     healthyAt = ports.clock().monotonicNanos();
                     ports.scheduler().pause(BATCH_NANOS);
                 } catch (NokvException e) {
-                    if (ports.clock().monotonicNanos() - healthyAt > MAX_OUTAGE_NANOS) {
+                    if (e instanceof NodeIsolated || ports.clock().monotonicNanos() - healthyAt > MAX_OUTAGE_NANOS) {
                         feed.fail(NamespaceException.of(e));
                     }
                     ports.scheduler().pause(RETRY_NANOS);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NodeIsolated;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Reason;
@@ -30,6 +31,7 @@ class SharedWatchesTest {
     private final AtomicInteger stepsUntilFailure = new AtomicInteger(-1);
     private final AtomicInteger failures = new AtomicInteger();
     private volatile @Nullable FailureCode outage;
+    private volatile boolean isolated;
     private final Nodes nodes = new Nodes(ExecutorOptions.DEFAULT, FailingLog::new);
 
     private final class FailingLog extends ForwardingTxnRunner {
@@ -39,6 +41,9 @@ class SharedWatchesTest {
 
         @Override
         public Changes changes(long after, long last) {
+            if (isolated) {
+                throw new NodeIsolated();
+            }
             FailureCode code = outage;
             if (code != null) {
                 failures.incrementAndGet();
@@ -135,6 +140,21 @@ class SharedWatchesTest {
             outage = null;
             nodes.node(1).awaitWatches();
             assertEquals(List.of("first", "second"), names(plain, 2));
+        }
+    }
+
+    @Test
+    void anIsolatedNodeReleasesItsWatchersAtOnceAndServesNewOnesAfterHealing() {
+        long cursor;
+        try (Namespace.Watch watch = nodes.node(1).watchSubtree(MOUNT, ROOT, 0)) {
+            cursor = watch.cursor();
+            isolated = true;
+            nodes.file(0, ROOT, "during");
+            assertEquals(Reason.OVERLOADED, NamespaceUnderTest.refusal(() -> watch.next(WAIT_MILLIS)));
+        }
+        isolated = false;
+        try (Namespace.Watch watch = nodes.node(1).watchSubtree(MOUNT, ROOT, cursor)) {
+            assertEquals(List.of("during"), names(watch, 1));
         }
     }
 
