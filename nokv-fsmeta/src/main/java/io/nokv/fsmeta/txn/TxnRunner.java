@@ -139,7 +139,7 @@ public interface TxnRunner extends AutoCloseable {
 
     /**
      * Returns the first of {@code count} consecutive numbers, at least {@code floor}, from a counter in the memory of the leader of {@code key}. A new
-     * leader has forgotten the counter, so the caller must detect duplicates. Only for a {@linkplain #isDistributed distributed} store.
+     * leader may repeat the numbers of a node that it cannot reach, so the caller must detect duplicates. Only for a {@linkplain #isDistributed distributed} store.
      */
     default long claim(byte[] key, long floor, int count) {
         throw new UnsupportedOperationException("only a distributed store hands out numbers");

@@ -5,9 +5,6 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.TimeLimit;
 import io.nokv.base.system.WaitFree;
 import io.nokv.control.route.Route;
-import io.nokv.control.route.Router;
-import io.nokv.control.rpc.Call;
-import io.nokv.control.rpc.Codec;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.ChangeMarks;
 import io.nokv.control.time.Timestamp;
@@ -27,7 +24,6 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a whole cluster, for the namespace on one node. It keeps only caches. Thread-safe. */
-@SuppressWarnings("ArrayRecordComponent") // These records are never compared.
 public final class ClusterKv implements TransactionalStore {
     /** A version that is ahead of the root by less is waited for, because a client may have made it from its own clock. */
     private static final long SKEW_MILLIS = 250;
@@ -35,15 +31,8 @@ public final class ClusterKv implements TransactionalStore {
     private static final long REFRESH_NANOS = 200_000_000L;
     private static final long CATCH_UP_NANOS = 1_000_000_000L;
 
-    private record Claim(byte[] key, long floor, int count) {}
-
     /** A version that the replicas of this node have, with everything that was acknowledged before a moment of the monotonic clock. */
     private record Recent(Timestamp version, long asOfNanos) {}
-
-    private static final Call<Claim, Long> CLAIM = new Call<>(25, "claim numbers",
-            new Codec<>((out, claim) -> out.bytes(claim.key).u64(claim.floor).varint(claim.count),
-                    in -> new Claim(in.bytes(), in.u64(), in.varint(Integer.MAX_VALUE))),
-            Codec.LONG);
 
     private final Regions regions;
     private final TimestampClient timestamps;
@@ -52,13 +41,13 @@ public final class ClusterKv implements TransactionalStore {
     private final CommitClient commits;
     private final MergedChangeLog log;
     private final SafePoint safePoint;
-    private final Router.Endpoint<Claim, Long> claim;
+    private final Claims claims;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile @Nullable Recent recent;
     private volatile boolean closed;
 
     ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, Replicas replicas, CommitClient commits,
-            MergedChangeLog log, SafePoint safePoint) {
+            MergedChangeLog log, SafePoint safePoint, Claims claims) {
         this.regions = regions;
         this.timestamps = timestamps;
         this.reads = reads;
@@ -66,7 +55,7 @@ public final class ClusterKv implements TransactionalStore {
         this.commits = commits;
         this.log = log;
         this.safePoint = safePoint;
-        this.claim = regions.endpoint(CLAIM, (region, asked) -> region.claim(asked.key, asked.floor, asked.count));
+        this.claims = claims;
     }
 
     @Override
@@ -240,7 +229,7 @@ public final class ClusterKv implements TransactionalStore {
     /** Returns the first of {@code count} numbers, at least {@code floor}, from a counter in the memory of the leader of {@code key}. */
     public long claim(byte[] key, long floor, int count) {
         requireOpen();
-        return claim.call(Regions.place(key), new Claim(key, floor, count), regions.clientPatience());
+        return claims.claim(key, floor, count);
     }
 
     /** Makes later calls CLOSED. The node's regions go on. */

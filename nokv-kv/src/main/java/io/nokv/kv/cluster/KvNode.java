@@ -114,7 +114,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, counters), replicas,
                 new CommitClient(regions, timestamps, new HomeCommits(regions, resolver, counters, options), resolver),
                 log,
-                garbage.holds());
+                garbage.holds(), new Claims(regions, rpc, host));
         this.leaderships = new Leaderships(new RegionContext(engine, filter, options, ports, timestamps,
                 new LatchTable(ports.scheduler(), options.latchStripes()), log::logged), this::lead);
     }

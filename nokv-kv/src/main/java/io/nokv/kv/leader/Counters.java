@@ -2,15 +2,16 @@ package io.nokv.kv.leader;
 
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.function.ObjLongConsumer;
 
 /** Counters by key, of which the least recently used are forgotten. Thread-safe. */
-final class Counters {
+public final class Counters {
     private static final int MAX_COUNTERS = 16_384;
 
     private final LinkedHashMap<String, Long> next = new LinkedHashMap<>(16, 0.75f, true);
 
     /** Returns the first of {@code count} numbers that are at least {@code floor} and above all that are remembered for {@code key}. */
-    synchronized long claim(byte[] key, long floor, int count) {
+    public synchronized long claim(byte[] key, long floor, int count) {
         String name = new String(key, StandardCharsets.ISO_8859_1);
         long first = Math.max(floor, next.getOrDefault(name, floor));
         next.put(name, first + count);
@@ -18,5 +19,10 @@ final class Counters {
             next.pollFirstEntry();
         }
         return first;
+    }
+
+    /** Passes each key and its next number to {@code action}, which must not block. */
+    public synchronized void forEach(ObjLongConsumer<byte[]> action) {
+        next.forEach((name, number) -> action.accept(name.getBytes(StandardCharsets.ISO_8859_1), number));
     }
 }

@@ -1,6 +1,7 @@
 package io.nokv.kv.leader;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.route.Router;
 import io.nokv.control.time.Timestamp;
@@ -27,6 +28,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A region for one leadership of this node and one range: its rows, locks and change log. Versions passed to it have been issued by the root. Calls
@@ -51,6 +53,8 @@ public final class LedRegion implements AutoCloseable {
     private final RegionWrites writes;
     private final ChangeLog changes;
     private final Counters counters = new Counters();
+    private final AtomicBoolean collectsCounters = new AtomicBoolean();
+    private final Promise<Void> countersCollected;
     private final BackgroundWork background;
     private final VersionFilter.Work filtering;
     /** A version that was issued before a successful check of the lease, so every later leader commits above it. */
@@ -61,6 +65,7 @@ public final class LedRegion implements AutoCloseable {
         Scheduler scheduler = node.ports().scheduler();
         this.region = region;
         this.term = term;
+        this.countersCollected = scheduler.promise();
         this.keys = VersionedKey.userRange(region.range());
         this.engine = engine;
         this.lease = lease;
@@ -207,6 +212,15 @@ public final class LedRegion implements AutoCloseable {
         Timestamp oldest = locks.oldest();
         writes.awaitResolutions();
         return oldest;
+    }
+
+    /** Returns true to one caller only, which collects the counters of earlier leaders and then completes {@link #countersCollected}. */
+    public boolean beginCollectingCounters() {
+        return collectsCounters.compareAndSet(false, true);
+    }
+
+    public Promise<Void> countersCollected() {
+        return countersCollected;
     }
 
     /** Returns the first of {@code count} numbers from a counter that this leadership keeps in memory. */

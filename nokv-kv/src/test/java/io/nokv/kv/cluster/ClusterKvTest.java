@@ -116,6 +116,20 @@ class ClusterKvTest {
     }
 
     @Test
+    void aNewLeaderContinuesAfterTheNumbersThatNodesHaveClaimed() {
+        start(KvOptions.defaults());
+        assertEquals(10, at(3).claim(key("h"), 10, 5));
+        assertEquals(15, at(1).claim(key("h"), 10, 2));
+        cluster.lead(key("h"), cluster.node(3));
+        assertTrue(at(2).claim(key("h"), 10, 1) >= 15);
+        // On a loaded machine, node 1 may respond after the first claim.
+        Await.until("the claims of node 1", () -> at(2).claim(key("h"), 10, 0) >= 17);
+        cluster.split(key("h"));
+        Await.until("the claims after a split", () -> at(2).claim(key("h"), 10, 0) >= 17);
+        assertEquals(10, at(2).claim(key("i"), 10, 1));
+    }
+
+    @Test
     void longScansAndChangedKeysResumeAcrossPagesSplitsAndMerges() {
         start(KvOptions.defaults());
         Timestamp before = at(1).readVersion();

@@ -1,0 +1,112 @@
+package io.nokv.kv.cluster;
+
+import io.nokv.base.port.Promise;
+import io.nokv.base.port.Scheduler;
+import io.nokv.base.system.WaitFree;
+import io.nokv.control.route.Router;
+import io.nokv.control.rpc.Call;
+import io.nokv.control.rpc.Codec;
+import io.nokv.control.rpc.Patience;
+import io.nokv.control.rpc.Rpc;
+import io.nokv.kv.leader.Counters;
+import io.nokv.kv.leader.LedRegion;
+import io.nokv.raft.region.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Hands out numbers from counters in the memory of the leaders. Each node records its own claims, and a new leader collects these records before its
+ * first claim, so it does not repeat the numbers of open transactions. It can repeat those of a node that responds late. Thread-safe.
+ */
+@SuppressWarnings("ArrayRecordComponent") // These records are never compared.
+final class Claims {
+    /** How long the first claim of a leadership waits for a silent node. */
+    private static final long COLLECT_NANOS = 500_000_000L;
+    private static final long CALL_NANOS = 5_000_000_000L;
+
+    private record Claim(byte[] key, long floor, int count) {}
+
+    private static final Codec<Claim> CODEC = new Codec<>(
+            (out, claim) -> out.bytes(claim.key).u64(claim.floor).varint(claim.count),
+            in -> new Claim(in.bytes(), in.u64(), in.varint(Integer.MAX_VALUE)));
+    private static final Call<Claim, Long> CLAIM = new Call<>(25, "claim numbers", CODEC, Codec.LONG);
+    /** The request is a range of user keys; an empty end stands for the end of the keys. */
+    private static final Call<KeyRange, List<Claim>> COLLECT = new Call<>(40, "claimed numbers",
+            new Codec<>((out, keys) -> out.bytes(keys.from()).bytes(keys.to() == null ? new byte[0] : keys.to()),
+                    in -> {
+                        byte[] from = in.bytes();
+                        byte[] to = in.bytes();
+                        return new KeyRange(from, to.length == 0 ? null : to);
+                    }),
+            CODEC.list());
+
+    private final Regions regions;
+    private final Rpc rpc;
+    private final KvNode.Host host;
+    private final Router.Endpoint<Claim, Long> claim;
+    private final Counters own = new Counters();
+
+    Claims(Regions regions, Rpc rpc, KvNode.Host host) {
+        this.regions = regions;
+        this.rpc = rpc;
+        this.host = host;
+        this.claim = regions.endpoint(CLAIM, this::serve);
+        rpc.serve(COLLECT, this::ownClaims);
+    }
+
+    /** Returns the first of {@code count} numbers, at least {@code floor}. */
+    long claim(byte[] key, long floor, int count) {
+        long first = claim.call(Regions.place(key), new Claim(key, floor, count), regions.clientPatience());
+        own.claim(key, first + count, 0);
+        return first;
+    }
+
+    /** Returns empty claims that start after the last numbers that this node has claimed in {@code keys}. */
+    private List<Claim> ownClaims(KeyRange keys) {
+        List<Claim> claims = new ArrayList<>();
+        own.forEach((key, next) -> {
+            if (keys.contains(key)) {
+                claims.add(new Claim(key, next, 0));
+            }
+        });
+        return claims;
+    }
+
+    private long serve(LedRegion region, Claim asked) {
+        Promise<Void> collected = region.countersCollected();
+        if (!collected.isDone()) {
+            WaitFree.refuse();
+            if (region.beginCollectingCounters()) {
+                try {
+                    collect(region);
+                } finally {
+                    collected.complete(null);
+                }
+            }
+            collected.await();
+        }
+        return region.claim(asked.key, asked.floor, asked.count);
+    }
+
+    private void collect(LedRegion region) {
+        Scheduler scheduler = regions.ports().scheduler();
+        Patience patience = regions.patience(COLLECT_NANOS);
+        adopt(region, ownClaims(region.keys()));
+        List<Promise<Void>> pending = new ArrayList<>();
+        for (long node : host.members()) {
+            if (node != host.id()) {
+                Promise<Void> adopted = scheduler.promise();
+                pending.add(adopted);
+                rpc.send(node, COLLECT, region.keys(), CALL_NANOS).whenDone((claims, _) -> {
+                    adopt(region, claims == null ? List.of() : claims);
+                    adopted.complete(null);
+                });
+            }
+        }
+        pending.forEach(adopted -> patience.await(adopted, COLLECT_NANOS));
+    }
+
+    private static void adopt(LedRegion region, List<Claim> claims) {
+        claims.forEach(claim -> region.claim(claim.key, claim.floor, 0));
+    }
+}
