@@ -113,8 +113,9 @@ class LostNodeTest {
         start(3, "--join", address(0) + "," + address(1));
         awaitThree();
         assertTrue(nodes.get(3).isReadyAs("node=4"));
-        String replaced = run("cluster", "status", "--addr", address(1));
-        assertTrue(replaced.endsWith("The cluster serves. 1 more of its nodes may fail.\n"), replaced);
+        // A node votes shortly before it reports that it is ready.
+        Await.value("a status without notes", () -> run("cluster", "status", "--addr", address(1)),
+                replaced -> replaced.endsWith("The cluster serves. 1 more of its nodes may fail.\n"));
         // From here on the new one is needed for a majority.
         nodes.get(1).kill();
         awaitWork();

@@ -7,6 +7,7 @@ import static io.nokv.sim.store.StoreRulebook.rule;
 
 import io.nokv.base.port.Promise;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -25,9 +26,11 @@ import io.nokv.sim.namespace.Clients;
 import io.nokv.sim.namespace.NamespaceStory;
 import io.nokv.sim.world.SimEntropy;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -53,6 +56,7 @@ final class NamespaceWorkload implements Workload {
     private final List<Promise<Void>> running = new ArrayList<>();
     private final List<Map.Entry<ClusterProcess, Promise<?>>> calls = new ArrayList<>();
     private final List<Attempt> unanswered = new ArrayList<>();
+    private final Set<RequestId> sent = new HashSet<>();
     /** The tree of each snapshot as it was first read; empty if that failed. */
     private final TreeMap<Long, List<Entry>> snapshots = new TreeMap<>();
     private final TreeMap<String, Integer> tally = new TreeMap<>();
@@ -128,15 +132,19 @@ final class NamespaceWorkload implements Workload {
         ClusterProcess process = anyServing();
         unanswered.removeIf(earlier -> earlier.answer.isDone() || !earlier.process.isUp());
         boolean wasRunning = unanswered.stream().anyMatch(earlier -> Objects.equals(earlier.id, id));
+        CallContext context = id == null || sent.add(id) ? CallContext.PLAIN : CallContext.PLAIN.asRetry();
         Promise<NamespaceAnswer> answer = cluster.world().driver().scheduler().promise();
-        process.node().scheduler().execute("client", () -> answer.complete(Clients.ask(process.namespace(), call, id)));
+        process.node().scheduler().execute("client",
+                () -> answer.complete(context.call(() -> Clients.ask(process.namespace(), call, id))));
         calls.add(Map.entry(process, answer));
         if (!cluster.settles(answer, patienceNanos)) {
             unanswered.add(new Attempt(id, process, answer));
             return null;
         }
-        // Rejections are not stored under the request id, so one is not final while an earlier attempt still runs on another node.
-        boolean isFinal = !(answer.await() instanceof NamespaceAnswer.Refused) || id == null || !wasRunning;
+        // Only a conclusive rejection stops an earlier attempt that still runs on another node.
+        boolean isFinal = !(answer.await() instanceof NamespaceAnswer.Refused refused)
+                || refused.reason().isConclusive()
+                || id == null || !wasRunning;
         return isFinal ? answer.await() : null;
     }
 
