@@ -123,8 +123,10 @@ final class WatchDelivery implements StreamRegistry.Stream {
                 ? server.namespace().watchSubtree(mount, request.getDirectory(), request.getCursor())
                 : server.namespace().watch(mount, request.getDirectory(), request.getCursor(), window)) {
             subscription = watch;
+            // How far a resumed watch has already advanced depends on events that the user may not see.
+            long from = request.getCursor() != 0 ? request.getCursor() : watch.cursor();
             outlet.send(WatchSubtreeResponse.newBuilder()
-                    .setReady(WatchSubtreeResponse.Ready.newBuilder().setCursor(watch.cursor())).build());
+                    .setReady(WatchSubtreeResponse.Ready.newBuilder().setCursor(from)).build());
             while (outlet.isOpen()) {
                 if (draining) {
                     return SHUTTING_DOWN;
