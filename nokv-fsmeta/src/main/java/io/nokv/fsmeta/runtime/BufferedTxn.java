@@ -44,11 +44,6 @@ class BufferedTxn implements Txn {
     }
 
     @Override
-    public boolean covers(byte[] prefix) {
-        return view.covers(prefix);
-    }
-
-    @Override
     public byte[] get(byte[] key) {
         requireOpen();
         WriteBuffer.Change own = buffer.get(key);

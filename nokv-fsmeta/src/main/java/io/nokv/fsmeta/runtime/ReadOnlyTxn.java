@@ -27,11 +27,6 @@ final class ReadOnlyTxn implements Txn {
     }
 
     @Override
-    public boolean covers(byte[] prefix) {
-        return view.covers(prefix);
-    }
-
-    @Override
     public byte[] get(byte[] key) {
         return view.get(key);
     }

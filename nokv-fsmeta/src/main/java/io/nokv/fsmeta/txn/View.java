@@ -9,11 +9,6 @@ import java.util.List;
 public interface View {
     long version();
 
-    /** Whether the store has the rows that begin with {@code prefix}, when it has a part of a database. That stays so while this is open. */
-    default boolean covers(byte[] prefix) {
-        return true;
-    }
-
     /** The value, or null. */
     byte[] get(byte[] key);
 

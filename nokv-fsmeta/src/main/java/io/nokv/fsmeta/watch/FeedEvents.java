@@ -113,18 +113,6 @@ public final class FeedEvents {
         return events.isEmpty() || events.stream().anyMatch(event -> mounts.test(event.mount()));
     }
 
-    /** The name of the mount that the first event is of; null when there is none. */
-    public static String firstMount(byte[] annotation) {
-        ByteReader in = new ByteReader(annotation);
-        header(in);
-        if (in.varint(MOST_EVENTS) == 0) {
-            return null;
-        }
-        in.u8();
-        in.varint();
-        return new String(in.bytes(), StandardCharsets.UTF_8);
-    }
-
     /** Tells {@code consumer} of every inode of the mount that something happened to, perhaps more than once. */
     public static void inodes(byte[] annotation, long mount, LongConsumer consumer) {
         ByteReader in = new ByteReader(annotation);

@@ -124,11 +124,6 @@ public class ForwardingTxnRunner implements TxnRunner {
         }
 
         @Override
-        public boolean covers(byte[] prefix) {
-            return txn.covers(prefix);
-        }
-
-        @Override
         public byte[] get(byte[] key) {
             return txn.get(key);
         }

@@ -69,7 +69,7 @@ final class Allowances {
         mutex.acquire();
         try {
             AtomicBoolean first = new AtomicBoolean(true);
-            return attempts.run(txn -> refill(txn, mount, scope, group, need, first.getAndSet(false))).value();
+            return attempts.runContended(txn -> refill(txn, mount, scope, group, need, first.getAndSet(false))).value();
         } catch (NokvException e) {
             // The caller's own transaction has not been submitted, so its outcome is known.
             throw e.code() == FailureCode.UNKNOWN_OUTCOME

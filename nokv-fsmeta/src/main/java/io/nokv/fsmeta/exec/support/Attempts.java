@@ -13,6 +13,7 @@ import java.util.function.Function;
 /** Runs a transaction until it commits: again after a conflict, with a growing random pause, a bounded number of times. */
 public final class Attempts {
     private static final int MOST_DOUBLINGS = 6;
+    private static final int CONTENDED_DOUBLINGS = 11;
 
     private final TxnRunner runner;
     private final Ports ports;
@@ -34,7 +35,16 @@ public final class Attempts {
         return run(body, Txn::commit);
     }
 
+    /** As {@link #run(Function)}, with pauses that grow long enough for every node of a large cluster to take a turn. */
+    public <T> Done<T> runContended(Function<Txn, T> body) {
+        return run(body, Txn::commit, CONTENDED_DOUBLINGS);
+    }
+
     public <T> Done<T> run(Function<Txn, T> body, Function<Txn, CommitOutcome> commit) {
+        return run(body, commit, MOST_DOUBLINGS);
+    }
+
+    private <T> Done<T> run(Function<Txn, T> body, Function<Txn, CommitOutcome> commit, int doublings) {
         for (int attempt = 1;; attempt++) {
             CommitOutcome outcome;
             try (Txn txn = runner.begin()) {
@@ -44,18 +54,22 @@ public final class Attempts {
                     return new Done<>(value, committed.version());
                 }
             }
-            next(attempt, outcome);
+            next(attempt, outcome, doublings);
         }
     }
 
     /** Pauses before the run after the {@code attempt}-th, which ended with {@code outcome}; CONFLICT when it was the last. */
     public void next(int attempt, CommitOutcome outcome) {
+        next(attempt, outcome, MOST_DOUBLINGS);
+    }
+
+    private void next(int attempt, CommitOutcome outcome, int doublings) {
         if (attempt >= options.attempts()) {
             counters.retriesExhausted.increment();
             throw conflict(outcome, attempt);
         }
         counters.retries.increment();
-        pause(attempt);
+        pause(attempt, doublings);
     }
 
     public static NamespaceException conflict(CommitOutcome outcome, int attempts) {
@@ -72,9 +86,9 @@ public final class Attempts {
         return new NamespaceException(Reason.CONFLICT, what + " came first" + tried);
     }
 
-    private void pause(int attempt) {
+    private void pause(int attempt, int doublings) {
         long first = options.backoffMicros() * 1_000;
-        long micros = Backoff.withFullJitter(first, first << MOST_DOUBLINGS).delayNanos(attempt, ports.entropy())
+        long micros = Backoff.withFullJitter(first, first << doublings).delayNanos(attempt, ports.entropy())
                 / 1_000;
         if (micros > 0) {
             ports.scheduler().pause(micros * 1_000);
