@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.cluster.RegionShuffler;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.testing.Await;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,21 +30,23 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three real processes hold one database while they are killed, stopped for longer than every lease and cut off from each other, while
- * their clocks step, their disks fill and are lost, they are taken out and in, and mounts get regions of their own. Clients know what was acknowledged, ask any node, and find exactly that. Half an hour:
- * {@code ./nokv test --all ClusterStormTest -Dnokv.chaos.seconds=1800}.
+ * A fault-injection run on three real processes. They are killed, stopped for longer than every lease and cut off from each other. Their clocks step,
+ * their disks fill and are lost, and they leave and join the cluster. One mount is in at least 20 regions throughout, and regions split, merge and
+ * change leaders during all other faults. Clients find exactly what was acknowledged, watches miss no event, and full quotas are never exceeded.
+ * Half an hour: {@code ./nokv test --all ClusterStormTest -Dnokv.chaos.seconds=1800}.
  *
- * <p>With {@code -Dnokv.chaos.before=TREE} all nodes begin with the version in that source tree and are upgraded one by one between the other
- * faults. {@code git worktree add TREE COMMIT && TREE/nokv build} makes it.
+ * <p>With {@code -Dnokv.chaos.before=TREE} the nodes run the release in that source tree for the first quarter, and are then upgraded together.
+ * {@code git worktree add TREE COMMIT && TREE/nokv build} makes it.
  */
 @Tag("slow")
 class ClusterStormTest {
     private static final int NODES = StormCluster.NODES;
-    private static final int CLIENTS = 16;
+    private static final int CLIENTS = Integer.getInteger("nokv.chaos.clients", 16);
     /** Of transactions over two mounts. */
     private static final int MOVERS = 2;
-    /** They begin in one region. */
+    /** The first is the spread mount, and has half of the clients. The others are cut less often. */
     private static final List<String> MOUNTS = List.of("default", "a", "b", "c");
+    private static final int MAX_SHUFFLE_PAUSE_MILLIS = 3_000;
     /** Without a fault clients are served again within this. */
     private static final long RECOVERY_SECONDS = 60;
     /** Answers to request ids live for longer than two clocks are apart. */
@@ -56,13 +60,14 @@ class ClusterStormTest {
 
     private enum Fault {
         KILL, KILL_ALL, STAND_STILL, CUT_OFF, CUT_ONE_WAY, CLOCK_STEP, DISK_FULL, DISK_LOST, DRAIN, REMOVE, SPLIT,
-        MERGE,
-        UPGRADE
+        MERGE, MOVE_LEADERS
     }
 
     /** Stays after a failure, with the logs of the nodes. */
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
+    /** Null while the nodes run the earlier release. */
+    private RegionShuffler regions;
 
     @Test
     void whatWasAcknowledgedIsThereWhateverFails() throws Exception {
@@ -72,6 +77,10 @@ class ClusterStormTest {
             storm(cluster, seconds, seed);
         } catch (Throwable e) {
             throw new AssertionError("failed with seed " + seed + "; the logs are in " + directory, e);
+        } finally {
+            if (regions != null) {
+                regions.close();
+            }
         }
     }
 
@@ -85,8 +94,15 @@ class ClusterStormTest {
         }
         List<ReplayedTree> watched = MOUNTS.stream().map(mount -> new ReplayedTree(cluster.grpcPorts(), mount))
                 .toList();
+        if (cluster.isOld()) {
+            cluster.split(MOUNTS.getLast());
+        } else {
+            spread(cluster, random);
+        }
+        List<PressedQuota> quotas = Stream.of(PressedQuota.Limit.values())
+                .map(limit -> new PressedQuota(cluster.grpcPorts(), MOUNTS.getFirst(), limit, random.nextLong())).toList();
         for (int i = 0; i < CLIENTS; i++) {
-            ClusterClient client = new ClusterClient(cluster.grpcPorts(), MOUNTS.get(i % MOUNTS.size()),
+            ClusterClient client = new ClusterClient(cluster.grpcPorts(), MOUNTS.get(i % 2 == 0 ? 0 : 1 + i / 2 % (MOUNTS.size() - 1)),
                     "client-" + i, acknowledged, random.nextLong());
             clients.add(client);
             threads.add(Thread.ofVirtual().start(client));
@@ -105,7 +121,13 @@ class ClusterStormTest {
                 .filter(fault -> ONLY.isEmpty() || List.of(ONLY.split(",")).contains(fault.name())).toList();
         Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
         Map<Fault, Long> silences = new EnumMap<>(Fault.class);
-        while (System.nanoTime() < end) {
+        long upgradeAt = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds) / 4;
+        while (System.nanoTime() < end || cluster.isOld()) {
+            if (cluster.isOld() && System.nanoTime() > upgradeAt) {
+                System.out.println(LocalTime.now() + " UPGRADE");
+                cluster.upgrade(random.nextBoolean());
+                spread(cluster, random);
+            }
             Fault fault = allowed.get(random.nextInt(allowed.size()));
             if (isPossible(cluster, fault)) {
                 System.out.println(LocalTime.now() + " " + fault);
@@ -115,11 +137,14 @@ class ClusterStormTest {
                 ordered.expectWell();
                 moved.expectWell();
                 watched.forEach(ReplayedTree::expectWell);
+                quotas.forEach(PressedQuota::expectWell);
+                if (regions != null) {
+                    regions.expectWell();
+                }
             }
         }
-        for (int node = 0; node < NODES && cluster.isMixed(); node++) {
-            cluster.upgrade(node);
-        }
+        System.out.println("regions: " + regions.end());
+        quotas.forEach(quota -> System.out.println("full quota: " + quota.end()));
         clients.forEach(ClusterClient::stop);
         for (Thread thread : threads) {
             thread.join();
@@ -136,8 +161,10 @@ class ClusterStormTest {
             for (String mount : MOUNTS) {
                 List<ClusterClient> there = clients.stream().filter(each -> each.mount().equals(mount)).toList();
                 Quota usage = client.quota(mount, Namespace.ROOT_INODE);
-                // Whoever has made files elsewhere has a directory in the first mount.
-                long[] more = mount.equals(MOUNTS.getFirst()) ? new long[]{1, 0} : moved.usage(mount);
+                // The clients "ordered" and "moved" have a directory in the first mount; the former has a file in each other one.
+                long[] more = mount.equals(MOUNTS.getFirst())
+                        ? new long[]{1 + quotas.size() * PressedQuota.INODES, quotas.size() * PressedQuota.BYTES}
+                        : moved.usage(mount);
                 assertEquals(1 + more[0] + there.size() + there.stream().mapToLong(ClusterClient::fileCount).sum(),
                         usage.usedInodes());
                 assertEquals(ordered.bytes(mount) + more[1] + there.stream().mapToLong(ClusterClient::byteCount).sum(),
@@ -151,11 +178,18 @@ class ClusterStormTest {
         }
     }
 
+    private void spread(StormCluster cluster, RandomGenerator random) {
+        regions = new RegionShuffler(cluster.nodeAddresses(),
+                cluster.grpcPorts().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(",")),
+                MOUNTS.subList(1, MOUNTS.size()), MAX_SHUFFLE_PAUSE_MILLIS, random.nextLong());
+        regions.spread(MOUNTS.getFirst());
+        System.out.println(LocalTime.now() + " the mount is spread");
+    }
+
     private static boolean isPossible(StormCluster cluster, Fault fault) {
         return switch (fault) {
             case DISK_FULL -> cluster.disksFill();
-            case UPGRADE -> cluster.isMixed();
-            case SPLIT, MERGE -> !cluster.isMixed();
+            case SPLIT, MERGE, MOVE_LEADERS -> !cluster.isOld();
             default -> true;
         };
     }
@@ -167,7 +201,7 @@ class ClusterStormTest {
     }
 
     /** One fault, after which every node runs again, links are whole and disks have space. Clocks stay wrong. */
-    private static void strike(StormCluster cluster, Fault fault, RandomGenerator random) throws Exception {
+    private void strike(StormCluster cluster, Fault fault, RandomGenerator random) throws Exception {
         int node = random.nextInt(NODES);
         switch (fault) {
             case KILL -> {
@@ -179,9 +213,7 @@ class ClusterStormTest {
                 for (int each = 0; each < NODES; each++) {
                     cluster.kill(each);
                 }
-                for (int each = 0; each < NODES; each++) {
-                    cluster.start(each);
-                }
+                cluster.startAll();
             }
             case STAND_STILL -> {
                 cluster.stand(node, true);
@@ -215,9 +247,14 @@ class ClusterStormTest {
                 cluster.drain(node, false);
             }
             case REMOVE -> cluster.remove(node);
-            case UPGRADE -> cluster.upgrade(node);
-            case MERGE -> cluster.merge(random);
-            case SPLIT -> cluster.split(MOUNTS.get(random.nextInt(1, MOUNTS.size())));
+            case SPLIT -> regions.take(RegionShuffler.Step.SPLIT);
+            case MERGE -> regions.take(RegionShuffler.Step.MERGE);
+            case MOVE_LEADERS -> {
+                regions.take(RegionShuffler.Step.MOVE_ROOT_LEADER);
+                for (int left = random.nextInt(8); left > 0; left--) {
+                    regions.take(RegionShuffler.Step.MOVE_LEADER);
+                }
+            }
         }
     }
 
@@ -241,9 +278,10 @@ class ClusterStormTest {
         long from = System.nanoTime();
         long longest = 0;
         for (ClusterClient client : clients) {
-            Await.until("service after the end of " + after,
+            Await.value("service after the end of " + after,
                     Duration.ofSeconds(RECOVERY_SECONDS).minusNanos(System.nanoTime() - from),
-                    () -> client.wasAnsweredAfter(from) || client.failure() != null);
+                    () -> client.wasAnsweredAfter(from) || client.failure() != null ? "" : client.lastError(),
+                    String::isEmpty);
             expectWell(client);
             longest = Math.max(longest, client.takeLongestSilenceNanos());
         }

@@ -7,11 +7,8 @@ import io.grpc.StatusRuntimeException;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeBlockingStub;
 import io.nokv.proto.cluster.v1.DrainMemberRequest;
 import io.nokv.proto.cluster.v1.ListMembersRequest;
-import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.MemberRole;
-import io.nokv.proto.cluster.v1.MergeRegionRequest;
-import io.nokv.proto.cluster.v1.Region;
 import io.nokv.proto.cluster.v1.RemoveMemberRequest;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.raft.admin.AdminException;
@@ -22,17 +19,17 @@ import io.nokv.server.cluster.Nodes;
 import io.nokv.testing.Await;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -63,13 +60,13 @@ final class StormCluster implements AutoCloseable {
     private final boolean ownDisks;
     /** Null without one. */
     private final OtherVersion before;
-    private final boolean[] isOld = new boolean[NODES];
+    private boolean isOld;
 
     /** @param before with which all nodes begin; null: they have that of the test */
     StormCluster(Path directory, OtherVersion before) throws IOException {
         this.directory = directory;
         this.before = before;
-        Arrays.fill(isOld, before != null);
+        isOld = before != null;
         nodePorts = IntStream.range(0, NODES).mapToObj(ports::get).toList();
         grpcPorts = IntStream.range(NODES, 2 * NODES).mapToObj(ports::get).toList();
         jdbcPorts = IntStream.range(2 * NODES, 3 * NODES).mapToObj(ports::get).toList();
@@ -81,10 +78,8 @@ final class StormCluster implements AutoCloseable {
         }
         ownDisks = mounted;
         try {
-            for (int node = 0; node < NODES; node++) {
-                start(node);
-            }
-        } catch (IOException | RuntimeException | Error e) {
+            startAll();
+        } catch (RuntimeException | Error e) {
             close();
             throw e;
         }
@@ -128,29 +123,50 @@ final class StormCluster implements AutoCloseable {
         return grpcPorts;
     }
 
+    /** Returns the addresses where the nodes listen for each other. */
+    List<String> nodeAddresses() {
+        return nodePorts.stream().map(port -> "127.0.0.1:" + port).toList();
+    }
+
     /** Where the nodes take SQL. */
     List<Integer> jdbcPorts() {
         return jdbcPorts;
     }
 
     void start(int node) throws IOException {
-        String classPath = isOld[node] ? before.classPath() : System.getProperty("java.class.path");
+        String classPath = isOld ? before.classPath() : System.getProperty("java.class.path");
         nodes[node] = ServerProcess.stormNode(classPath, config(node), directory.resolve("n" + node + ".log"),
                 aheadMillis[node], links[node].port());
     }
 
-    /** Whether a node still has the version with which it began. */
-    boolean isMixed() {
-        return IntStream.range(0, NODES).anyMatch(node -> isOld[node]);
+    /** Starts all nodes at the same time. */
+    void startAll() {
+        CompletableFuture.allOf(IntStream.range(0, NODES).mapToObj(node -> CompletableFuture.runAsync(() -> {
+            try {
+                start(node);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }, work -> Thread.ofPlatform().start(work))).toArray(CompletableFuture<?>[]::new)).join();
     }
 
-    /** As the manual says it: a node is drained, ends, and starts with the version of the test. Returns when it takes part. */
-    void upgrade(int node) throws IOException, InterruptedException {
-        drain(node, true);
-        assertEquals(0, nodes[node].endInput(), nodes[node]::errors);
-        isOld[node] = false;
-        start(node);
-        drain(node, false);
+    /** Returns whether the nodes still run the earlier release. */
+    boolean isOld() {
+        return isOld;
+    }
+
+    /** Stops or kills all nodes, and starts them with the release of the test. */
+    void upgrade(boolean killed) throws IOException, InterruptedException {
+        if (killed) {
+            for (int node = 0; node < NODES; node++) {
+                kill(node);
+            }
+        } else {
+            end();
+        }
+        isOld = false;
+        startAll();
+        awaitWhole();
     }
 
     void kill(int node) throws InterruptedException {
@@ -195,7 +211,7 @@ final class StormCluster implements AutoCloseable {
     /** Returns when the node takes part again. */
     void free(int node) throws IOException, InterruptedException {
         Files.deleteIfExists(ballast(node));
-        if (isOld[node]) {
+        if (isOld) {
             kill(node);
             start(node);
         }
@@ -279,15 +295,6 @@ final class StormCluster implements AutoCloseable {
     /** Gives a mount a region of its own, if it has none yet. */
     void split(String mount) {
         ask(any -> any.splitMount(SplitMountRequest.newBuilder().setMount(mount).build()));
-    }
-
-    /** Merges some region into the one before it, if there are several. */
-    void merge(RandomGenerator random) {
-        List<Region> all = ask(any -> any.listRegions(ListRegionsRequest.getDefaultInstance())).getRegionsList();
-        if (all.size() > 1) {
-            long id = all.get(random.nextInt(1, all.size())).getId();
-            ask(any -> any.mergeRegion(MergeRegionRequest.newBuilder().setRegionId(id).build()));
-        }
     }
 
     /** Asks one node after the other until one answers. */

@@ -1,0 +1,160 @@
+package io.nokv.fsmeta.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NamePage;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.testing.Await;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Three {@code nokv server} processes and a {@link RegionShuffler}, for running the suites of a single server on a spread mount. The caller's class
+ * path must contain the command line.
+ */
+public final class ShuffledCluster implements AutoCloseable {
+    /** The number of nodes. */
+    public static final int NODES = 3;
+
+    private static final int MAX_PAUSE_MILLIS = 1_000;
+
+    /** Bound without listening, which reserves each node's port and lets the node bind it. */
+    private final List<Socket> reserved = new ArrayList<>();
+    private final List<Process> processes = new ArrayList<>();
+    private final List<String> readyLines = new ArrayList<>();
+    private final long seed = Long.getLong("nokv.seed", new SecureRandom().nextLong() >>> 16);
+    private RegionShuffler shuffler;
+    private boolean isShuffling;
+
+    /** Starts the nodes and waits until each serves. Their data and logs are stored in {@code directory}. */
+    public ShuffledCluster(Path directory) throws IOException {
+        try {
+            start(Files.createDirectories(directory));
+        } catch (IOException | RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    private void start(Path directory) throws IOException {
+        for (int node = 0; node < NODES; node++) {
+            reserved.add(new Socket());
+            reserved.getLast().setReuseAddress(true);
+            reserved.getLast().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        }
+        List<String> addresses = reserved.stream().map(socket -> "127.0.0.1:" + socket.getLocalPort()).toList();
+        for (int id = 1; id <= NODES; id++) {
+            Path config = Files.writeString(directory.resolve("n" + id + ".json"), """
+                    {"data": "%s", "jdbc": {"port": 0}, "http": {"port": 0}, "postgres": {"port": 0}, "grpc": {"port": 0},
+                     "cluster": {"node": %d, "members": {"1": "%s", "2": "%s", "3": "%s"}}}
+                    """.formatted(directory.resolve("n" + id), id, addresses.get(0), addresses.get(1), addresses.get(2)));
+            processes.add(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                    "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError",
+                    "-Djava.util.logging.config.file=", "--enable-native-access=ALL-UNNAMED",
+                    "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path"),
+                    "io.nokv.server.cli.Main", "server", "--config", config.toString())
+                    .redirectError(directory.resolve("n" + id + ".log").toFile()).start());
+        }
+        for (int node = 0; node < NODES; node++) {
+            String line = processes.get(node).inputReader(UTF_8).readLine();
+            assertTrue(line != null && line.startsWith("ready "),
+                    Files.readString(directory.resolve("n" + (node + 1) + ".log")));
+            readyLines.add(line);
+            try (NamespaceClient client = connect(node)) {
+                Await.until("node " + (node + 1) + " to serve", () -> serves(client));
+            }
+        }
+        shuffler = new RegionShuffler(addresses, grpcAddresses(), List.of(), MAX_PAUSE_MILLIS, seed);
+    }
+
+    private static boolean serves(Namespace node) {
+        try {
+            return !node.mounts().isEmpty();
+        } catch (NamespaceException e) {
+            if (!e.reason().retryable()) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    /** Returns HOST:PORT of a node, counted from 0, for the protocol "jdbc" or "grpc". */
+    public String address(int node, String protocol) {
+        return Stream.of(readyLines.get(node).split(" ", -1)).filter(word -> word.startsWith(protocol + "="))
+                .findFirst().orElseThrow().substring(protocol.length() + 1);
+    }
+
+    private String grpcAddresses() {
+        return IntStream.range(0, NODES).mapToObj(node -> address(node, "grpc")).collect(Collectors.joining(","));
+    }
+
+    /** Returns a new client of one node, counted from 0. */
+    public NamespaceClient connect(int node) {
+        return NamespaceClient.connect(address(node, "grpc"), 1);
+    }
+
+    /** See {@link RegionShuffler#spread}. */
+    public void spread(String mount) {
+        shuffler.spread(mount);
+        isShuffling = true;
+    }
+
+    /** Removes all entries of a mount, so that the next test can use it. Its regions stay. */
+    public void clear(String mount) {
+        try (NamespaceClient client = connect(0)) {
+            clear(client, mount, Namespace.ROOT_INODE);
+        }
+    }
+
+    private static void clear(Namespace client, String mount, long directory) {
+        while (true) {
+            List<Mutation> removals = new ArrayList<>();
+            for (NamePage.Item item : client.readDir(mount, directory, null, 500, 0).items()) {
+                if (item.type() == FileType.DIRECTORY) {
+                    clear(client, mount, item.inode());
+                    removals.add(new Mutation.RemoveDir(mount, directory, item.name()));
+                } else {
+                    removals.add(new Mutation.Unlink(mount, directory, item.name()));
+                }
+            }
+            if (removals.isEmpty()) {
+                return;
+            }
+            client.transact(removals, null);
+        }
+    }
+
+    /** Kills the nodes. Fails if one has died before, or if the mount has not stayed spread. */
+    @Override
+    public void close() throws IOException {
+        try {
+            if (isShuffling) {
+                System.out.println("regions, with seed " + seed + ": " + shuffler.end());
+                assertTrue(processes.stream().allMatch(Process::isAlive), "a node has died");
+            }
+        } finally {
+            if (shuffler != null) {
+                shuffler.close();
+            }
+            processes.forEach(process -> process.destroyForcibly().onExit().join());
+            for (Socket socket : reserved) {
+                socket.close();
+            }
+        }
+    }
+}
