@@ -27,9 +27,14 @@ class FuseJobsTest {
     Path scratch;
     private MountedNamespace namespace;
 
+    /** Returns the server of one test. */
+    TestServer server(Path directory) throws IOException {
+        return TestServer.standalone(directory);
+    }
+
     @BeforeEach
     void mount() throws IOException {
-        namespace = new MountedNamespace(scratch);
+        namespace = new MountedNamespace(scratch, this::server);
     }
 
     @AfterEach

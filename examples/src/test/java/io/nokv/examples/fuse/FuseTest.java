@@ -44,9 +44,14 @@ class FuseTest {
     Path scratch;
     private MountedNamespace namespace;
 
+    /** Returns the server of one test. */
+    TestServer server(Path directory) throws IOException {
+        return TestServer.standalone(directory);
+    }
+
     @BeforeEach
     void mount() throws IOException {
-        namespace = new MountedNamespace(scratch);
+        namespace = new MountedNamespace(scratch, this::server);
     }
 
     @AfterEach

@@ -16,9 +16,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -266,6 +263,11 @@ class PermissionsTest {
                 .map(xattr -> xattr.value()).findFirst().orElse(null);
     }
 
+    /** Returns the server of one test. */
+    TestServer server(Path directory) throws IOException {
+        return TestServer.standalone(directory);
+    }
+
     @Test
     void usersMayDoWhatLinuxLetsThemDo(@TempDir Path scratch) throws Exception {
         assumeTrue(Linux.call("geteuid") == 0, "only root may act for others");
@@ -279,11 +281,8 @@ class PermissionsTest {
                 "the file system of " + scratch + " has no ACLs");
         Linux.call("removexattr", local.toString(), DEFAULT.toString());
         long umask = Linux.call("umask", 0);
-        try (StandaloneServer server = StandaloneServer.start(scratch.resolve("data"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0));
-                NamespaceClient client = NamespaceClient.connect("127.0.0.1",
-                        Integer.parseInt(server.grpcAddress().substring(server.grpcAddress().indexOf(':') + 1)))) {
-            namespace = client;
+        try (TestServer server = server(scratch)) {
+            namespace = server.client();
             apply(new Mutation.SetAttr(MOUNT, Namespace.ROOT_INODE, 0777, 0, 0, null, null, null, null));
             for (int i = 0; i < STEPS; i++) {
                 Identity user = pick(USERS);

@@ -115,7 +115,8 @@ public final class RegionShuffler implements AutoCloseable {
                     .toList(), null);
             spreadMount = mount;
             if (background == null) {
-                background = CompletableFuture.runAsync(this::shuffle, work -> Thread.ofPlatform().daemon().start(work));
+                background = CompletableFuture.runAsync(this::shuffle,
+                        work -> Thread.ofPlatform().daemon().start(work));
             }
         } finally {
             lock.unlock();

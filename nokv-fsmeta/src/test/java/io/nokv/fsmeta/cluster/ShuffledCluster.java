@@ -59,10 +59,13 @@ public final class ShuffledCluster implements AutoCloseable {
         }
         List<String> addresses = reserved.stream().map(socket -> "127.0.0.1:" + socket.getLocalPort()).toList();
         for (int id = 1; id <= NODES; id++) {
-            Path config = Files.writeString(directory.resolve("n" + id + ".json"), """
-                    {"data": "%s", "jdbc": {"port": 0}, "http": {"port": 0}, "postgres": {"port": 0}, "grpc": {"port": 0},
-                     "cluster": {"node": %d, "members": {"1": "%s", "2": "%s", "3": "%s"}}}
-                    """.formatted(directory.resolve("n" + id), id, addresses.get(0), addresses.get(1), addresses.get(2)));
+            Path config = Files.writeString(directory.resolve("n" + id + ".json"),
+                    """
+                            {"data": "%s", "jdbc": {"port": 0}, "http": {"port": 0}, "postgres": {"port": 0}, "grpc": {"port": 0},
+                             "cluster": {"node": %d, "members": {"1": "%s", "2": "%s", "3": "%s"}}}
+                            """
+                            .formatted(directory.resolve("n" + id), id, addresses.get(0), addresses.get(1),
+                                    addresses.get(2)));
             processes.add(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                     "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError",
                     "-Djava.util.logging.config.file=", "--enable-native-access=ALL-UNNAMED",

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Quota;
-import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.cluster.RegionShuffler;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
@@ -89,8 +88,8 @@ class ClusterStormTest {
         AtomicLong acknowledged = new AtomicLong();
         List<ClusterClient> clients = new ArrayList<>();
         List<Thread> threads = new ArrayList<>();
-        try (NamespaceClient client = NamespaceClient.connect("127.0.0.1", cluster.grpcPorts().getFirst())) {
-            MOUNTS.stream().skip(1).forEach(client::registerMount);
+        try (RetryingClient client = new RetryingClient(cluster.grpcPorts(), random.nextLong())) {
+            MOUNTS.stream().skip(1).forEach(mount -> client.call(namespace -> namespace.registerMount(mount)));
         }
         List<ReplayedTree> watched = MOUNTS.stream().map(mount -> new ReplayedTree(cluster.grpcPorts(), mount))
                 .toList();
@@ -100,9 +99,11 @@ class ClusterStormTest {
             spread(cluster, random);
         }
         List<PressedQuota> quotas = Stream.of(PressedQuota.Limit.values())
-                .map(limit -> new PressedQuota(cluster.grpcPorts(), MOUNTS.getFirst(), limit, random.nextLong())).toList();
+                .map(limit -> new PressedQuota(cluster.grpcPorts(), MOUNTS.getFirst(), limit, random.nextLong()))
+                .toList();
         for (int i = 0; i < CLIENTS; i++) {
-            ClusterClient client = new ClusterClient(cluster.grpcPorts(), MOUNTS.get(i % 2 == 0 ? 0 : 1 + i / 2 % (MOUNTS.size() - 1)),
+            ClusterClient client = new ClusterClient(cluster.grpcPorts(),
+                    MOUNTS.get(i % 2 == 0 ? 0 : 1 + i / 2 % (MOUNTS.size() - 1)),
                     "client-" + i, acknowledged, random.nextLong());
             clients.add(client);
             threads.add(Thread.ofVirtual().start(client));
@@ -157,10 +158,10 @@ class ClusterStormTest {
                 "seed %d: in %d s faults %s, %d changes acknowledged, %d reads of all mounts, %d transactions over two of them, longest wait of a client in ms %s%n",
                 seed, seconds, faults, acknowledged.get(), ordered.reads() + moved.reads(), moved.commits(),
                 silences);
-        try (NamespaceClient client = NamespaceClient.connect("127.0.0.1", cluster.grpcPorts().getFirst())) {
+        try (RetryingClient client = new RetryingClient(cluster.grpcPorts(), random.nextLong())) {
             for (String mount : MOUNTS) {
                 List<ClusterClient> there = clients.stream().filter(each -> each.mount().equals(mount)).toList();
-                Quota usage = client.quota(mount, Namespace.ROOT_INODE);
+                Quota usage = client.call(namespace -> namespace.quota(mount, Namespace.ROOT_INODE));
                 // The clients "ordered" and "moved" have a directory in the first mount; the former has a file in each other one.
                 long[] more = mount.equals(MOUNTS.getFirst())
                         ? new long[]{1 + quotas.size() * PressedQuota.INODES, quotas.size() * PressedQuota.BYTES}

@@ -7,41 +7,61 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.client.NamespaceClient;
-import io.nokv.server.cluster.ClusterNode;
-import io.nokv.server.cluster.TestCluster;
+import io.nokv.fsmeta.cluster.ShuffledCluster;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The scripts of the SQL engine give the same answers at a node of a cluster that does not lead as at one server. */
+/**
+ * The scripts of the SQL engine give the same results at a cluster of three processes as at one server. The cluster's mount is in at least 20 regions,
+ * which split, merge and change leaders meanwhile.
+ */
 @Tag("slow")
 class EveryScriptTest {
     private static final Path SCRIPTS = Path.of("../../nokv-sql/src/test/resources/sql");
+    private static final Pattern ONLY = Pattern.compile(System.getProperty("nokv.scripts", ""));
     /** What two databases cannot have in common: versions, and the time of now in its forms; and whose clock it is that a version is ahead of. */
     private static final Pattern OWN = Pattern.compile(
             "\\b\\d{18,19}\\b|\\b20\\d\\d-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(\\.\\d+)?|(store|leader)'s clock");
     /** How long making the tree took, and whether garbage collection has seen to it yet that the time before it cannot be read. */
     private static final Pattern CHANCE = Pattern.compile("max\\(mtime\\) - min\\(mtime\\)|AS OF TIMESTAMP '202[56]-");
 
-    @TempDir
-    private Path directory;
+    private static final String MOUNT = "m";
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    private static Path directory;
+    /** Shared by scripts until one registers a mount, which cannot be undone. */
+    private static ShuffledCluster cluster;
+    private static int turn;
+
+    @AfterAll
+    static void stopCluster() throws IOException {
+        try (ShuffledCluster _ = cluster) {
+            cluster = null;
+        }
+    }
 
     static List<String> scripts() throws Exception {
         try (Stream<Path> files = Files.list(SCRIPTS)) {
-            return files.map(file -> file.getFileName().toString()).sorted().toList();
+            return files.map(file -> file.getFileName().toString()).filter(ONLY.asPredicate()).sorted().toList();
         }
     }
 
@@ -49,46 +69,99 @@ class EveryScriptTest {
     @MethodSource("scripts")
     void aClusterAnswersAsOneServer(String script) throws Exception {
         Script statements = Script.parse(Files.readString(SCRIPTS.resolve(script)).replaceAll("(?m)^>$", "> "));
-        List<String> alone;
-        try (StandaloneServer server = StandaloneServer.start(directory.resolve("alone"),
-                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
-            alone = answers(server.jdbcAddress(), server.grpcAddress(), statements);
+        if (cluster == null) {
+            cluster = new ShuffledCluster(directory.resolve("cluster-" + script));
+            try (NamespaceClient client = cluster.connect(0)) {
+                client.registerMount(MOUNT);
+            }
+            cluster.spread(MOUNT);
         }
-        try (TestCluster cluster = new TestCluster(directory.resolve("cluster"))) {
-            ClusterNode node = cluster.follower();
-            List<String> together = answers(node.jdbcAddress(), node.grpcAddress(), statements);
-            assertEquals(differing(alone, together), differing(together, alone));
+        int node = turn++ % ShuffledCluster.NODES;
+        boolean isReusable = false;
+        try (StandaloneServer server = StandaloneServer.start(directory.resolve("alone-" + script),
+                NokvConfig.defaults().withPorts(null, 0, 0, 0));
+                NamespaceClient alone = NamespaceClient.connect(server.grpcAddress(), 1);
+                NamespaceClient together = cluster.connect(node)) {
+            alone.registerMount(MOUNT);
+            plantTree(alone);
+            plantTree(together);
+            String differences;
+            try (Connection single = connect(server.jdbcAddress());
+                    Connection spread = connect(cluster.address(node, "jdbc"))) {
+                differences = differences(statements, single, spread);
+            }
+            if (together.mounts().size() == 2) {
+                reset(together, cluster.address(node, "jdbc"));
+                isReusable = true;
+            }
+            assertEquals("", differences);
+        } finally {
+            if (!isReusable) {
+                stopCluster();
+            }
         }
     }
 
-    /** Those of {@code answers} that are others in {@code than}. */
-    private static String differing(List<String> answers, List<String> than) {
-        return IntStream.range(0, answers.size()).filter(i -> !answers.get(i).equals(than.get(i)))
-                .mapToObj(answers::get)
-                .collect(Collectors.joining());
+    private static Connection connect(String address) throws SQLException {
+        return DriverManager.getConnection("jdbc:nokv://" + address + "/" + MOUNT);
     }
 
-    private static List<String> answers(String jdbc, String grpc, Script script) throws Exception {
-        int colon = grpc.lastIndexOf(':');
-        try (NamespaceClient client = NamespaceClient.connect(grpc.substring(0, colon),
-                Integer.parseInt(grpc.substring(colon + 1)))) {
-            client.registerMount("m");
-            plantTree(client);
+    private static String differences(Script script, Connection single, Connection spread) throws SQLException {
+        Answers alone = new Answers(Way.OURS, single, 0);
+        Answers together = new Answers(Way.OURS, spread, 0);
+        InodeTranslation inodes = new InodeTranslation();
+        inodes.learn(single, spread);
+        StringBuilder differences = new StringBuilder();
+        for (Script.Part part : script.statements()) {
+            String sql = part.sql();
+            if (!CHANCE.matcher(sql).find()) {
+                String expected = alone.of(sql);
+                String found = together.of(inodes.toCluster(sql));
+                if (sql.contains("INSERT") && !expected.startsWith("! ") && !found.startsWith("! ")) {
+                    inodes.learn(single, spread);
+                }
+                found = inodes.toSingle(found);
+                if (!comparable(sql, expected).equals(comparable(sql, found))) {
+                    differences.append(sql + "\n-- one server:\n" + expected + "-- the cluster:\n" + found);
+                }
+            }
         }
-        try (Connection connection = DriverManager.getConnection("jdbc:nokv://" + jdbc + "/m")) {
-            Answers answers = new Answers(Way.OURS, connection, 0);
-            return script.statements().stream().filter(part -> !CHANCE.matcher(part.sql()).find())
-                    .map(part -> part.sql() + "\n" + OWN.matcher(answers.of(part.sql())).replaceAll("ITS OWN"))
-                    .toList();
+        return differences.toString();
+    }
+
+    /** Without ORDER BY rows come in the order of inode numbers, which differs for the directories that a script creates. */
+    private static List<String> comparable(String sql, String answer) {
+        Stream<String> lines = OWN.matcher(answer).replaceAll("ITS OWN").lines();
+        return (sql.contains("ORDER BY") || sql.startsWith("EXPLAIN") ? lines : lines.sorted()).toList();
+    }
+
+    /** Makes the cluster's mount as good as new. */
+    private static void reset(Namespace namespace, String address) throws SQLException {
+        cluster.clear(MOUNT);
+        namespace.indexes(MOUNT).forEach(index -> namespace.dropIndex(MOUNT, index.name()));
+        namespace.apply(new Mutation.SetAttr(MOUNT, Namespace.ROOT_INODE, 0755, 0, 0, null, null, null, null), null);
+        try (Connection connection = connect(address); Statement statement = connection.createStatement()) {
+            for (String table : List.of("xattrs", "snapshots", "owner_quotas", "quotas")) {
+                statement.execute("DELETE FROM " + table);
+            }
         }
     }
 
-    /** The tree that the scripts speak of. */
+    /** Creates the tree that the scripts expect. Its directories have ascending inode numbers on both sides. */
     private static void plantTree(Namespace in) {
-        long a = make(in, Namespace.ROOT_INODE, "a", NewInode.directory(0755));
-        long b = make(in, a, "b", NewInode.directory(0755));
-        make(in, Namespace.ROOT_INODE, "empty", NewInode.directory(0755));
-        long odd = make(in, Namespace.ROOT_INODE, "odd", NewInode.directory(0755));
+        Map<Long, FileName> made = new TreeMap<>();
+        for (int i = 0; i < 4; i++) {
+            made.put(make(in, Namespace.ROOT_INODE, "new" + i, NewInode.directory(0755)), FileName.of("new" + i));
+        }
+        List<Long> directories = List.copyOf(made.keySet());
+        long a = directories.get(0);
+        long b = directories.get(1);
+        long odd = directories.get(3);
+        for (int i = 0; i < directories.size(); i++) {
+            in.apply(new Mutation.Rename(MOUNT, Namespace.ROOT_INODE, made.get(directories.get(i)), MOUNT,
+                    i == 1 ? a : Namespace.ROOT_INODE, FileName.of(List.of("a", "b", "empty", "odd").get(i)),
+                    Mutation.RenameMode.NO_REPLACE), null);
+        }
         for (int i = 0; i < 5; i++) {
             make(in, a, "file" + i, NewInode.file(0644));
             make(in, b, "deep" + i, NewInode.file(0644));
