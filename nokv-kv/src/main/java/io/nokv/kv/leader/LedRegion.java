@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 
 /**
  * A region for one leadership of this node and one range: its rows, locks and change log. Versions passed to it have been issued by the root. Calls
@@ -75,7 +76,10 @@ public final class LedRegion implements AutoCloseable {
         this.sweeper = new GarbageSweeper(engine, safePoint, this::sweepLater);
         DeadRows dead = new DeadRows(node.options().deadRunRows(), this::scanLater);
         engine.observe(dead);
-        this.store = new KvStore(engine, engine.applied(), dead, safePoint::ofRows, node.timestamps()::lifetimeMillis);
+        this.store = new KvStore(engine, engine.applied(), dead, () -> {
+            engine.requireRows(term);
+            return safePoint.ofRows();
+        }, node.timestamps()::lifetimeMillis);
         this.queue = new CommitQueue(engine, node, () -> closed);
         this.writes = new RegionWrites(node, engine, store, locks, queue, safePoint, this::requireLease);
         this.changes = new ChangeLog(engine, engine.applied());
@@ -188,7 +192,7 @@ public final class LedRegion implements AutoCloseable {
     /** Returns the keys of {@code range} that changed above {@code after}, up to {@code last}; close them. */
     public KeyCursor changedKeys(KeyRange range, Timestamp after, Timestamp last, LockHandler handler) {
         complete(range, last, handler);
-        return store.changedKeys(range, after, last);
+        return checked(store.changedKeys(range, after, last), KeyCursor::close);
     }
 
     /** Returns the annotations of the commits above {@code after}, up to {@code last}, whose home was here; close them. */
@@ -196,7 +200,18 @@ public final class LedRegion implements AutoCloseable {
         beginRead(last);
         queue.awaitDurable(last);
         engine.changeLog().await();
-        return changes.read(after, last);
+        return checked(changes.read(after, last), CommittedChanges::close);
+    }
+
+    /** Returns a cursor that was just opened, unless the replica has lost its rows before. */
+    private <C> C checked(C cursor, Consumer<C> close) {
+        try {
+            engine.requireRows(term);
+            return cursor;
+        } catch (NokvException e) {
+            close.accept(cursor);
+            throw e;
+        }
     }
 
     /** Returns what replicas may read without asking. Does not wait. */

@@ -22,6 +22,7 @@ import io.nokv.raft.region.RegionHeader;
 import io.nokv.raft.region.RegionRefusal;
 import io.nokv.raft.store.ProposalOutcome;
 import io.nokv.raft.store.RaftStore;
+import io.nokv.raft.store.RegionStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -111,6 +112,22 @@ public final class ReplicatedEngine extends RegionEngine {
     /** What is applied, as the store on top knows it. */
     public Engine applied() {
         return layout.isFirst() ? engine : new RegionEngine(engine, layout);
+    }
+
+    /**
+     * Checks, after a read, that the rows were still those of this leadership. A replica's rows are deleted when it leaves the store, and replaced by a
+     * snapshot from a later leader; the keys that a split gave away may have left with their region.
+     *
+     * @throws NokvException OVERLOADED otherwise
+     */
+    public void requireRows(long term) {
+        RegionStatus status = store.status(region.regionId());
+        if (status == null || status.region() == null || status.term() > term
+                || status.region().epoch().version() > region.epoch().version()
+                || status.state() != RegionStatus.State.SERVING && status.state() != RegionStatus.State.FROZEN) {
+            throw new NokvException(FailureCode.OVERLOADED,
+                    "the replica of region " + region.regionId() + " has changed");
+        }
     }
 
     /** Completed when the change log has the changes of all regions that were merged into this one. */

@@ -245,6 +245,8 @@ public final class HostedRegion implements LogSource {
         }
         life = 0;
         state = State.OPENING;
+        // Readers check the status after each read, so it must change before the rows are replaced.
+        publish();
         loop.touch(this);
     }
 
@@ -320,6 +322,8 @@ public final class HostedRegion implements LogSource {
         announce(false);
         requests.end("the replica left the store", new RegionRefusal.RegionNotFound(id));
         requests.endFollowing();
+        // Readers check the status after each read, so it must change before the rows are deleted.
+        publish();
     }
 
     private void announce(boolean leads) {

@@ -88,13 +88,15 @@ final class OrderedChanges {
     private void look(Statement statement) throws SQLException {
         long least = everywhere.get();
         List<Long> found = new ArrayList<>();
-        try (ResultSet rows = statement.executeQuery("SELECT size FROM ALL_MOUNTS.entries"
+        List<String> names = new ArrayList<>();
+        try (ResultSet rows = statement.executeQuery("SELECT size, mount FROM ALL_MOUNTS.entries"
                 + " WHERE parent = INODE_OF('/') AND name = 'number' ORDER BY mount")) {
             while (rows.next()) {
                 found.add(rows.getLong(1));
+                names.add(rows.getString(2));
             }
         }
-        assertEquals(mounts.size(), found.size());
+        assertEquals(mounts, names);
         assertTrue(found.stream().allMatch(number -> number >= least), () -> found + " after " + least);
         reads.incrementAndGet();
     }
