@@ -29,6 +29,7 @@ import io.nokv.kv.percolator.Prewrite;
 import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
+import io.nokv.raft.store.PeerChange;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
@@ -93,6 +94,24 @@ class ClusterKvTest {
 
     private static void assertFails(FailureCode code, Runnable call) {
         assertEquals(code, assertThrows(NokvException.class, call::run).code());
+    }
+
+    @Test
+    void aReaderOfAFormerLeaderFailsOnceItsReplicaIsRemoved() {
+        start(KvOptions.defaults());
+        Timestamp at = commit(3, put("z", "1"));
+        LedRegion former = cluster.node(3).led(key("z"));
+        RowReader reader = former.complete(former.keys(), at, _ -> false);
+        assertEquals("1", text(reader.get(key("z")).value()));
+
+        cluster.lead(key("z"), cluster.node(1));
+        long id = former.region().id();
+        cluster.node(1).raft().changePeers(former.region().header(), List.of(new PeerChange.Remove(3))).await();
+        Await.until("the replica to be removed", () -> cluster.node(3).raft().status(id) == null);
+
+        assertFails(FailureCode.OVERLOADED, () -> reader.get(key("z")));
+        assertFails(FailureCode.OVERLOADED, () -> reader.scan(key("p"), null, false).close());
+        assertEquals(List.of("z=1"), rows(3));
     }
 
     @Test
