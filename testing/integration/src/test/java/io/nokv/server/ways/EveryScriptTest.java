@@ -137,11 +137,13 @@ class EveryScriptTest {
 
     /** Makes the cluster's mount as good as new. */
     private static void reset(Namespace namespace, String address) throws SQLException {
+        namespace.snapshots(MOUNT)
+                .forEach(snapshot -> namespace.retireSnapshot(MOUNT, snapshot.rootInode(), snapshot.readVersion()));
         cluster.clear(MOUNT);
         namespace.indexes(MOUNT).forEach(index -> namespace.dropIndex(MOUNT, index.name()));
         namespace.apply(new Mutation.SetAttr(MOUNT, Namespace.ROOT_INODE, 0755, 0, 0, null, null, null, null), null);
         try (Connection connection = connect(address); Statement statement = connection.createStatement()) {
-            for (String table : List.of("xattrs", "snapshots", "owner_quotas", "quotas")) {
+            for (String table : List.of("xattrs", "owner_quotas", "quotas")) {
                 statement.execute("DELETE FROM " + table);
             }
         }
