@@ -47,7 +47,7 @@ class ClusterStormTest {
     private static final List<String> MOUNTS = List.of("default", "a", "b", "c");
     private static final int MAX_SHUFFLE_PAUSE_MILLIS = 3_000;
     /** Without a fault clients are served again within this. */
-    private static final long RECOVERY_SECONDS = 60;
+    private static final long RECOVERY_SECONDS = 20 * RetryingClient.DEADLINE.toSeconds();
     /** Answers to request ids live for longer than two clocks are apart. */
     private static final int MOST_CLOCK_MILLIS = 300_000;
 

@@ -17,7 +17,8 @@ import java.util.random.RandomGeneratorFactory;
 
 /** A client that repeats each call at random nodes of a cluster until it has a definite result. Not thread-safe. */
 final class RetryingClient implements AutoCloseable {
-    private static final Duration DEADLINE = Duration.ofSeconds(Long.getLong("nokv.chaos.deadline", 3));
+    /** The deadline of one attempt. */
+    static final Duration DEADLINE = Duration.ofSeconds(Long.getLong("nokv.chaos.deadline", 3));
 
     private final List<Integer> ports;
     private final RandomGenerator random;
