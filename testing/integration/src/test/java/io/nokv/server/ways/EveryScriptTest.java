@@ -40,7 +40,7 @@ class EveryScriptTest {
     private static final Pattern ONLY = Pattern.compile(System.getProperty("nokv.scripts", ""));
     /** What two databases cannot have in common: versions, and the time of now in its forms; and whose clock it is that a version is ahead of. */
     private static final Pattern OWN = Pattern.compile(
-            "\\b\\d{18,19}\\b|\\b20\\d\\d-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(\\.\\d+)?|(store|leader)'s clock");
+            "\\b\\d{18,19}\\b|\\b20\\d\\d-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(\\.\\d+)?|(store|cluster)'s clock");
     /** How long making the tree took, and whether garbage collection has seen to it yet that the time before it cannot be read. */
     private static final Pattern CHANCE = Pattern.compile("max\\(mtime\\) - min\\(mtime\\)|AS OF TIMESTAMP '202[56]-");
 
