@@ -44,6 +44,8 @@ class EveryScriptTest {
     /** How long making the tree took, and whether garbage collection has seen to it yet that the time before it cannot be read. */
     private static final Pattern CHANCE = Pattern.compile("max\\(mtime\\) - min\\(mtime\\)|AS OF TIMESTAMP '202[56]-");
 
+    /** This script relies on directories of two mounts having the same inode numbers, which a cluster does not arrange. */
+    private static final String SAME_NUMBERS = "mounts.iq";
     private static final String MOUNT = "m";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -61,7 +63,8 @@ class EveryScriptTest {
 
     static List<String> scripts() throws Exception {
         try (Stream<Path> files = Files.list(SCRIPTS)) {
-            return files.map(file -> file.getFileName().toString()).filter(ONLY.asPredicate()).sorted().toList();
+            return files.map(file -> file.getFileName().toString()).filter(name -> !name.equals(SAME_NUMBERS))
+                    .filter(ONLY.asPredicate()).sorted().toList();
         }
     }
 
