@@ -134,7 +134,7 @@ class FuseJobsTest {
                 """
                         sqlite3 db "CREATE TABLE t(a); WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 9999)
                             INSERT INTO t SELECT i FROM n; PRAGMA journal_mode = wal; DELETE FROM t WHERE a % 3 = 0; SELECT sum(a) FROM t;"
-                        for i in 1 2 3; do sqlite3 -cmd '.timeout 60000' db "INSERT INTO t VALUES ($i)" & done
+                        for i in 1 2 3; do sqlite3 -cmd '.timeout 60000' db "INSERT INTO t VALUES (1)" & done
                         wait
                         sqlite3 db 'SELECT count(*) FROM t; PRAGMA integrity_check'
                         """);

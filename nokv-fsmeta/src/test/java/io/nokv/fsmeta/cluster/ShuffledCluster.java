@@ -117,10 +117,11 @@ public final class ShuffledCluster implements AutoCloseable {
         isShuffling = true;
     }
 
-    /** Removes all entries of a mount, so that the next test can use it. Its regions stay. */
+    /** Removes all entries of a mount and resets its root directory, so that the next test can use it. Its regions stay. */
     public void clear(String mount) {
         try (NamespaceClient client = connect(0)) {
             clear(client, mount, Namespace.ROOT_INODE);
+            client.apply(new Mutation.SetAttr(mount, Namespace.ROOT_INODE, 0755, 0, 0, null, null, null, null), null);
         }
     }
 

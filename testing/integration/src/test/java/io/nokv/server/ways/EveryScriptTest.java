@@ -144,7 +144,6 @@ class EveryScriptTest {
                 .forEach(snapshot -> namespace.retireSnapshot(MOUNT, snapshot.rootInode(), snapshot.readVersion()));
         cluster.clear(MOUNT);
         namespace.indexes(MOUNT).forEach(index -> namespace.dropIndex(MOUNT, index.name()));
-        namespace.apply(new Mutation.SetAttr(MOUNT, Namespace.ROOT_INODE, 0755, 0, 0, null, null, null, null), null);
         try (Connection connection = connect(address); Statement statement = connection.createStatement()) {
             for (String table : List.of("xattrs", "owner_quotas", "quotas")) {
                 statement.execute("DELETE FROM " + table);
