@@ -1,14 +1,9 @@
 package io.nokv.server.metrics;
 
-import io.nokv.proto.cluster.v1.ListRegionsResponse;
-import io.nokv.proto.cluster.v1.Region;
-import io.nokv.proto.cluster.v1.RegionHealth;
-import io.nokv.proto.cluster.v1.StoreUsage;
 import io.nokv.raft.region.Peer;
 import io.nokv.raft.store.RegionStatus;
 import io.nokv.sql.api.Topology.Node;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -61,35 +56,6 @@ public final class ClusterMetrics {
             ToDoubleFunction<RegionStatus> value) {
         out.metric(name, type, help);
         regions.forEach(region -> out.sample(value.applyAsDouble(region), "region", Long.toString(region.regionId())));
-    }
-
-    /** Returns the metrics that only the coordinator has. */
-    public static String coordinator(ListRegionsResponse cluster) {
-        Exposition out = new Exposition().metric("nokv_cluster_regions", "gauge", "Regions by health.");
-        for (RegionHealth health : List.of(RegionHealth.REGION_HEALTH_HEALTHY,
-                RegionHealth.REGION_HEALTH_UNDER_REPLICATED, RegionHealth.REGION_HEALTH_UNAVAILABLE)) {
-            out.sample(cluster.getRegionsList().stream().filter(region -> region.getHealth() == health).count(),
-                    "health", health.name().substring("REGION_HEALTH_".length()).toLowerCase(Locale.ROOT));
-        }
-        out.metric("nokv_cluster_hottest_region_commits", "gauge", "Commits per second of the busiest region.");
-        out.sample(cluster.getRegionsList().stream().mapToLong(Region::getCommitsPerSecond).max().orElse(0));
-        eachStore(out, cluster, "nokv_cluster_store_regions", "Regions of which a node has a replica.",
-                StoreUsage::getRegions);
-        eachStore(out, cluster, "nokv_cluster_store_leaders", "Regions that a node leads.", StoreUsage::getLeaders);
-        eachStore(out, cluster, "nokv_cluster_store_used_bytes", "The sum of the sizes of a node's regions.",
-                StoreUsage::getBytes);
-        eachStore(out, cluster, "nokv_cluster_store_capacity_bytes", "The size of a node's disk.",
-                StoreUsage::getDiskSizeBytes);
-        eachStore(out, cluster, "nokv_cluster_store_incoming_replicas", "Replicas that are being copied to a node.",
-                StoreUsage::getIncoming);
-        return out.toString();
-    }
-
-    private static void eachStore(Exposition out, ListRegionsResponse cluster, String name, String help,
-            ToDoubleFunction<StoreUsage> value) {
-        out.metric(name, "gauge", help);
-        cluster.getStoresList()
-                .forEach(store -> out.sample(value.applyAsDouble(store), "node", Long.toString(store.getId())));
     }
 
     /** @param pending operators by kind, as {@code completed} */

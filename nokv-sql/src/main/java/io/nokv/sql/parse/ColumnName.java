@@ -44,9 +44,12 @@ public final class ColumnName {
 
     private static String ofCast(SqlCall cast) {
         String of = of(cast.operand(0));
-        return of == null
-                ? cast.operand(1).toString().toLowerCase(Locale.ROOT).replaceAll("[ (].*", "")
-                : of;
+        if (of != null) {
+            return of;
+        }
+        String type = cast.operand(1).toString().toLowerCase(Locale.ROOT).replaceAll("`|[ (].*", "");
+        // Programs written against 0.2.0 know this column as varchar.
+        return type.equals("text") ? "varchar" : type;
     }
 
     public static boolean isStar(SqlNode item) {

@@ -102,7 +102,7 @@ final class DialectTest {
             coalesce(max(size), 'none') FROM entries; VARCHAR 7; 22P02
             CAST(INTERVAL '2' SECOND AS INTEGER); INTEGER 2000; 42804
             1e3, sqrt(2.0); DOUBLE 1000,1.4142135623730951; DECIMAL 1000,1.414213562373095
-            1e20::float8::text, 5::float8::text; VARCHAR 1.0E20,5.0; VARCHAR 1e+20,5
+            1e20::float8::text, 5::float8::text; TEXT 1.0E20,5.0; TEXT 1e+20,5
             EXTRACT(second FROM TIME '10:00:01.5'); BIGINT 1; DECIMAL 1.500000
             16777217::real; DOUBLE 16777217; REAL 1.6777216e+07
             1::smallint; INTEGER 1; SMALLINT 1
@@ -110,11 +110,11 @@ final class DialectTest {
             age(TIMESTAMP '2026-04-08', TIMESTAMP '2025-01-03'); VARCHAR 1 year 3 mons 5 days; INTERVAL 1 year 3 mons 5 days
             DATE '2026-01-31' + INTERVAL '1' MONTH; DATE 2026-02-28; LOCAL_TIMESTAMP 2026-02-28 00:00:00
             DATE '2026-01-31' + INTERVAL '1' HOUR; 22023; LOCAL_TIMESTAMP 2026-01-31 01:00:00
-            '2026-01-01 00:00:00.6Z'::timestamptz(0)::text; VARCHAR 2026-01-01 00:00:00.6; VARCHAR 2026-01-01 00:00:01+00
+            '2026-01-01 00:00:00.6Z'::timestamptz(0)::text; TEXT 2026-01-01 00:00:00.6; TEXT 2026-01-01 00:00:01+00
             TIMESTAMPTZ '2026-01-01 00:00:00Z' AT TIME ZONE 'Asia/Tokyo'; TIMESTAMP 2026-01-01 09:00:00+00; LOCAL_TIMESTAMP 2026-01-01 09:00:00
             'a'::char(3) || 'b', upper('ß'), concat(true); VARCHAR a  b,SS,true; VARCHAR ab,ß,t
             1 UNION ALL SELECT '2'; VARCHAR 1,2; INTEGER 1,2
-            current_setting('nokv.dialect'); VARCHAR nokv; VARCHAR postgresql
+            current_setting('nokv.dialect'); TEXT nokv; TEXT postgresql
             """)
     void theSettingSelectsPostgresResult(String query, String byDefault, String asPostgres) {
         assertEquals(byDefault, run(sql.session, query));

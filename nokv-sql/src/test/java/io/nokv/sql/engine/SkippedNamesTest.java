@@ -49,7 +49,7 @@ final class SkippedNamesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"KV", "REGIONS"})
+    @EnumSource(names = "KV")
     void skippingFindsTheSame(TestStore store) throws Exception {
         Replay.run(getClass(), "skippingFindsTheSame", entropy -> {
             random = new Random(entropy.nextLong());

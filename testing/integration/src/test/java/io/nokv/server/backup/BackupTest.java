@@ -189,7 +189,7 @@ class BackupTest {
             list = files.filter(file -> file.toString().endsWith(".json")).findFirst().orElseThrow();
         }
         byte[] text = Files.readAllBytes(list);
-        refused(list, new String(text, StandardCharsets.UTF_8).replace("\"bytes\":1", "\"bytes\":2")
+        refused(list, new String(text, StandardCharsets.UTF_8).replace("\"bytes\":", "\"bytes\":1")
                 .getBytes(StandardCharsets.UTF_8), list.getFileName() + ": the list of the backup is damaged");
         Files.write(list.resolveSibling("20200101T000000.000Z.json"), text);
         refused("20200101T000000.000Z.json: the list of the backup is damaged: it is the list of the backup",

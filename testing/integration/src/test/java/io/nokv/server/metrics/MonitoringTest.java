@@ -16,6 +16,7 @@ import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionEpoch;
 import io.nokv.raft.store.RegionStatus;
+import io.nokv.server.cluster.CoordinatorMetrics;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
@@ -73,7 +74,7 @@ class MonitoringTest {
                     + ClusterMetrics.regions(List.of(new RegionStatus(1,
                             new RegionDescriptor(1, KeyRange.ALL, RegionEpoch.FIRST, List.of(new Peer(1, 1))), 1,
                             RegionStatus.State.SERVING, Standing.LEADER, 1, 1, 1, 1, 1, 1, true)), _ -> true, _ -> true)
-                    + ClusterMetrics.coordinator(
+                    + CoordinatorMetrics.of(
                             ListRegionsResponse.newBuilder().addStores(StoreUsage.newBuilder().setId(1)).build())
                     + ClusterMetrics.control(1, Map.of("change-peers", 0L), Map.of("change-peers", 0L));
         }
