@@ -17,11 +17,12 @@ public final class CoordinatorMetrics {
         Exposition out = new Exposition().metric("nokv_cluster_regions", "gauge", "Regions by health.");
         for (RegionHealth health : List.of(RegionHealth.REGION_HEALTH_HEALTHY,
                 RegionHealth.REGION_HEALTH_UNDER_REPLICATED, RegionHealth.REGION_HEALTH_UNAVAILABLE)) {
-            out.sample(cluster.getRegionsList().stream().filter(region -> region.getHealth() == health).count(),
+            out.sample(
+                    (double) cluster.getRegionsList().stream().filter(region -> region.getHealth() == health).count(),
                     "health", health.name().substring("REGION_HEALTH_".length()).toLowerCase(Locale.ROOT));
         }
         out.metric("nokv_cluster_hottest_region_commits", "gauge", "Commits per second of the busiest region.");
-        out.sample(cluster.getRegionsList().stream().mapToLong(Region::getCommitsPerSecond).max().orElse(0));
+        out.sample((double) cluster.getRegionsList().stream().mapToLong(Region::getCommitsPerSecond).max().orElse(0));
         eachStore(out, cluster, "nokv_cluster_store_regions", "Regions of which a node has a replica.",
                 StoreUsage::getRegions);
         eachStore(out, cluster, "nokv_cluster_store_leaders", "Regions that a node leads.", StoreUsage::getLeaders);
