@@ -176,7 +176,8 @@ class MembersTest {
         assertTrue(last.startsWith("node " + leader + " was removed from the cluster"), last);
         requireNames("x");
         assertRefused("ids are never used again", () -> cluster.ask(node -> node
-                .join(JoinRequest.newBuilder().setId(leader).setAddress("127.0.0.1:1").setDirectoryId("d").build())));
+                .join(JoinRequest.newBuilder().setProtocol(Releases.PROTOCOL).setId(leader).setAddress("127.0.0.1:1")
+                        .setDirectoryId("d").build())));
     }
 
     @Test
