@@ -106,10 +106,14 @@ class ClusterConsoleTest {
             try (NamespaceClient reader = NamespaceClient.connect("127.0.0.1",
                     Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)))) {
                 FileName name = FileName.of("redundancies-2027");
-                while (!ask(follower, null, "/debug/vars?names=true").body().contains("redundancies")) {
+                // A read of the latest version goes to the leader; the follower's replica serves a version that it has.
+                long version = reader.readVersion();
+                for (int round = 0; !ask(follower, null, "/debug/vars?names=true").body()
+                        .contains("redundancies"); round++) {
+                    assertTrue(round < 200, "the follower's store saw no reads of the name");
                     for (int i = 0; i < 500; i++) {
                         assertThrows(NamespaceException.class,
-                                () -> reader.lookup("default", Namespace.ROOT_INODE, name, 0));
+                                () -> reader.lookup("default", Namespace.ROOT_INODE, name, version));
                     }
                 }
             }
