@@ -16,6 +16,7 @@ import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectoryRecipe;
 import io.nokv.testing.Tier;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,7 +88,7 @@ class UpgradeTest {
     @Test
     void aNodeDoesNotStartBesideOneOfAnEarlierRelease() throws Exception {
         DataDirectoryRecipe.unpack("nokv-2-cluster", directory);
-        Server older = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+        Server older = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(new ClusterNodeGrpc.ClusterNodeImplBase() {
                     @Override
                     public void getNode(GetNodeRequest request, StreamObserver<Node> out) {
