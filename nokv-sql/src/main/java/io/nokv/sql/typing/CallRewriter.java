@@ -70,6 +70,10 @@ final class CallRewriter extends SqlShuttle {
         SqlParserPos pos = call.getParserPosition();
         List<SqlNode> operands = call.getOperandList();
         String name = call.getOperator().getName().toUpperCase(Locale.ROOT);
+        if (name.equals("TIMESTAMPDIFF") && operands.size() == 3 && operands.get(0) instanceof SqlIntervalQualifier unit
+                && unitName(unit).equals("NANOSECOND")) {
+            return nanosecondsBetween(operands.get(1), operands.get(2), pos);
+        }
         return switch (call.getKind()) {
             case CAST, INTERVAL -> operands.size() == 2
                     ? TypedCall.cast(operands.get(0), CastTarget.of(operands.get(1), table.dialect()), pos)
@@ -239,6 +243,13 @@ final class CallRewriter extends SqlShuttle {
 
     private SqlCall typed(String name, SqlParserPos pos, List<SqlNode> operands) {
         return new TypedCall(name, Objects.requireNonNull(table.find(name))).createCall(pos, operands);
+    }
+
+    /** Counts whole seconds in nanoseconds, as a BIGINT. */
+    private SqlNode nanosecondsBetween(SqlNode from, SqlNode to, SqlParserPos pos) {
+        SqlNode seconds = typed("TIMESTAMPDIFF", pos, List.of(SqlLiteral.createCharString("second", pos), from, to));
+        return typed("*", pos, List.of(TypedCall.cast(seconds, Column.Type.BIGINT),
+                SqlLiteral.createExactNumeric("1000000000", pos)));
     }
 
     private SqlNode choice(SqlCase choice) {

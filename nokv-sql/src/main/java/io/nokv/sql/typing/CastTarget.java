@@ -14,6 +14,7 @@ import io.nokv.sql.type.NamedType;
 import io.nokv.sql.type.TimeField;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -101,6 +102,9 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
         }
         if (name.equals("TINYINT")) {
             return new CastTarget(id, Byte.SIZE, 0, false, List.of());
+        }
+        if (id == Column.Type.VARBINARY && !name.equals("BINARY")) {
+            return new CastTarget(id, -1, scale, false, List.of());
         }
         boolean fixed = name.equals("CHAR");
         return new CastTarget(id, fixed && precision < 0 ? 1 : precision, scale, fixed || name.equals("BPCHAR"),
@@ -222,6 +226,8 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
         return precision < 0 ? null : switch (id) {
             case SMALLINT -> value -> Arithmetic.bounded((Integer) value, Byte.MIN_VALUE, Byte.MAX_VALUE, "TINYINT");
             case VARCHAR -> value -> Casts.fitText((String) value, precision, padded);
+            // BINARY(n) pads with zeros, and never cuts.
+            case VARBINARY -> value -> Arrays.copyOf((byte[]) value, Math.max(precision, ((byte[]) value).length));
             case DECIMAL -> value -> Casts.fitDecimal(Values.decimal((Number) value), precision, scale);
             // PostgreSQL rounds away from its own epoch.
             case TIMESTAMP, LOCAL_TIMESTAMP -> rounds

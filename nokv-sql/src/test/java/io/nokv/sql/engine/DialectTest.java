@@ -59,6 +59,7 @@ final class DialectTest {
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
             1.55::numeric, CAST('0.87' AS DECIMAL), 1.50 * 1.0, coalesce(1, 2.50); DECIMAL 1.55,0.87,1.500,1
+            pg_size_pretty(sum(size) / 2) IS NOT NULL FROM entries; BOOLEAN t
             round(avg(size)::numeric, 2) FROM entries; DECIMAL 3.33
             round(100 * sum(size) FILTER (WHERE uid = 1) / 7, 1), round(sum(size) / count(*), 2), round(sum(size) / 1024, 4) FROM entries; DECIMAL 42.9,3.33,0.0098
             round(coalesce(s, 0) / 4, 1) FROM (SELECT sum(size) AS s FROM READDIRPLUS('/')) t; DECIMAL 2.5
@@ -119,6 +120,14 @@ final class DialectTest {
     void theSettingSelectsPostgresResult(String query, String byDefault, String asPostgres) {
         assertEquals(byDefault, run(sql.session, query));
         assertEquals(asPostgres, run(postgres, query));
+    }
+
+    @Test
+    void formsThatPostgresLacksKeepTheirResults() {
+        assertEquals("BIGINT 5097601000000000", run(sql.session,
+                "TIMESTAMPDIFF(NANOSECOND, TIMESTAMP '2026-01-01 00:00:00', TIMESTAMP '2026-03-01 00:00:01.5')"));
+        assertEquals("BOOLEAN t,t,t", run(sql.session, "CAST(x'010203' AS BINARY(5)) = x'0102030000', "
+                + "CAST(x'010203' AS BINARY(2)) = x'010203', CAST(x'01' AS VARBINARY(2)) = x'01'"));
     }
 
     @Test
