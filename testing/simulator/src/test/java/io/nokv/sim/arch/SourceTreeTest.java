@@ -109,8 +109,18 @@ class SourceTreeTest {
                 .filter(file -> !file.toString().endsWith("Measurement.java"))
                 .filter(file -> file.toString().endsWith("Test.java")
                         ? !slow.contains(file)
-                        : !slowPackages.contains(file.getParent()))
+                        : !slowPackages.contains(file.getParent()) && !isImportedOnlyBy(slow, file))
                 .map(SourceTreeTest::shown).toList(), "use io.nokv.testing.Await");
+    }
+
+    /** Returns whether the package of a fixture is used, and only by files among {@code allowed}. */
+    private static boolean isImportedOnlyBy(Set<Path> allowed, Path fixture) {
+        String directory = fixture.getParent().toString();
+        String prefix = directory.substring(directory.lastIndexOf("/java/") + "/java/".length()).replace('/', '.');
+        List<Path> users = tests().filter(file -> file.getParent().equals(fixture.getParent())
+                ? file.toString().endsWith("Test.java")
+                : House.read(file).contains("import " + prefix + ".")).toList();
+        return !users.isEmpty() && allowed.containsAll(users);
     }
 
     @Test
