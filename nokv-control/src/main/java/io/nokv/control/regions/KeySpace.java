@@ -2,7 +2,7 @@ package io.nokv.control.regions;
 
 import io.nokv.raft.region.KeyRange;
 
-/** What the coordinator needs to know about the keys of the namespace. Thread-safe; must not wait. */
+/** Describes the namespace's keys to the coordinator. Thread-safe; must not wait. */
 public interface KeySpace {
     /** Returns the first key after the root's own rows. */
     Boundary dataStart();

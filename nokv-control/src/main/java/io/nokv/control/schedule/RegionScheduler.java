@@ -42,7 +42,7 @@ public final class RegionScheduler {
                 : new FactorPlacement(view, usage, leaders, mergeTargets);
     }
 
-    /** Returns the operators in order of priority. Of those that the settings do not hold back, a region has at most one. */
+    /** Returns the operators in order of priority. Each region has at most one that the settings allow to run. */
     public static List<Operator> schedule(ClusterView view) {
         return new RegionScheduler(view).run();
     }

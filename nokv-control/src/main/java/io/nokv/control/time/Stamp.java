@@ -9,7 +9,7 @@ public sealed interface Stamp {
     record Outdated(long topic) implements Stamp {}
 
     /**
-     * What a commit asks for.
+     * A commit's request for a timestamp.
      *
      * @param places how many consecutive timestamps it takes
      */

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a commit declares about cached state. A topic is a number that names some rarely changed rows, such as the settings of a mount.
+ * A commit's declarations about cached state. A topic is a number that names some rarely changed rows, such as the settings of a mount.
  *
  * @param announced the topics that the commit changes
  * @param required topics that must not have changed, each with the version after which a change rejects the commit

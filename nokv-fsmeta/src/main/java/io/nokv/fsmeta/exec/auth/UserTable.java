@@ -354,7 +354,7 @@ public final class UserTable implements Users {
                 Known cached = known;
                 boolean current = runner.lastChange(TOPIC) <= Math.min(cached.version, txn.version());
                 body.accept(txn, current ? cached.users : read(txn));
-                // What a change may do depends on all users, so any concurrent change is a conflict.
+                // The rights check depends on all users, so any concurrent change is a conflict.
                 txn.requireUnchanged(TOPIC, txn.version());
                 txn.announce(TOPIC);
                 // Read before the commit: a read that failed afterwards would leave revoked rights in the cache.

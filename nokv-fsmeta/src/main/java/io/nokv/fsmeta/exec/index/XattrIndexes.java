@@ -43,7 +43,7 @@ import java.util.function.Predicate;
  * 3. put the mount row (READY)             from this version on readers go by the index
  * </pre>
  *
- * What there is to do stands in the rows alone: the next leader of the mount continues. Thread-safe.
+ * The rows record all pending work, so another executor can continue it. Thread-safe.
  */
 public final class XattrIndexes {
     /** Entries that one transaction writes. */
