@@ -7,6 +7,11 @@ import jdk.internal.vm.ContinuationScope;
 /** One coroutine of one node. Runs until it parks, yields or ends; the world decides when it goes on. */
 final class Flow implements Waiter {
     private static final ContinuationScope SCOPE = new ContinuationScope("nokv-sim");
+    /**
+     * The JDK stores scoped values with the thread, which all flows share. Leaving a binding restores the bindings that
+     * preceded it, so this binding around both sides of a switch gives each flow, and the world, its own values back.
+     */
+    private static final ScopedValue<Flow> SWITCH = ScopedValue.newInstance();
 
     final long id;
     final String name;
@@ -36,7 +41,7 @@ final class Flow implements Waiter {
 
     /** Runs it up to its next wait. Called by the world's loop only. */
     void resume() {
-        continuation.run();
+        ScopedValue.where(SWITCH, this).run(continuation::run);
     }
 
     boolean isDone() {
@@ -74,7 +79,7 @@ final class Flow implements Waiter {
     /** Lets others run; the caller made sure that something will resume this flow, or nothing should. */
     void suspend() {
         world.aboutToWait(this);
-        if (!Continuation.yield(SCOPE)) {
+        if (!ScopedValue.where(SWITCH, this).call(() -> Continuation.yield(SCOPE))) {
             // A pinned coroutine throws; false would mean that the flow went on without a decision of the world.
             throw new AssertionError("flow " + name + " could not be suspended");
         }

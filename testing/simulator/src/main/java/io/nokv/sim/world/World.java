@@ -231,7 +231,7 @@ public final class World {
             }
             out.append("\n  ").append(flow);
             for (StackTraceElement frame : flow.stack()) {
-                if (!frame.getClassName().startsWith("jdk.internal")
+                if (!frame.getClassName().startsWith("jdk.internal") && !frame.getClassName().contains("ScopedValue")
                         && !frame.getClassName().startsWith("io.nokv.sim")) {
                     out.append("\n      at ").append(frame);
                 }

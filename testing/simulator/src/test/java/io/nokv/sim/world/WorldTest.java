@@ -55,6 +55,32 @@ class WorldTest {
     }
 
     @Test
+    void eachFlowHasItsOwnScopedValues() {
+        ScopedValue<Integer> value = ScopedValue.newInstance();
+        List<Integer> seen = new ArrayList<>();
+        World world = calm();
+        world.run(() -> {
+            var scheduler = world.boot("a", null).scheduler();
+            List<Promise<Void>> ends = new ArrayList<>();
+            for (int i = 1; i <= 3; i++) {
+                int own = i;
+                ends.add(scheduler.start("bound", () -> ScopedValue.where(value, own).run(() -> {
+                    scheduler.pause(own * MILLI);
+                    seen.add(value.get());
+                })));
+            }
+            scheduler.start("never ends", () -> ScopedValue.where(value, 9).run(() -> scheduler.promise().await()));
+            ends.add(scheduler.start("unbound", () -> {
+                scheduler.pause(4 * MILLI);
+                seen.add(value.orElse(0));
+            }));
+            ends.forEach(Promise::await);
+        });
+        assertEquals(List.of(1, 2, 3, 0), seen);
+        assertFalse(value.isBound(), "a binding outlived the simulation");
+    }
+
+    @Test
     void anotherSeedIsAnotherRun() {
         World first = world(42);
         World second = world(43);
