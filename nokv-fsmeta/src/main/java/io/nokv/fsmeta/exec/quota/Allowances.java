@@ -4,6 +4,7 @@ import io.nokv.base.codec.CounterRecord.Delta;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.FairMutex;
+import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -12,6 +13,7 @@ import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.record.CounterListRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.QuotaRecord;
+import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.record.UsageCounter;
 import io.nokv.fsmeta.txn.Txn;
@@ -23,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +40,8 @@ final class Allowances {
     private static final int AMPLE = 16;
     /** Shares of the usage drift apart when files are created in one region and removed in another. Beyond this they are merged. */
     private static final long MAX_DRIFT = 1L << 60;
+    /** The share of a counter where there is no limit. It is small enough that new counters rarely have to recall any. */
+    private static final long UNLIMITED_SHARE = 1L << 46;
     private static final int MUTEXES = 61;
 
     /** The result of a refill. */
@@ -55,9 +61,13 @@ final class Allowances {
     private final ExecutorCounters counters;
     /** Keeps the refills of one executor from conflicting with each other. */
     private final FairMutex[] mutexes = new FairMutex[MUTEXES];
+    /** The end of the refill that is running or queued for a counter. */
+    private final Map<RowKey.Counter, Promise<Boolean>> pending = new ConcurrentHashMap<>();
+    private final Scheduler scheduler;
 
     Allowances(TxnRunner runner, Scheduler scheduler, Attempts attempts, ExecutorCounters counters) {
         this.runner = runner;
+        this.scheduler = scheduler;
         this.attempts = attempts;
         this.counters = counters;
         Arrays.setAll(mutexes, _ -> new FairMutex(scheduler));
@@ -65,6 +75,32 @@ final class Allowances {
 
     /** Creates the counter of {@code group} if it is missing, and gives it an allowance of at least {@code need} if that fits. */
     Refill refill(long mount, long scope, long group, Usage need) {
+        RowKey.Counter id = new RowKey.Counter(mount, group, scope);
+        Promise<Boolean> mine = scheduler.promise();
+        Promise<Boolean> earlier = pending.putIfAbsent(id, mine);
+        if (earlier == null) {
+            try {
+                return refillInTurn(mount, scope, group, need);
+            } finally {
+                pending.remove(id);
+                mine.complete(true);
+            }
+        }
+        // One refill usually serves all who wait for it. They check that side by side, because each check asks the root.
+        earlier.await();
+        try (Txn txn = runner.begin()) {
+            if (isAmple(read(txn, mount, scope, group), need)) {
+                return new Refill.Granted();
+            }
+        }
+        return refillInTurn(mount, scope, group, need);
+    }
+
+    private static boolean isAmple(@Nullable UsageCounter counter, Usage need) {
+        return counter != null && covers(counter, need, AMPLE);
+    }
+
+    private Refill refillInTurn(long mount, long scope, long group, Usage need) {
         FairMutex mutex = mutexes[Math.floorMod(mount + scope, MUTEXES)];
         mutex.acquire();
         try {
@@ -83,7 +119,7 @@ final class Allowances {
     /** @param mayDelete whether to delete abandoned counters. That conflicts with nodes that have stale routes, so only the first attempt does */
     private Refill refill(Txn txn, long mount, long scope, long group, Usage need, boolean mayDelete) {
         UsageCounter own = read(txn, mount, scope, group);
-        if (own != null && covers(own, need, AMPLE)) {
+        if (isAmple(own, need)) {
             return new Refill.Granted();
         }
         QuotaRecord quota = QuotaConfig.read(txn, mount, scope);
@@ -104,6 +140,7 @@ final class Allowances {
             txn.insert(all.key(group), UsageCounter.revoked(Usage.NONE).encode());
         }
         collect(txn, all, group, mayDelete);
+        createPending(txn, all, groups, limits, room);
         if (!groups.equals(List.copyOf(all.counters().keySet()))) {
             txn.put(Keys.counterList(mount, scope),
                     new CounterListRecord(List.copyOf(all.counters().keySet())).encode());
@@ -111,6 +148,9 @@ final class Allowances {
         for (int dimension : Usage.DIMENSIONS) {
             boolean takesAll = !runner.isDistributed() && limits.get(dimension) != Long.MAX_VALUE;
             long share = takesAll ? room.get(dimension) : room.get(dimension) / (2L * all.counters().size());
+            if (limits.get(dimension) == Long.MAX_VALUE && runner.isDistributed()) {
+                share = Math.min(share, UNLIMITED_SHARE);
+            }
             // Above the limit all allowances stay revoked, so that freed space creates none.
             if (room.get(dimension) >= 0) {
                 grant(txn, all, group, dimension, need.get(dimension), share, room.get(dimension));
@@ -121,6 +161,23 @@ final class Allowances {
             all.advanceFrom(txn, all.first().generation());
         }
         return new Refill.Granted();
+    }
+
+    /** Creates the counters that other flows wait for, so that many new regions cost one refill. They get an allowance only where there is no limit. */
+    private void createPending(Txn txn, ScopeCounters all, List<Long> existing, Usage limits, Usage room) {
+        List<Long> waiting = pending.keySet().stream()
+                .filter(id -> id.mount() == all.mount() && id.scope() == all.scope()).map(RowKey.Counter::group)
+                .filter(group -> !existing.contains(group) && !all.counters().containsKey(group)).sorted().toList();
+        for (long group : waiting) {
+            IntToLongFunction allowance = dimension -> limits.get(dimension) == Long.MAX_VALUE
+                    && room.get(dimension) - all.allowed(dimension) >= UNLIMITED_SHARE
+                            ? UNLIMITED_SHARE
+                            : UsageCounter.REVOKED;
+            UsageCounter counter = new UsageCounter(Usage.NONE,
+                    new Usage(allowance.applyAsLong(Usage.BYTES), allowance.applyAsLong(Usage.INODES)), 0, 0);
+            all.counters().put(group, counter);
+            txn.insert(all.key(group), counter.encode());
+        }
     }
 
     static @Nullable UsageCounter read(View view, long mount, long scope, long group) {

@@ -128,7 +128,10 @@ public final class UsageCommits {
         };
     }
 
-    /** A transaction cannot add to a row that is newer than its version. It creates the counter for later ones, and uses that of group 0. */
+    /**
+     * A transaction cannot add to a row that is newer than its version, so it creates the counter and runs again. A client's own transaction cannot be
+     * repeated, and uses the counter of group 0, for which all regions compete.
+     */
     private @Nullable CommitOutcome addToNewCounter(Txn txn, UsageChanges changes, Part part, RowKey.Counter id,
             Change change) {
         if (id.group() == Keys.MOUNT_GROUP) {
@@ -139,7 +142,9 @@ public final class UsageCommits {
             return new CommitOutcome.Missing(key(id));
         }
         var _ = allowances.refill(part.mount, id.scope(), id.group(), Usage.NONE);
-        return add(txn, changes, part, id.scope(), Keys.MOUNT_GROUP, change);
+        return changes.isInteractive()
+                ? add(txn, changes, part, id.scope(), Keys.MOUNT_GROUP, change)
+                : new CommitOutcome.Missing(key(id));
     }
 
     /** Accepts growth that no limit rejects. The transaction revokes all allowances, because the room that they promise is gone. */

@@ -21,6 +21,8 @@ import io.nokv.sim.namespace.NamespaceStory;
 import io.nokv.sim.world.Knobs;
 import io.nokv.sim.world.World;
 import io.nokv.testing.Tier;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +67,27 @@ class NamespaceRacesTest {
 
     private void limitInodes(long limit) {
         cluster.on(root, process -> process.namespace().setQuota(MOUNT, Namespace.ROOT_INODE, 0, limit));
+    }
+
+    @Test
+    void manyFirstCreatesInNewRegionsShareAFewRefills() {
+        world.run(() -> {
+            SpreadMount mount = new SpreadMount(cluster, 12);
+            List<Promise<MutationResult>> creates = new ArrayList<>();
+            for (long directory : mount.directories()) {
+                ClusterProcess leader = cluster.process(mount.leaderOf(directory));
+                for (int i = 0; i < 20; i++) {
+                    Mutation create = newFile(directory, "f" + i);
+                    creates.add(cluster.start(leader, process -> process.namespace().apply(create, null)));
+                }
+            }
+            creates.forEach(Promise::await);
+            long refills = cluster.running().stream()
+                    .mapToLong(process -> process.namespace().stats().quota().allowanceRefillsTotal()).sum();
+            assertTrue(refills < 12, refills + " refills");
+            cluster.insist("the mount is checked",
+                    process -> NamespaceStory.audit(process.namespace(), process.runner()));
+        });
     }
 
     @Test
