@@ -79,6 +79,7 @@
     <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <h2.version>2.4.240</h2.version>
+    <hardwood.version>1.0.1.Final</hardwood.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <awssdk.version>2.59.7</awssdk.version>
     <hikaricp.version>7.1.0</hikaricp.version>
@@ -99,6 +100,7 @@
     <mybatis.version>3.6.0</mybatis.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.4</nullaway.version>
+    <parquet.version>1.18.2</parquet.version>
     <picocli.version>4.7.7</picocli.version>
     <postgres-binaries.version>17.6.0</postgres-binaries.version>
     <postgresql.version>42.7.15</postgresql.version>
@@ -112,6 +114,7 @@
     <sqlite.version>3.54.1.0</sqlite.version>
     <schemacrawler.version>17.9.0</schemacrawler.version>
     <slf4j.version>2.0.20</slf4j.version>
+    <snappy.version>1.1.10.12</snappy.version>
     <spark.version>4.3.0</spark.version>
     <spring.version>7.1.0</spring.version>
     <sqlline.version>1.12.0</sqlline.version>
@@ -198,7 +201,18 @@
       <dependency><groupId>org.duckdb</groupId><artifactId>duckdb_jdbc</artifactId><version>${duckdb.version}</version></dependency>
       <dependency><groupId>org.xerial</groupId><artifactId>sqlite-jdbc</artifactId><version>${sqlite.version}</version></dependency>
       <dependency><groupId>com.h2database</groupId><artifactId>h2-mvstore</artifactId><version>${h2.version}</version></dependency>
-      <!-- What people bring to the driver, for the tests of testing/compatibility and testing/compatibility-spark. -->
+      <!-- Hardwood reads Parquet. Apache Parquet writes it, through the classes that need no Hadoop. -->
+      <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId><version>${hardwood.version}</version></dependency>
+      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>${snappy.version}</version></dependency>
+      <dependency>
+        <groupId>org.apache.parquet</groupId><artifactId>parquet-hadoop</artifactId><version>${parquet.version}</version>
+        <exclusions>
+          <exclusion><groupId>commons-pool</groupId><artifactId>commons-pool</artifactId></exclusion>
+          <exclusion><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId></exclusion>
+          <exclusion><groupId>javax.annotation</groupId><artifactId>javax.annotation-api</artifactId></exclusion>
+          <exclusion><groupId>org.locationtech.jts</groupId><artifactId>jts-core</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${awssdk.version}</version>
         <exclusions>
@@ -209,6 +223,7 @@
         </exclusions>
       </dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${awssdk.version}</version></dependency>
+      <!-- What people bring to the driver, for the tests of testing/compatibility and testing/compatibility-spark. -->
       <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>${hikaricp.version}</version></dependency>
       <!-- Annotations in the classes of jOOQ, without which the compiler warns. -->
       <dependency><groupId>jakarta.xml.bind</groupId><artifactId>jakarta.xml.bind-api</artifactId><version>${jakarta.xml.bind.version}</version></dependency>

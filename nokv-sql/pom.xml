@@ -25,6 +25,9 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId></dependency>
+    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
+    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
     <!-- Named, because a project elsewhere gets the versions of the parent only for what its dependencies name. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-socks</artifactId><scope>runtime</scope></dependency>
