@@ -2,6 +2,7 @@ package io.nokv.sql.composite;
 
 import static io.nokv.sql.api.Column.Type.BIGINT;
 import static io.nokv.sql.api.Column.Type.DECIMAL;
+import static io.nokv.sql.api.Column.Type.DOUBLE;
 import static io.nokv.sql.api.Column.Type.INTEGER;
 import static io.nokv.sql.api.Column.Type.INTERVAL;
 import static io.nokv.sql.api.Column.Type.LOCAL_TIMESTAMP;
@@ -35,6 +36,14 @@ final class Series {
         if (table.dialect() == Dialect.POSTGRESQL) {
             numbers(table, INTEGER, BigDecimal::intValue);
             table.add(NAME, times(LOCAL_TIMESTAMP));
+        } else {
+            for (int arity = 2; arity <= 3; arity++) {
+                table.add(NAME, BIGINT.array(), Collections.nCopies(arity, DOUBLE), v -> {
+                    BigDecimal step = BigDecimal.valueOf(v.length > 2 ? Values.whole(v[2]) : 1);
+                    return series(BigDecimal.valueOf(Values.whole(v[0])), v[1], step.signum(), step::add,
+                            BigDecimal::longValue);
+                });
+            }
         }
         numbers(table, BIGINT, BigDecimal::longValue);
         numbers(table, DECIMAL, number -> number);

@@ -15,6 +15,8 @@ import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.expr.Expr;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -175,8 +177,11 @@ public final class FunctionScans {
         if (a[0] == null || a[1] == null) {
             return Source.of(List.of());
         }
-        long last = Values.whole(a[1]);
         long step = a[2] == null ? 1 : Values.whole(a[2]);
+        // A fractional end, such as sum(size) / 4, is only a bound: the values stay whole.
+        long last = Values.whole(a[1] instanceof BigDecimal end
+                ? end.setScale(0, step > 0 ? RoundingMode.FLOOR : RoundingMode.CEILING)
+                : a[1]);
         if (step == 0) {
             throw SqlState.INVALID_PARAMETER.failure("step size cannot equal zero");
         }

@@ -135,6 +135,10 @@ public final class ExprCompiler {
             case "CURRENT_TIMESTAMP", "LOCALTIMESTAMP" -> {
                 return (_, frame) -> frame.nowMillis();
             }
+            case "PI" -> {
+                // Written without parentheses; pi() is an ordinary function.
+                return (_, _) -> Math.PI;
+            }
             case "CURRENT_DATE" -> {
                 return (_, frame) -> LocalTimes.date(frame.nowMillis(), frame.zone());
             }

@@ -121,6 +121,11 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
                     List.of(new Operand(resolver.nullable(resolver.type(Column.Type.VARCHAR), operand.isNullable()),
                             operand.node())));
         }
+        if (id == Column.Type.INTERVAL && fields.isEmpty() && Coercions.isNumber(operand.id())
+                && resolver.dialect() == Dialect.NOKV) {
+            return new CastTarget(id, precision, scale, padded, List.of(TimeField.SECOND, TimeField.SECOND))
+                    .resolve(resolver, operands);
+        }
         boolean counted = !fields.isEmpty() && Coercions.isNumber(operand.id());
         if (!counted && !Coercions.isExplicit(operand.id(), Coercions.baseOf(id))) {
             return null;

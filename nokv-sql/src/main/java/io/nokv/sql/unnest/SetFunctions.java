@@ -10,10 +10,12 @@ import java.util.Map;
 
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlCharStringLiteral;
+import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlIntervalLiteral;
 import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNumericLiteral;
 import org.apache.calcite.sql.SqlUnknownLiteral;
@@ -115,12 +117,26 @@ public final class SetFunctions {
             // The table function GENERATE_SERIES takes integers, and arguments by name.
             case COLLECTION_TABLE -> ((SqlCall) item).operand(0) instanceof SqlCall call
                     && COLUMNS.containsKey(functionName(call))
-                    && (!functionName(call).equals("generate_series")
-                            || call.getOperandList().stream().anyMatch(SetFunctions::isFractionOrTime))
-                                    ? call
-                                    : null;
+                    && (!functionName(call).equals("generate_series") || !isWholeSeries(call.getOperandList()))
+                            ? call
+                            : null;
             default -> null;
         };
+    }
+
+    /** Whether the text of the arguments shows that the series has whole numbers. Otherwise their types decide. */
+    private static boolean isWholeSeries(List<SqlNode> arguments) {
+        for (int i = 0; i < arguments.size(); i++) {
+            SqlNode argument = arguments.get(i);
+            if (argument.getKind() == SqlKind.ARGUMENT_ASSIGNMENT) {
+                return true;
+            }
+            boolean computed = !(argument instanceof SqlLiteral || argument instanceof SqlDynamicParam);
+            if (isFractionOrTime(argument) || (computed && i != 1)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean isFractionOrTime(SqlNode argument) {

@@ -128,6 +128,18 @@ final class DialectTest {
                 "TIMESTAMPDIFF(NANOSECOND, TIMESTAMP '2026-01-01 00:00:00', TIMESTAMP '2026-03-01 00:00:01.5')"));
         assertEquals("BOOLEAN t,t,t", run(sql.session, "CAST(x'010203' AS BINARY(5)) = x'0102030000', "
                 + "CAST(x'010203' AS BINARY(2)) = x'010203', CAST(x'01' AS VARBINARY(2)) = x'01'"));
+        assertEquals("BOOLEAN t,t", run(sql.session, "pi = pi(), CAST(1.5 AS INTERVAL) = INTERVAL '1.5 seconds'"));
+    }
+
+    @Test
+    void aSeriesTakesComputedFractions() {
+        assertEquals("BIGINT 2",
+                run(sql.session, "max(g) FROM generate_series(1, (SELECT sum(size) / 4 FROM entries)) g"));
+        assertEquals("BIGINT 3",
+                run(sql.session, "min(g) FROM generate_series(5, (SELECT sum(size) / 4 FROM entries), -1) g"));
+        assertEquals("DECIMAL 4.5", run(sql.session,
+                "round(max(g), 1) FROM (SELECT sum(size) / 4 AS n FROM entries) t, generate_series(t.n, 5) g"));
+        assertEquals("BIGINT 3", run(sql.session, "max(g) FROM generate_series(floor(sqrt(5)), 3) g"));
     }
 
     @Test
