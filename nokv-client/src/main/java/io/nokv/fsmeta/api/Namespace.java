@@ -2,6 +2,7 @@ package io.nokv.fsmeta.api;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -313,6 +314,25 @@ public interface Namespace extends AutoCloseable {
     /** The whole database at the present version, as files for a backup. Close it. UNSUPPORTED when there are none; OVERLOADED. */
     default DatabaseCopy copyDatabase() {
         throw new NamespaceException(Reason.UNSUPPORTED, "this database has no files to copy");
+    }
+
+    /**
+     * Opens the rows of all regions of a cluster at the latest version, for a backup. Close it.
+     *
+     * @throws NamespaceException UNSUPPORTED if the database is no cluster; OVERLOADED if a region has no leader
+     */
+    default ClusterCopy copyCluster() {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this database is no cluster");
+    }
+
+    /**
+     * Checks the consistency of all mounts at the latest version, while others change them. It repairs nothing.
+     *
+     * @param findings receives each inconsistency
+     * @param progress receives the number of directories checked so far, from time to time; what it throws ends the check
+     */
+    default DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this database cannot be checked");
     }
 
     @Override

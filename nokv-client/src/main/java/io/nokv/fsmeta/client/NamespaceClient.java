@@ -8,6 +8,8 @@ import io.nokv.base.port.Entropy;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
@@ -41,6 +43,7 @@ import io.nokv.fsmeta.api.XattrPage;
 import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireAuthorities;
+import io.nokv.fsmeta.grpc.wire.WireChecks;
 import io.nokv.fsmeta.grpc.wire.WireDifferences;
 import io.nokv.fsmeta.grpc.wire.WireIndexes;
 import io.nokv.fsmeta.grpc.wire.WireLocks;
@@ -54,6 +57,7 @@ import io.nokv.proto.fsmeta.v1.BatchLookupRequest;
 import io.nokv.proto.fsmeta.v1.BatchLookupResponse;
 import io.nokv.proto.fsmeta.v1.BatchReadDirRequest;
 import io.nokv.proto.fsmeta.v1.ChangeAuthorityRequest;
+import io.nokv.proto.fsmeta.v1.CheckDatabaseRequest;
 import io.nokv.proto.fsmeta.v1.CheckUsageRequest;
 import io.nokv.proto.fsmeta.v1.CloneSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.CreateIndexRequest;
@@ -92,6 +96,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -638,6 +643,23 @@ public final class NamespaceClient implements Namespace {
             throw new NamespaceException(Reason.CLOSED, "the client is closed");
         }
         return RemoteCopy.open(retries);
+    }
+
+    @Override
+    public ClusterCopy copyCluster() {
+        return new RemoteClusterCopy(retries);
+    }
+
+    @Override
+    public DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
+        return WireChecks.decode(AnswerReader.last(retries.newCall(Rpc.CHECK_DATABASE.method()), "the check",
+                CheckDatabaseRequest.getDefaultInstance(), next -> {
+                    if (next.hasFinding()) {
+                        findings.accept(WireChecks.decode(next.getFinding()));
+                    } else if (next.hasDirectories()) {
+                        progress.accept(next.getDirectories());
+                    }
+                }).getTotals());
     }
 
     /** Calls under way end with CANCELLED, changes that may have arrived with UNKNOWN_OUTCOME. Idempotent. */

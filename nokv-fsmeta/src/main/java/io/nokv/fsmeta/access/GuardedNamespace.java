@@ -3,6 +3,8 @@ package io.nokv.fsmeta.access;
 import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
@@ -561,6 +563,16 @@ final class GuardedNamespace implements LocalNamespace {
     @Override
     public DatabaseCopy copyDatabase() {
         return administer("copy the database").copyDatabase();
+    }
+
+    @Override
+    public ClusterCopy copyCluster() {
+        return administer("copy the database").copyCluster();
+    }
+
+    @Override
+    public DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
+        return administer("check the database").checkDatabase(findings, progress);
     }
 
     /** Leaves the namespace open. */

@@ -1,10 +1,11 @@
 package io.nokv.fsmeta.exec;
 
-import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
@@ -46,7 +47,6 @@ import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.fsmeta.exec.auth.Authorities;
 import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.index.XattrIndexes;
-import io.nokv.fsmeta.exec.mount.LegacyConversion;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.EntryBatch;
@@ -66,6 +66,7 @@ import io.nokv.fsmeta.exec.snapshot.TreeComparison;
 import io.nokv.fsmeta.exec.snapshot.TreeDifferences;
 import io.nokv.fsmeta.exec.snapshot.TreeSide;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.ChangeFeed;
@@ -75,13 +76,12 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The namespace over a {@link TxnRunner}: every front of the database calls this. Thread-safe. Any number of executors may work on
@@ -98,11 +98,12 @@ public final class NamespaceExecutor implements LocalNamespace {
     private final XattrIndexes indexes;
     private final UsageCheck usageCheck;
     private volatile Supplier<DatabaseCopy> copies;
-    private final AtomicReference<@Nullable Runnable> delayedStart = new AtomicReference<>();
+    private final NamespaceStartup startup;
     private volatile boolean closed;
 
     private NamespaceExecutor(NamespaceParts parts) {
         this.parts = parts;
+        this.startup = new NamespaceStartup(parts);
         this.feed = parts.feed;
         this.transactions = parts.transactions;
         this.watches = new Watches(parts.runner, parts.mounts, feed);
@@ -123,7 +124,7 @@ public final class NamespaceExecutor implements LocalNamespace {
         try {
             executor = new NamespaceExecutor(new NamespaceParts(runner, ports, options));
             if (!runner.isReadOnly()) {
-                executor.resume(options);
+                executor.startup.resume(options);
             }
             executor.parts.users.start();
             return executor;
@@ -132,47 +133,6 @@ public final class NamespaceExecutor implements LocalNamespace {
                 executor.close();
             }
             throw e instanceof NokvException failure ? NamespaceException.of(failure) : e;
-        }
-    }
-
-    private void resume(ExecutorOptions options) {
-        if (!parts.runner.isDistributed()) {
-            parts.runner.observe(feed);
-            // The safe point can move from the first transaction on.
-            parts.snapshots.keepAll();
-            parts.restores.keepAll();
-        }
-        Runnable start = () -> {
-            LegacyConversion.run(parts.runner, parts.attempts, parts.mounts);
-            parts.quotas.resume();
-            parts.led.start(options.trashMillis() != Long.MAX_VALUE || parts.runner.isDistributed());
-        };
-        try {
-            start.run();
-        } catch (NokvException e) {
-            if (e.code() != FailureCode.NO_SPACE) {
-                throw e;
-            }
-            // Reads work on the rows of an earlier release. The first change converts them.
-            delayedStart.set(start);
-            return;
-        }
-        parts.restores.awaitAtStartup();
-    }
-
-    /** Repeats a conversion that failed on a full disk. No change may commit before it has succeeded. */
-    private void finishStart() {
-        if (delayedStart.get() != null) {
-            LegacyConversion.run(parts.runner, parts.attempts, parts.mounts);
-            Runnable start = delayedStart.getAndSet(null);
-            try {
-                if (start != null) {
-                    start.run();
-                }
-            } catch (RuntimeException e) {
-                delayedStart.set(start);
-                throw e;
-            }
         }
     }
 
@@ -215,7 +175,7 @@ public final class NamespaceExecutor implements LocalNamespace {
             throw readsOnly();
         }
         return call(() -> {
-            finishStart();
+            startup.finish();
             return action.get();
         });
     }
@@ -444,7 +404,7 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public NamespaceTxn begin(long version) {
         return call(() -> new ExecutorTxn(parts.viewSources, parts.changeSets,
-                version == 0 ? parts.runner.begin() : parts.runner.begin(version)).beforeWrite(this::finishStart));
+                version == 0 ? parts.runner.begin() : parts.runner.begin(version)).beforeWrite(startup::finish));
     }
 
     @Override
@@ -671,6 +631,16 @@ public final class NamespaceExecutor implements LocalNamespace {
     public DatabaseCopy copyDatabase() {
         Supplier<DatabaseCopy> files = copies;
         return files == null ? LocalNamespace.super.copyDatabase() : call(files);
+    }
+
+    @Override
+    public ClusterCopy copyCluster() {
+        return call(parts.runner::copyCluster);
+    }
+
+    @Override
+    public DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
+        return call(() -> Fsck.checkOnline(parts.runner, findings, progress));
     }
 
     /** Waits until interrupted restores have finished and all that was removed for good is gone. */

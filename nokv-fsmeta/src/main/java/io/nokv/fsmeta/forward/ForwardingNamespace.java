@@ -2,6 +2,8 @@ package io.nokv.fsmeta.forward;
 
 import io.nokv.base.port.Entropy;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
@@ -41,6 +43,7 @@ import io.nokv.fsmeta.exec.mount.LedMounts;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -361,6 +364,16 @@ public final class ForwardingNamespace implements LocalNamespace {
     @Override
     public DatabaseCopy copyDatabase() {
         return executor.get().copyDatabase();
+    }
+
+    @Override
+    public ClusterCopy copyCluster() {
+        return executor.get().copyCluster();
+    }
+
+    @Override
+    public DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
+        return executor.get().checkDatabase(findings, progress);
     }
 
     @Override

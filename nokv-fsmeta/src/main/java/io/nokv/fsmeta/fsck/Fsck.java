@@ -4,6 +4,7 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.record.FenceRecord;
@@ -12,14 +13,18 @@ import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.RegistryRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.UserRecord;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** Checks all mounts at the version of a view. */
 public final class Fsck {
@@ -48,6 +53,19 @@ public final class Fsck {
         fsck.run();
         Tally t = fsck.tally;
         return new FsckReport(view.version(), t.mounts, t.directories, t.inodes, t.entries, t.bytes, t.findings);
+    }
+
+    /** Checks the latest version and holds it meanwhile. See {@link io.nokv.fsmeta.api.Namespace#checkDatabase}. */
+    public static DatabaseCheck checkOnline(TxnRunner runner, Consumer<DatabaseCheck.Finding> findings,
+            LongConsumer progress) {
+        try (Txn held = runner.begin()) {
+            FsckReport report = check(runner.viewAt(held.version()),
+                    found -> findings.accept(new DatabaseCheck.Finding(found.kind().name().toLowerCase(Locale.ROOT),
+                            found.mount(), found.inode(), found.name(), found.detail())));
+            progress.accept(report.directories());
+            return new DatabaseCheck(report.version(), report.mounts(), report.directories(), report.inodes(),
+                    report.entries(), report.bytes(), report.findings());
+        }
     }
 
     /** The findings themselves, at most {@code limit} of them. */

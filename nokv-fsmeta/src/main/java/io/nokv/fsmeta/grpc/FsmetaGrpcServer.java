@@ -24,10 +24,16 @@ import io.nokv.base.system.SystemEntropy;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.proto.fsmeta.v1.CheckDatabaseRequest;
+import io.nokv.proto.fsmeta.v1.CheckDatabaseResponse;
 import io.nokv.proto.fsmeta.v1.CheckUsageRequest;
 import io.nokv.proto.fsmeta.v1.CheckUsageResponse;
 import io.nokv.proto.fsmeta.v1.CloneSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.CloneSubtreeResponse;
+import io.nokv.proto.fsmeta.v1.CopyClusterRequest;
+import io.nokv.proto.fsmeta.v1.CopyClusterResponse;
+import io.nokv.proto.fsmeta.v1.CopyDatabaseRequest;
+import io.nokv.proto.fsmeta.v1.CopyDatabaseResponse;
 import io.nokv.proto.fsmeta.v1.FSMetadataGrpc;
 import io.nokv.proto.fsmeta.v1.RestoreSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.RestoreSubtreeResponse;
@@ -252,8 +258,17 @@ public final class FsmetaGrpcServer implements AutoCloseable {
         AnswerStream.Method<CheckUsageRequest, CheckUsageResponse> check = new AnswerStream.Method<>(Rpc.CHECK_USAGE,
                 new UsageChecks(namespace), metrics.recorder(Rpc.CHECK_USAGE), failures, streams, threads);
         service.addMethod(Rpc.CHECK_USAGE.method(), check::start);
-        service.addMethod(Rpc.COPY_DATABASE.method(),
-                new CopyHandler(namespace, metrics.recorder(Rpc.COPY_DATABASE), failures, streams, threads));
+        AnswerStream.Method<CheckDatabaseRequest, CheckDatabaseResponse> fsck = new AnswerStream.Method<>(
+                Rpc.CHECK_DATABASE, new DatabaseChecks(namespace), metrics.recorder(Rpc.CHECK_DATABASE), failures,
+                streams, threads);
+        service.addMethod(Rpc.CHECK_DATABASE.method(), fsck::start);
+        CopyDialogues copies = new CopyDialogues(namespace);
+        DialogueStream.Method<CopyDatabaseRequest, CopyDatabaseResponse> files = new DialogueStream.Method<>(
+                Rpc.COPY_DATABASE, copies::files, metrics.recorder(Rpc.COPY_DATABASE), failures, streams, threads);
+        service.addMethod(Rpc.COPY_DATABASE.method(), (call, _) -> files.start(call));
+        DialogueStream.Method<CopyClusterRequest, CopyClusterResponse> rows = new DialogueStream.Method<>(
+                Rpc.COPY_CLUSTER, copies::rows, metrics.recorder(Rpc.COPY_CLUSTER), failures, streams, threads);
+        service.addMethod(Rpc.COPY_CLUSTER.method(), (call, _) -> rows.start(call));
         return service.build();
     }
 

@@ -3,8 +3,10 @@ package io.nokv.fsmeta.runtime;
 import io.nokv.base.codec.Bytes;
 import io.nokv.control.route.Route;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
+import io.nokv.kv.cluster.ClusterExport;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.layout.VersionedKey;
 
@@ -69,6 +71,27 @@ public final class ClusterTxnRunner extends KvTxnRunner {
     @Override
     public void awaitChanges(long after, long timeoutNanos) {
         kv.awaitChanges(new Timestamp(after), timeoutNanos);
+    }
+
+    @Override
+    public ClusterCopy copyCluster() {
+        ClusterExport export = kv.export();
+        return new ClusterCopy() {
+            @Override
+            public byte[] header() {
+                return export.header().encode();
+            }
+
+            @Override
+            public byte[] read(byte[] request) {
+                return export.read(request);
+            }
+
+            @Override
+            public void close() {
+                export.close();
+            }
+        };
     }
 
     @Override

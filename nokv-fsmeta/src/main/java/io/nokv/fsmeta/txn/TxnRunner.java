@@ -3,7 +3,10 @@ package io.nokv.fsmeta.txn;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.Identifiers;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -151,6 +154,11 @@ public interface TxnRunner extends AutoCloseable {
      */
     default void awaitChanges(long after, long timeoutNanos) {
         throw new UnsupportedOperationException("this store reports its commits to observers");
+    }
+
+    /** See {@link io.nokv.fsmeta.api.Namespace#copyCluster}. */
+    default ClusterCopy copyCluster() {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this database is no cluster");
     }
 
     @Override

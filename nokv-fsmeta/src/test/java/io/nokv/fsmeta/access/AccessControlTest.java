@@ -119,7 +119,7 @@ class AccessControlTest {
         assertTrue(refusals.size() > 40, refusals::toString);
         refusals.remove("registerMount");
         refusals.remove("retireMount");
-        refusals.remove("copyDatabase");
+        refusals.keySet().removeAll(Set.of("copyDatabase", "copyCluster", "checkDatabase"));
         refusals.values().removeIf(Reason.MOUNT_NOT_FOUND.name()::equals);
         assertEquals(Map.of(), refusals);
         assertEquals(List.of(), access.as("outsider").mounts());
@@ -130,7 +130,7 @@ class AccessControlTest {
         Map<String, String> refusals = refusals("reader");
         refusals.values().removeIf("not refused"::equals);
         assertEquals(
-                Set.of("apply", "copyDatabase", "renameSubtree", "restoreSubtree", "cloneSubtree", "transact",
+                Set.of("apply", "copyDatabase", "copyCluster", "checkDatabase", "renameSubtree", "restoreSubtree", "cloneSubtree", "transact",
                         "registerMount",
                         "retireMount", "setQuota", "checkUsage", "purgeMount", "changeAuthority", "createIndex",
                         "dropIndex",

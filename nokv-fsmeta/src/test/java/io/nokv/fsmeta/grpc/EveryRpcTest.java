@@ -14,6 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
+import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
@@ -294,7 +296,31 @@ class EveryRpcTest {
                         return got.toString();
                     }
                 }));
+        all.add(new Scenario("CopyCluster", call("copyCluster"), new RepeatingCopy(), "[7] 600000",
+                (client, _, _) -> {
+                    try (ClusterCopy copy = client.copyCluster()) {
+                        return Arrays.toString(copy.header()) + " " + copy.read(new byte[6]).length;
+                    }
+                }));
+        all.add(scenario(Rpc.CHECK_DATABASE, call("checkDatabase"), new DatabaseCheck(1, 2, 3, 4, 5, 6, 7),
+                c -> c.checkDatabase(_ -> {}, _ -> {})));
         return all;
+    }
+
+    /** Responds with more than one message holds. */
+    private static final class RepeatingCopy implements ClusterCopy {
+        @Override
+        public byte[] header() {
+            return new byte[]{7};
+        }
+
+        @Override
+        public byte[] read(byte[] request) {
+            return new byte[100_000 * request.length];
+        }
+
+        @Override
+        public void close() {}
     }
 
     private static String show(XattrPage page) {

@@ -2,6 +2,8 @@ package io.nokv.fsmeta.grpc;
 
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
@@ -36,6 +38,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -74,6 +77,16 @@ public final class RecordingNamespace implements Namespace {
     @Override
     public DatabaseCopy copyDatabase() {
         return call("copyDatabase");
+    }
+
+    @Override
+    public ClusterCopy copyCluster() {
+        return call("copyCluster");
+    }
+
+    @Override
+    public DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
+        return call("checkDatabase");
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.nokv.raft.region.KeyRange;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of a whole cluster, for the namespace on one node. It keeps only caches. Thread-safe. */
@@ -42,12 +43,13 @@ public final class ClusterKv implements TransactionalStore {
     private final MergedChangeLog log;
     private final SafePoint safePoint;
     private final Claims claims;
+    private final Supplier<ClusterExport> exports;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile @Nullable Recent recent;
     private volatile boolean closed;
 
     ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, Replicas replicas, CommitClient commits,
-            MergedChangeLog log, SafePoint safePoint, Claims claims) {
+            MergedChangeLog log, SafePoint safePoint, Claims claims, Supplier<ClusterExport> exports) {
         this.regions = regions;
         this.timestamps = timestamps;
         this.reads = reads;
@@ -56,6 +58,7 @@ public final class ClusterKv implements TransactionalStore {
         this.log = log;
         this.safePoint = safePoint;
         this.claims = claims;
+        this.exports = exports;
     }
 
     @Override
@@ -213,6 +216,12 @@ public final class ClusterKv implements TransactionalStore {
     public KeyCursor changedKeys(byte[] from, byte @Nullable [] to, Timestamp after, Timestamp last) {
         requireIssued(last);
         return new ClusterChangedKeys(regions, reads, new KeyRange(from, to), after, last);
+    }
+
+    /** Opens an export at the latest version; close it. */
+    public ClusterExport export() {
+        requireOpen();
+        return exports.get();
     }
 
     /** Returns the cached route of a user key, or null. */

@@ -2,6 +2,7 @@ package io.nokv.kv.cluster;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Clock;
+import io.nokv.base.port.FairMutex;
 import io.nokv.control.Fence;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
@@ -16,6 +17,7 @@ import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.store.EngineFence;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,12 @@ final class GarbageCollection {
                     in -> new Report(in.u64(), Wire.TIMESTAMP.read(in))),
             Wire.TIMESTAMP);
     private static final Call<Boolean, Timestamp> OLDEST_LOCK = new Call<>(27, "oldest lock", Codec.BOOLEAN,
+            Wire.TIMESTAMP);
+
+    /** A hold on this node that keeps the cluster's safe point at {@code safePoint}. */
+    record Pin(SafePoint.Hold hold, Timestamp safePoint) {}
+
+    private static final Call<Report, Timestamp> PIN = new Call<>(59, "pin safe point", REPORT.request(),
             Wire.TIMESTAMP);
 
     /** What the root's leader keeps. */
@@ -59,6 +67,10 @@ final class GarbageCollection {
     private final SafePoint holds;
     private final Router.Endpoint<Report, Timestamp> report;
     private final Router.Endpoint<Boolean, Timestamp> oldestLock;
+    private final Router.Endpoint<Report, Timestamp> pin;
+    /** Held during a report, and during a round that moves the safe point. */
+    private final FairMutex reporting;
+    private final FairMutex advancing;
     private volatile @Nullable Tenure tenure;
     /** The newest timestamp at the time of the last report; a transaction may have got it and not have its hold yet. */
     private Timestamp reported = Timestamp.ZERO;
@@ -71,6 +83,9 @@ final class GarbageCollection {
         this.clock = regions.ports().clock();
         this.holds = SafePoint.inMemory(regions.ports().scheduler());
         this.report = regions.endpoint(REPORT, this::take);
+        this.reporting = new FairMutex(regions.ports().scheduler());
+        this.advancing = new FairMutex(regions.ports().scheduler());
+        this.pin = regions.endpoint(PIN, (root, one) -> holding(advancing, () -> take(root, one)));
         this.oldestLock = regions.endpoint(OLDEST_LOCK, (region, _) -> region.oldestLock());
     }
 
@@ -98,8 +113,33 @@ final class GarbageCollection {
     void report(Patience patience) {
         Timestamp before = reported;
         reported = timestamps.latest();
-        Timestamp floor = holds.holds().stream().map(SafePoint.Hold::version).reduce(before, Timestamp::min);
-        holds.advance(report.call(Bytes.EMPTY, new Report(host.id(), floor), patience));
+        holds.advance(holding(reporting, () -> report.call(Bytes.EMPTY, reportOfHolds(before), patience)));
+    }
+
+    private Report reportOfHolds(Timestamp ceiling) {
+        return new Report(host.id(),
+                holds.holds().stream().map(SafePoint.Hold::version).reduce(ceiling, Timestamp::min));
+    }
+
+    /** Stops the safe point where it is, until the hold is closed or this node's lease expires. Waits for a round that is in flight. */
+    Pin pin(String holder, Patience patience) {
+        SafePoint.Hold hold = holds.holdCurrent(holder);
+        try {
+            return new Pin(hold,
+                    holding(reporting, () -> pin.call(Bytes.EMPTY, reportOfHolds(hold.version()), patience)));
+        } catch (RuntimeException | Error e) {
+            hold.close();
+            throw e;
+        }
+    }
+
+    private static Timestamp holding(FairMutex mutex, Supplier<Timestamp> work) {
+        mutex.acquire();
+        try {
+            return work.get();
+        } finally {
+            mutex.release();
+        }
     }
 
     private Timestamp retained() {
@@ -109,6 +149,15 @@ final class GarbageCollection {
 
     /** Moves the safe point if this node leads the root. Waits. */
     void advance() {
+        advancing.acquire();
+        try {
+            advanceAlone();
+        } finally {
+            advancing.release();
+        }
+    }
+
+    private void advanceAlone() {
         Tenure now = tenure;
         if (now == null) {
             return;

@@ -110,11 +110,13 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         this.resolver = new LockResolver(regions, counters);
         this.garbage = new GarbageCollection(regions, timestamps, options, host);
         this.upgrade = new Upgrade(regions);
+        RegionExports exports = new RegionExports(regions, resolver);
         MergedChangeLog log = new MergedChangeLog(regions, rpc);
         this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, counters), replicas,
                 new CommitClient(regions, timestamps, new HomeCommits(regions, resolver, counters, options), resolver),
                 log,
-                garbage.holds(), new Claims(regions, rpc, host));
+                garbage.holds(), new Claims(regions, rpc, host),
+                () -> ClusterExport.open(regions, exports, garbage, timestamps));
         this.leaderships = new Leaderships(new RegionContext(engine, filter, options, ports, timestamps,
                 new LatchTable(ports.scheduler(), options.latchStripes()), log::logged), this::lead);
     }

@@ -84,6 +84,16 @@ public final class SafePoint {
         }
     }
 
+    /** Holds the safe point where it is until closed. */
+    public Hold holdCurrent(String holder) {
+        guard.lock();
+        try {
+            return hold(pending, holder);
+        } finally {
+            guard.unlock();
+        }
+    }
+
     /** Moves to {@code wanted}, or as far as the holds allow, durably. Never back. Waits. */
     public Timestamp advance(Timestamp wanted) {
         advancing.acquire();

@@ -45,6 +45,11 @@ public record Backup(String name, long version, String layout, List<Part> parts)
         return NAME.parse(name, Instant::from);
     }
 
+    /** Returns whether the parts hold the rows of a cluster, and not the files of one store. */
+    public boolean hasRows() {
+        return layout.equals(RowBackups.LAYOUT);
+    }
+
     public long bytes() {
         return parts.stream().mapToLong(Part::bytes).sum();
     }

@@ -192,6 +192,11 @@ public final class BackupDirectory implements AutoCloseable {
                 newBytes += part.bytes();
             }
         }
+        return new Added(complete(copy.version(), copy.layout(), parts, clock), newParts, newBytes);
+    }
+
+    /** Writes the list of a backup whose parts are all there. */
+    Backup complete(long version, String layout, List<Part> parts, Clock clock) {
         files.syncDir(PARTS);
         List<String> before = names();
         long millis = clock.wallMillis();
@@ -200,9 +205,50 @@ public final class BackupDirectory implements AutoCloseable {
             millis = Backup.decode(before.getLast(), VfsIo.readAll(files, before.getLast() + Backup.SUFFIX)).created()
                     .toEpochMilli() + 1;
         }
-        Backup backup = new Backup(Backup.nameOf(Instant.ofEpochMilli(millis)), copy.version(), copy.layout(), parts);
+        Backup backup = new Backup(Backup.nameOf(Instant.ofEpochMilli(millis)), version, layout, parts);
         VfsIo.replace(files, "", backup.name() + Backup.SUFFIX, backup.encode());
-        return new Added(backup, newParts, newBytes);
+        return backup;
+    }
+
+    /** Stores a part, unless an intact copy is there. Returns whether it wrote. */
+    boolean write(Part part, byte[] content) {
+        if (has(part)) {
+            return false;
+        }
+        try (VfsFile out = VfsIo.createAnew(files, path(part) + UNFINISHED)) {
+            VfsIo.writeFully(out, 0, ByteBuffer.wrap(content));
+            out.sync();
+        }
+        files.rename(path(part) + UNFINISHED, path(part));
+        return true;
+    }
+
+    /** Returns the content of a small part. CORRUPTION if it is missing or damaged. */
+    byte[] read(Part part) {
+        ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(part.bytes()));
+        if (!files.exists(path(part)) || files.size(path(part)) != part.bytes()
+                || checksum(part, content::put) != part.checksum()) {
+            throw new NokvException(FailureCode.CORRUPTION, path(part) + " is missing or damaged");
+        }
+        return content.array();
+    }
+
+    /** Replaces a file that belongs to no backup, after all parts are durable. */
+    void writeNote(String name, byte[] content) {
+        files.syncDir(PARTS);
+        VfsIo.replace(files, "", name, content);
+    }
+
+    /** Returns null if there is no such file. */
+    byte[] readNote(String name) {
+        return files.exists(name) ? VfsIo.readAll(files, name) : null;
+    }
+
+    /** Deletes a note, except from an archive. */
+    void discardNote(String name) {
+        if (!(files instanceof TarVfs) && files.exists(name)) {
+            files.delete(name);
+        }
     }
 
     private static String path(Part part) {

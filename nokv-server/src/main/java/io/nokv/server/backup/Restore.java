@@ -19,22 +19,31 @@ public final class Restore {
      */
     public static Database whole(BackupDirectory backups, Backup backup, Path directory, DatabaseOptions options) {
         requireWhole(backups, backup);
+        if (backup.hasRows()) {
+            return Database.restore(directory, options, new RowBackups(backups).reader(backup)::restore);
+        }
         return Database.restore(directory, backup.layout(), options,
                 files -> backups.copyStore(backup, files, DataDirectory.ENGINE));
     }
 
     /**
-     * The database as it was, to read from: it works on the files of the backup, which stay as they are. Every byte is checked first, as for
+     * The database as it was, to read from: it works on the files of the backup, which stay as they are. The rows of a cluster are
+     * restored into a temporary directory first. Every byte is checked first, as for
      * {@link #whole}.
      */
     public static Database look(BackupDirectory backups, Backup backup, DatabaseOptions options) {
         requireWhole(backups, backup);
+        if (backup.hasRows()) {
+            return Database.temporary(options, new RowBackups(backups).reader(backup)::restore);
+        }
         return Database.look("the backup " + backup.name(), backups.borrow(backup, DataDirectory.ENGINE),
                 backup.layout(), options);
     }
 
     private static void requireWhole(BackupDirectory backups, Backup backup) {
-        Database.checkLayout(backup.layout());
+        if (!backup.hasRows()) {
+            Database.checkLayout(backup.layout());
+        }
         List<String> damages = backups.verify(backup);
         if (!damages.isEmpty()) {
             throw new NokvException(FailureCode.CORRUPTION, "nothing was restored, because the backup " + backup.name()

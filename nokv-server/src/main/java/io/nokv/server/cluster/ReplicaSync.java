@@ -50,9 +50,8 @@ final class ReplicaSync implements AutoCloseable {
      */
     long catchUp() {
         if (regions.replicationFactor() != 0 && !RegionMap.isWhole(regions.all())) {
-            throw NokvException.invalid("a backup needs a node that has every region, and this one has "
-                    + regions.all().size() + " of " + regions.routes().size()
-                    + "; see nokv cluster operators --replicas all");
+            throw NokvException.invalid("the files of this node are no backup: it has " + regions.all().size() + " of "
+                    + regions.routes().size() + " regions; use nokv backup of release 0.3.0 or later");
         }
         return advance(BACKUP_NANOS).value();
     }

@@ -19,6 +19,8 @@ import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.fsck.FsckReport;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.kv.LocalKv;
+import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineStats;
@@ -127,6 +129,38 @@ public final class Database implements ServedDatabase, AutoCloseable {
         }
         DataDirectory.endFilling(vfs);
         return open(absolute, options);
+    }
+
+    /** As {@link #restore(Path, String, DatabaseOptions, Consumer)}, for a store that {@code rows} writes into an empty engine, durably. */
+    public static Database restore(Path directory, DatabaseOptions options, Consumer<Engine> rows) {
+        return restore(directory, DataDirectory.layout(false), options, files -> fill(files, options, rows));
+    }
+
+    private static void fill(Vfs files, DatabaseOptions options, Consumer<Engine> rows) {
+        try (ThreadScheduler scheduler = new ThreadScheduler(Runtime.getRuntime().availableProcessors());
+                Engine engine = Engine.open(DataDirectory.ENGINE,
+                        LocalKv.optionsOf(options.engine(), new VersionFilter()),
+                        new Ports(new SystemClock(), new SystemEntropy(), scheduler, files))) {
+            rows.accept(engine);
+        }
+    }
+
+    /** Opens a database to read from, whose store {@code rows} writes into a temporary directory. Closing it deletes the directory. */
+    public static Database temporary(DatabaseOptions options, Consumer<Engine> rows) {
+        TemporaryDirectory directory = new TemporaryDirectory();
+        Database database = new Database(directory.path().toString(), new RealVfs(directory.path()));
+        try {
+            database.opened.register(directory);
+            fill(database.ports.vfs(), options, rows);
+            DatabaseOptions looking = new DatabaseOptions(options.engine(), options.transactions(), Long.MAX_VALUE,
+                    options.mount());
+            database.openStore(DataDirectory.ENGINE, looking);
+            database.serve(looking, false);
+            return database;
+        } catch (RuntimeException | Error e) {
+            database.close();
+            throw e;
+        }
     }
 
     /**

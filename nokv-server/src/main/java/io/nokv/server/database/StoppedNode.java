@@ -58,7 +58,7 @@ public final class StoppedNode implements AutoCloseable {
         try {
             if (!ReplicaCut.hasAllRegions(stopped.node)) {
                 throw NokvException.invalid("this node lacks a region of its cluster, so it is no whole database;"
-                        + " use a node that has every region (nokv cluster operators --replicas all)");
+                        + " run the command against the running cluster, with --addr");
             }
             stopped.remove();
             stopped.node.checkpoint(COPY);

@@ -1,13 +1,12 @@
 package io.nokv.server.cli.inspect;
 
-import io.nokv.fsmeta.fsck.Finding;
-import io.nokv.fsmeta.fsck.FsckReport;
+import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.lsm.file.ScrubReport;
-import io.nokv.server.cli.support.ConfigArguments;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.server.cli.support.NamespaceArguments;
+import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Table;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.database.Database;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -17,11 +16,12 @@ import picocli.CommandLine.Option;
 
 /** {@code nokv fsck}. */
 @Command(name = "fsck", description = {
-        "Checks a data directory that is not open. First it verifies every stored checksum and names each damaged file.",
-        "Then it checks every mount: that every inode can be reached, that "
-                + "names and inodes agree, that link counts, directory counters and usage are what a recount gives.",
+        "Checks a running server or cluster with --addr, at one version and while others write, or a data directory that is not open.",
+        "It checks every mount: that every inode can be reached, that "
+                + "names and inodes agree, that link counts, directory counters and usage are what a recount gives. "
+                + "In a data directory it first verifies every stored checksum and names each damaged file.",
         "Lists what it finds and ends with 1, or finds nothing and ends with 0. It repairs nothing."}, footer = {"",
-                "Example: nokv fsck --data /var/lib/nokv"})
+                "Example: nokv fsck --data /var/lib/nokv", "         nokv fsck --addr 10.0.0.1:8090"})
 public final class FsckCommand implements Callable<Integer> {
     private static final int MAX_LISTED = 1_000;
 
@@ -34,7 +34,7 @@ public final class FsckCommand implements Callable<Integer> {
     private boolean skipChecksums;
 
     @Mixin
-    private ConfigArguments where;
+    private NamespaceArguments where;
 
     FsckCommand(Terminal terminal) {
         this.terminal = terminal;
@@ -44,26 +44,27 @@ public final class FsckCommand implements Callable<Integer> {
     public Integer call() {
         Table table = new Table("kind", "mount", "inode", "name", "detail");
         // Opening the database replaces the manifest, so the files are verified first.
-        if (!skipChecksums && !verifyChecksums(table)) {
+        if (where.address() == null && !skipChecksums && !verifyChecksums(table)) {
             return ExitCode.FAILED;
         }
-        try (Database database = where.openToRead()) {
+        try (OpenNamespace open = where.openExistingOrNode()) {
             long[] listed = {0};
-            FsckReport report = database.check(finding -> {
+            DatabaseCheck report = open.namespace().checkDatabase(finding -> {
                 if (listed[0]++ < MAX_LISTED) {
                     row(table, finding);
                 }
-            });
-            if (json || !report.clean()) {
+            }, _ -> {});
+            boolean clean = report.findings() == 0;
+            if (json || !clean) {
                 table.print(terminal.out(), json);
             }
             if (!json) {
                 terminal.out().println(String.format(Locale.ROOT,
                         "%,d mounts, %,d directories, %,d inodes, %,d entries, %,d bytes: %s", report.mounts(),
                         report.directories(), report.inodes(), report.entries(), report.bytes(),
-                        report.clean() ? "clean" : String.format(Locale.ROOT, "%,d findings", report.findings())));
+                        clean ? "clean" : String.format(Locale.ROOT, "%,d findings", report.findings())));
             }
-            return report.clean() ? ExitCode.OK : ExitCode.FAILED;
+            return clean ? ExitCode.OK : ExitCode.FAILED;
         }
     }
 
@@ -84,8 +85,8 @@ public final class FsckCommand implements Callable<Integer> {
         return false;
     }
 
-    private static void row(Table table, Finding finding) {
-        table.row(finding.kind().name().toLowerCase(Locale.ROOT), finding.mount(), finding.inode(),
+    private static void row(Table table, DatabaseCheck.Finding finding) {
+        table.row(finding.kind(), finding.mount(), finding.inode(),
                 finding.name() == null ? null : finding.name().escaped(), finding.detail());
     }
 }

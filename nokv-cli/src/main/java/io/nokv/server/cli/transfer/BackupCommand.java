@@ -3,11 +3,14 @@ package io.nokv.server.cli.transfer;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.system.SystemClock;
+import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCopy;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
+import io.nokv.server.backup.RowBackups;
 import io.nokv.server.cli.support.ByteSize;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
@@ -75,9 +78,8 @@ public final class BackupCommand implements Callable<Integer> {
                     "--keep needs a directory: a file only grows. Begin a new file, and delete the old one");
         }
         try (OpenNamespace open = where.openExistingOrNode();
-                BackupDirectory backups = BackupDirectory.openOrCreate(directory, new SystemClock());
-                DatabaseCopy copy = open.namespace().copyDatabase()) {
-            BackupDirectory.Added added = backups.add(copy, new SystemClock(), new Pace(rate)::took);
+                BackupDirectory backups = BackupDirectory.openOrCreate(directory, new SystemClock())) {
+            BackupDirectory.Added added = add(open.namespace(), backups);
             int removed = keep == null ? 0 : backups.removeAllBut(keep);
             print(added, removed);
         } catch (NamespaceException e) {
@@ -88,6 +90,24 @@ public final class BackupCommand implements Callable<Integer> {
                     + "; the same command goes on from here");
         }
         return ExitCode.OK;
+    }
+
+    /** Copies the rows of a cluster, or else the files of a single server, a stopped node or a node of release 0.2.0. */
+    private BackupDirectory.Added add(Namespace namespace, BackupDirectory backups) {
+        ClusterCopy rows;
+        try {
+            rows = namespace.copyCluster();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.UNSUPPORTED) {
+                throw e;
+            }
+            try (DatabaseCopy files = namespace.copyDatabase()) {
+                return backups.add(files, new SystemClock(), new Pace(rate)::took);
+            }
+        }
+        try (rows) {
+            return new RowBackups(backups).add(rows, new SystemClock(), new Pace(rate)::took);
+        }
     }
 
     private void print(BackupDirectory.Added added, int removed) {

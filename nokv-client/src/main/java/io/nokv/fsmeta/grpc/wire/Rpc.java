@@ -290,6 +290,12 @@ public final class Rpc<Q, R> {
     public static final Rpc<CopyDatabaseRequest, CopyDatabaseResponse> COPY_DATABASE = new Rpc<>(
             FSMetadataGrpc.getCopyDatabaseMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
 
+    public static final Rpc<CopyClusterRequest, CopyClusterResponse> COPY_CLUSTER = new Rpc<>(
+            FSMetadataGrpc.getCopyClusterMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
+
+    public static final Rpc<CheckDatabaseRequest, CheckDatabaseResponse> CHECK_DATABASE = new Rpc<>(
+            FSMetadataGrpc.getCheckDatabaseMethod(), Kind.STREAM, 1, null, null, null, null, null, null);
+
     public static final Rpc<PipelineRequest, PipelineResponse> PIPELINE = new Rpc<>(FSMetadataGrpc.getPipelineMethod(),
             Kind.STREAM, MAX_PIPELINE_CALLS, null, null, null, null, null, null);
 
@@ -305,7 +311,7 @@ public final class Rpc<Q, R> {
             CHANGE_AUTHORITY, LIST_AUTHORITIES,
             SNAPSHOT_SUBTREE, RETIRE_SNAPSHOT_SUBTREE, LIST_SNAPSHOTS, OPEN,
             CLOSE, CREATE_SESSION, RENEW_SESSION, DESTROY_SESSION, LIST_SESSIONS, SET_LOCK, GET_LOCK, SNAPSHOT_DIFF,
-            RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, PIPELINE);
+            RESTORE_SUBTREE, CLONE_SUBTREE, CHECK_USAGE, WATCH_SUBTREE, WATCH, COPY_DATABASE, COPY_CLUSTER, CHECK_DATABASE, PIPELINE);
 
     private final MethodDescriptor<Q, R> method;
     private final Kind kind;

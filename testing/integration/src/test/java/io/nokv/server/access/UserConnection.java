@@ -112,7 +112,7 @@ final class UserConnection implements AutoCloseable {
             }
             all.append(text);
             if ((method.getName().startsWith("Watch") && text.matches(".*\\b(progress|end) \\{.*"))
-                    || method.getName().equals("CopyDatabase")) {
+                    || method.getName().startsWith("Copy")) {
                 call.call.cancel("complete", null);
                 return all.toString();
             }

@@ -78,6 +78,7 @@ class ClusterBackupTest {
         int stopped;
         try (TestCluster cluster = new TestCluster(directory);
                 NamespaceClient client = NamespaceClient.connect(cluster.grpcAddresses(), 8090)) {
+            MountCuts.spread(cluster, "default", 1);
             ClusterNode follower = cluster.follower();
             AtomicBoolean stop = new AtomicBoolean();
             Thread writer = Thread.ofPlatform().start(() -> {
@@ -88,10 +89,14 @@ class ClusterBackupTest {
             });
             backups.add(backup("--addr", follower.grpcAddress()));
             backups.add(backup("--addr", TestCluster.awaitReads(follower).getReplicaGrpcAddress()));
+            assertTrue(CapturedRun.of("fsck", "--addr", follower.grpcAddress()).expect(0).out().contains("clean"));
             stop.set(true);
             writer.join();
             backups.forEach(backup -> expected.add(text(client, backup.get("version").asLong())));
             expected.add(text(client, 0));
+            assertTrue(CapturedRun.of("restore", directory.resolve("backups").toString(), "--mount", "default",
+                    "--to-mount", "copy", "--data", directory.resolve("part").toString()).expect(0).out()
+                    .contains("of mount copy"));
             stopped = cluster.leader();
         }
         backups.add(backup("--data", directory.resolve("n" + stopped).toString()));

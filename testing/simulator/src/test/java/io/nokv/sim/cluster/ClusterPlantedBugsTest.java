@@ -31,6 +31,7 @@ class ClusterPlantedBugsTest {
             HOLDS_ARE_NOT_REPORTED;        KEYS; the safe point
             SNAPSHOTS_HOLD_NOTHING;        KEYS; the safe point
             RESOLVED_VERSION_RUNS_AHEAD;   KEYS; the finality of reads
+            REGIONS_EXPORT_THEIR_PRESENT;  KEYS; the version of a backup
             GAPS_ARE_APPLIED;              KEYS; the finality of a failure|the finality of reads|durability
             ANSWERS_BEFORE_APPLIED;        KEYS; the finality of reads|durability|isolation
             """)

@@ -42,7 +42,7 @@ class ClusterSimTest {
 
     @Test
     void transactionsSurviveFaults() {
-        assertHappened(run(Scenario.KEYS, "transactionsSurviveFaults", Tier.size(2, 20)), "Commit Committed", "Read",
+        assertHappened(run(Scenario.KEYS, "transactionsSurviveFaults", Tier.size(2, 20)), "Commit Committed", "Read", "Backup",
                 "Splits");
     }
 }

@@ -55,7 +55,7 @@ final class KvHistory {
         }
     }
 
-    private record Read(String how, Timestamp at, Predicate<String> covers, Map<String, StoredRow> rows) {}
+    private record Read(String rule, String how, Timestamp at, Predicate<String> covers, Map<String, StoredRow> rows) {}
 
     private record Changes(Timestamp after, Timestamp last, List<Map.Entry<Timestamp, Integer>> commits) {}
 
@@ -106,7 +106,12 @@ final class KvHistory {
 
     /** Notes that the keys which {@code covers} accepts had exactly {@code rows} at a version. */
     void read(String how, Timestamp at, Predicate<String> covers, Map<String, StoredRow> rows) {
-        reads.add(new Read(how, at, covers, rows));
+        reads.add(new Read("the finality of reads", how, at, covers, rows));
+    }
+
+    /** Notes that a backup has exactly {@code rows} at a version. */
+    void backup(Timestamp at, Map<String, StoredRow> rows) {
+        reads.add(new Read("the version of a backup", "a backup", at, _ -> true, rows));
     }
 
     void changes(Timestamp after, Timestamp last, List<Map.Entry<Timestamp, Integer>> commits) {
@@ -205,7 +210,7 @@ final class KvHistory {
                     : Version.of(new StoredRow(last.getValue(), last.getKey()));
             Version found = Version.of(read.rows.get(key));
             if (expected == null ? found != null : !expected.equals(found)) {
-                rule(false, "the finality of reads",
+                rule(false, read.rule,
                         read.how + " at " + read.at + " found " + key + " = " + found + " instead of " + expected);
             }
         }

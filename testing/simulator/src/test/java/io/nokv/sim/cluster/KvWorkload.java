@@ -92,6 +92,25 @@ final class KvWorkload implements Workload {
                 }
             }));
         }
+        clients.add(cluster.world().driver().scheduler().start("backup-client", this::backUp));
+    }
+
+    private void backUp() {
+        BackupClient backups = new BackupClient(history);
+        while (!stopped) {
+            cluster.pause(random.around(SECOND / 2));
+            List<ClusterProcess> running = cluster.running();
+            if (!running.isEmpty()) {
+                cluster.attempt(running.get(random.nextInt(running.size())), process -> {
+                    try {
+                        backups.backUp(process.store());
+                        count("Backup");
+                    } catch (NokvException e) {
+                        requireExpected(e);
+                    }
+                }).await();
+            }
+        }
     }
 
     /** Commits one mutation in every group, and retries until that succeeds. */

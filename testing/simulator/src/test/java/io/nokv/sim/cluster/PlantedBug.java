@@ -175,6 +175,17 @@ enum PlantedBug {
             }
         }
     },
+    /** Each region exports what it has when the request arrives, instead of the backup's version. */
+    REGIONS_EXPORT_THEIR_PRESENT {
+        @Override
+        void onMessage(Message message, SimulatedCluster cluster) {
+            if (message.isRequest(NodeCall.EXPORT_VERSIONS)) {
+                byte[] request = message.bytes();
+                long version = new ByteReader(request, request.length - Long.BYTES, Long.BYTES).u64();
+                message.replace(withLastLong(request, version + Timestamp.ofMillis(1_000).value()));
+            }
+        }
+    },
     /** Every change checks a row of the root, as it would if it did not cache the mount's settings. */
     COMMITS_CHECK_THE_ROOT {
         @Override

@@ -1,0 +1,59 @@
+package io.nokv.fsmeta.exec;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.exec.mount.LegacyConversion;
+import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the rows of earlier releases and resumes background work when a namespace opens. Thread-safe. */
+final class NamespaceStartup {
+    private final NamespaceParts parts;
+    private final AtomicReference<@Nullable Runnable> delayedStart = new AtomicReference<>();
+
+    NamespaceStartup(NamespaceParts parts) {
+        this.parts = parts;
+    }
+
+    void resume(ExecutorOptions options) {
+        if (!parts.runner.isDistributed()) {
+            parts.runner.observe(parts.feed);
+            // The safe point can move from the first transaction on.
+            parts.snapshots.keepAll();
+            parts.restores.keepAll();
+        }
+        Runnable start = () -> {
+            LegacyConversion.run(parts.runner, parts.attempts, parts.mounts);
+            parts.quotas.resume();
+            parts.led.start(options.trashMillis() != Long.MAX_VALUE || parts.runner.isDistributed());
+        };
+        try {
+            start.run();
+        } catch (NokvException e) {
+            if (e.code() != FailureCode.NO_SPACE) {
+                throw e;
+            }
+            // Reads work on the rows of an earlier release. The first change converts them.
+            delayedStart.set(start);
+            return;
+        }
+        parts.restores.awaitAtStartup();
+    }
+
+    /** Repeats a conversion that failed on a full disk. No change may commit before it has succeeded. */
+    void finish() {
+        if (delayedStart.get() != null) {
+            LegacyConversion.run(parts.runner, parts.attempts, parts.mounts);
+            Runnable start = delayedStart.getAndSet(null);
+            try {
+                if (start != null) {
+                    start.run();
+                }
+            } catch (RuntimeException e) {
+                delayedStart.set(start);
+                throw e;
+            }
+        }
+    }
+}

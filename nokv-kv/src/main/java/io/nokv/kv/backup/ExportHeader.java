@@ -1,0 +1,40 @@
+package io.nokv.kv.backup;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.control.rpc.Codec;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.gc.SafePoints;
+import java.util.List;
+
+/**
+ * The state of a cluster that an export shows.
+ *
+ * @param version the export has exactly the commits up to it
+ * @param safePoints the export has the history from these versions on
+ * @param aheadMillis how far timestamps are ahead of the time by which rows expire
+ * @param boundaries ascending keys at which a first backup can divide its work
+ */
+public record ExportHeader(Timestamp version, SafePoints safePoints, long aheadMillis, List<byte[]> boundaries) {
+    private static final int FORMAT = 1;
+
+    public byte[] encode() {
+        ByteWriter out = new ByteWriter().u8(FORMAT).u64(version.value()).bytes(safePoints.encode()).u64(aheadMillis);
+        Codec.BYTES.list().write(out, boundaries);
+        return out.toBytes();
+    }
+
+    /** @throws NokvException UNSUPPORTED_VERSION if a later release wrote it */
+    public static ExportHeader decode(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes);
+        int format = in.u8();
+        if (format != FORMAT) {
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                    "the cluster's rows have format " + format + "; use the nokv command of the cluster's release");
+        }
+        return new ExportHeader(new Timestamp(in.u64()), SafePoints.decode(in.bytes()), in.u64(),
+                Codec.BYTES.list().read(in));
+    }
+}

@@ -1,0 +1,150 @@
+package io.nokv.kv.cluster;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.control.route.Route;
+import io.nokv.control.rpc.Parallel;
+import io.nokv.control.rpc.Patience;
+import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.TimestampClient;
+import io.nokv.kv.backup.ExportHeader;
+import io.nokv.kv.backup.Page;
+import io.nokv.kv.backup.PageRequest;
+import io.nokv.kv.backup.Row;
+import io.nokv.kv.backup.RowLists;
+import io.nokv.kv.gc.SafePoints;
+import io.nokv.raft.region.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * All rows of the cluster at one version, with their history down to the safe point, which stands still until this is closed. Pages are routed by key, so
+ * an export outlives splits, merges, moves and elections. It needs no replica on this node. Not thread-safe.
+ */
+public final class ClusterExport implements AutoCloseable {
+    /** How long a page waits for its region. */
+    private static final long PATIENCE_NANOS = 6 * Patience.CLIENT_NANOS;
+    private static final int MAX_BOUNDARIES = 64;
+    private static final int MIN_CHANGE_BYTES = 1 << 10;
+
+    private final Regions regions;
+    private final RegionExports exports;
+    private final GarbageCollection.Pin pin;
+    private final ExportHeader header;
+    /** How much each region sends of its change log. It adapts so that all regions together fill about one page. */
+    private volatile int changeBytes = 4 * MIN_CHANGE_BYTES;
+
+    private ClusterExport(Regions regions, RegionExports exports, GarbageCollection.Pin pin, ExportHeader header) {
+        this.regions = regions;
+        this.exports = exports;
+        this.pin = pin;
+        this.header = header;
+    }
+
+    static ClusterExport open(Regions regions, RegionExports exports, GarbageCollection garbage,
+            TimestampClient timestamps) {
+        Patience patience = regions.patience(PATIENCE_NANOS);
+        GarbageCollection.Pin pin = garbage.pin("backup", patience);
+        try {
+            Timestamp version = timestamps.now(patience);
+            long ahead = Math.max(0, version.millis() - timestamps.lifetimeMillis());
+            // Regions of release 0.2.0 may have collected more than the cluster.
+            List<SafePoints.OfRange> later = regions
+                    .forAll(patience, (route, own) -> ranges(exports.safePoints(route, own), route.region().range()))
+                    .stream().flatMap(List::stream).toList();
+            List<Route> routes = regions.router().all(patience);
+            int step = Math.ceilDiv(routes.size(), MAX_BOUNDARIES);
+            List<byte[]> boundaries = IntStream.iterate(step, i -> i < routes.size(), i -> i + step)
+                    .mapToObj(i -> routes.get(i).region().range().from()).toList();
+            return new ClusterExport(regions, exports, pin, new ExportHeader(version,
+                    new SafePoints(Timestamp.ZERO, later).advancedTo(pin.safePoint()), ahead, boundaries));
+        } catch (RuntimeException | Error e) {
+            pin.hold().close();
+            throw e;
+        }
+    }
+
+    private static List<SafePoints.OfRange> ranges(SafePoints points, KeyRange region) {
+        return Stream.concat(Stream.of(new SafePoints.OfRange(region, points.least())), points.later().stream()
+                .map(one -> new SafePoints.OfRange(one.range().intersect(region), one.version())))
+                .filter(one -> !one.range().isEmpty()).toList();
+    }
+
+    public ExportHeader header() {
+        return header;
+    }
+
+    /**
+     * Reads the pages of an encoded list of {@link PageRequest}s in parallel, and returns them encoded.
+     *
+     * @throws NokvException OVERLOADED if a region stays without a leader; VERSION_TOO_OLD if this node has lost its hold on the safe point
+     */
+    public byte[] read(byte[] request) {
+        ByteWriter out = new ByteWriter();
+        Page.CODEC.list().write(out, Parallel.map(regions.ports().scheduler(), decode(request),
+                page -> Bytes.ORDER.compare(page.range().from(), Row.firstVersionKey()) < 0
+                        ? changes(page)
+                        : versions(page)));
+        return out.toBytes();
+    }
+
+    private static List<PageRequest> decode(byte[] request) {
+        List<PageRequest> pages;
+        try {
+            pages = PageRequest.CODEC.list().read(new ByteReader(request));
+        } catch (NokvException e) {
+            throw NokvException.invalid("malformed request for pages of a backup: " + e.getMessage());
+        }
+        if (pages.size() > PageRequest.MAX_PAGES || pages.stream().anyMatch(page -> page.range().isEmpty())) {
+            throw NokvException
+                    .invalid("a backup requests at most " + PageRequest.MAX_PAGES + " pages, of ranges that are not empty");
+        }
+        return pages;
+    }
+
+    private Page versions(PageRequest request) {
+        Patience patience = regions.patience(PATIENCE_NANOS);
+        SafePoints wanted = header.safePoints();
+        RegionExports.VersionPage page = regions.router().retry(request.range().from(), patience,
+                route -> exports.versions(route, request, wanted.least(), header.version(), patience));
+        if (page.safePoint().isAfter(wanted.least())
+                && wanted.later().stream().noneMatch(range -> range.version().equals(page.safePoint()))) {
+            throw new NokvException(FailureCode.VERSION_TOO_OLD, "the safe point has moved to "
+                    + page.safePoint().value() + " while this node was cut off; repeat the backup");
+        }
+        return page.page();
+    }
+
+    /** Merges the change logs of all regions. */
+    private Page changes(PageRequest request) {
+        KeyRange range = request.range().intersect(new KeyRange(Bytes.EMPTY, Row.firstVersionKey()));
+        Timestamp first = Timestamp.min(Row.commitTsOfChange(range.from()), header.version().next());
+        int budget = changeBytes;
+        List<RegionExports.ChangePage> pages = regions.forAll(regions.patience(PATIENCE_NANOS),
+                (route, own) -> exports.changes(route, first, header.version(), budget, own));
+        Timestamp floor = Timestamp.ZERO;
+        List<Row> all = new ArrayList<>();
+        for (RegionExports.ChangePage page : pages) {
+            floor = Timestamp.max(floor, page.floor());
+            all.addAll(page.rows());
+            if (!page.next().equals(Timestamp.MAX)) {
+                range = range.intersect(new KeyRange(Bytes.EMPTY, Row.firstChangeKey(page.next())));
+            }
+        }
+        long read = RowLists.bytes(all);
+        changeBytes = Math.clamp(read > request.maxBytes() ? budget / 2 : 2L * budget, MIN_CHANGE_BYTES,
+                PageRequest.MAX_BYTES);
+        return request.respond(RowLists.within(RowLists.union(all, List.of()),
+                range.intersect(new KeyRange(Row.firstChangeKey(floor.next()), null))), range.to(), floor);
+    }
+
+    @Override
+    public void close() {
+        pin.hold().close();
+    }
+}

@@ -1,0 +1,81 @@
+package io.nokv.sim.cluster;
+
+import static io.nokv.sim.cluster.KvHistory.text;
+
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.backup.IncrementalBackup;
+import io.nokv.kv.backup.LayerStore;
+import io.nokv.kv.backup.Row;
+import io.nokv.kv.backup.SliceIndex;
+import io.nokv.kv.cluster.ClusterExport;
+import io.nokv.kv.cluster.ClusterKv;
+import io.nokv.kv.layout.VersionedKey;
+import io.nokv.kv.layout.WriteRecord;
+import io.nokv.kv.store.StoredRow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Makes backups, each from the progress of the one before, and hands their content to the history. Its slices are tiny, so pages end inside rows. */
+final class BackupClient implements LayerStore {
+    private static final int SLICE_BYTES = 400;
+
+    private final KvHistory history;
+    private final List<byte[]> layers = new ArrayList<>();
+    private SliceIndex progress;
+
+    BackupClient(KvHistory history) {
+        this.history = history;
+    }
+
+    void backUp(ClusterKv kv) {
+        try (ClusterExport export = kv.export()) {
+            IncrementalBackup backup = new IncrementalBackup(export.header(), export::read, this, progress,
+                    SLICE_BYTES);
+            while (backup.step()) {
+                progress = backup.progress();
+            }
+            progress = backup.result();
+            report(progress);
+        }
+    }
+
+    private void report(SliceIndex index) {
+        List<Row> rows = index.slices().stream().flatMap(slice -> slice.load(this).stream()).toList();
+        Timestamp version = index.header().version();
+        history.received(version);
+        history.backup(version, visibleAt(rows, Timestamp.MAX));
+        Timestamp safePoint = index.header().safePoints().least();
+        history.backup(safePoint, visibleAt(rows, safePoint));
+        if (version.isAfter(index.changesFloor())) {
+            history.changes(index.changesFloor(), version,
+                    rows.stream().filter(row -> row.isChange() && row.commitTs().isAfter(index.changesFloor()))
+                            .map(row -> Map.entry(row.commitTs(), Integer.valueOf(text(row.value())))).toList());
+        }
+    }
+
+    private static Map<String, StoredRow> visibleAt(List<Row> rows, Timestamp at) {
+        Map<String, StoredRow> visible = new TreeMap<>();
+        for (Row row : rows.reversed()) {
+            if (!row.isChange() && !row.commitTs().isAfter(at)) {
+                WriteRecord record = WriteRecord.decode(row.commitTs().value(), row.value());
+                visible.put(text(VersionedKey.userKeyOf(row.key())), record.kind() == WriteRecord.Kind.DELETE
+                        ? null
+                        : new StoredRow(record.isLong() ? row.longValue() : record.value(), row.commitTs()));
+            }
+        }
+        return visible;
+    }
+
+    @Override
+    public String put(byte[] layer) {
+        layers.add(layer);
+        return Integer.toString(layers.size() - 1);
+    }
+
+    @Override
+    public byte[] get(String name) {
+        return layers.get(Integer.parseInt(name));
+    }
+}
