@@ -57,6 +57,7 @@ class ClusterExportTest {
 
     private void start(KvOptions options) {
         cluster = new MemoryCluster(3, options);
+        cluster.snapshot = Timestamp.ZERO;
         cluster.split(key(name(ROWS / 3)));
         cluster.split(key(name(2 * ROWS / 3)));
         commit(1, row -> put(name(row), valueOf(row)));
@@ -171,8 +172,8 @@ class ClusterExportTest {
         }
 
         Timestamp collected = commit(400, row -> new Mutation.Delete(key(name(row + 2))));
-        cluster.snapshot = Timestamp.MAX;
-        Await.until("the safe point", () -> kv().safePoint().isAfter(collected));
+        cluster.snapshot = collected;
+        Await.until("the safe point", () -> kv().safePoint().equals(collected));
         assertTrue(backUp(_ -> {}) < full / 3, () -> transferred + " of " + full);
         assertTrue(layers.bytes() < stored + stored / 20, () -> layers.bytes() + " after " + stored);
         try (LocalKv restored = restore()) {
