@@ -130,7 +130,8 @@ class AccessControlTest {
         Map<String, String> refusals = refusals("reader");
         refusals.values().removeIf("not refused"::equals);
         assertEquals(
-                Set.of("apply", "copyDatabase", "copyCluster", "checkDatabase", "renameSubtree", "restoreSubtree", "cloneSubtree", "transact",
+                Set.of("apply", "copyDatabase", "copyCluster", "checkDatabase", "renameSubtree", "restoreSubtree",
+                        "cloneSubtree", "transact",
                         "registerMount",
                         "retireMount", "setQuota", "checkUsage", "purgeMount", "changeAuthority", "createIndex",
                         "dropIndex",

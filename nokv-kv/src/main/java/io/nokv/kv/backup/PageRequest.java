@@ -41,7 +41,8 @@ public record PageRequest(KeyRange range, int maxBytes, Timestamp since, List<Bl
     }
 
     KeyRange rangeOfBlock(int index) {
-        return new KeyRange(blocks.get(index).from, index + 1 < blocks.size() ? blocks.get(index + 1).from : range.to());
+        return new KeyRange(blocks.get(index).from,
+                index + 1 < blocks.size() ? blocks.get(index + 1).from : range.to());
     }
 
     /** Returns the response, given all {@code rows} from the start of the range up to {@code end}. */

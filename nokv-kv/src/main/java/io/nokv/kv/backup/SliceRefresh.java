@@ -121,7 +121,8 @@ final class SliceRefresh {
 
     private List<Row> repair(Page page, List<Row> own) {
         List<Row> kept = new ArrayList<>();
-        page.matchedBlocks().forEach(block -> kept.addAll(RowLists.within(own, request.rangeOfBlock(block.intValue()))));
+        page.matchedBlocks()
+                .forEach(block -> kept.addAll(RowLists.within(own, request.rangeOfBlock(block.intValue()))));
         return RowLists.union(page.rows(), kept);
     }
 

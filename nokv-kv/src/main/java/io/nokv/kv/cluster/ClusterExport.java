@@ -102,7 +102,8 @@ public final class ClusterExport implements AutoCloseable {
         }
         if (pages.size() > PageRequest.MAX_PAGES || pages.stream().anyMatch(page -> page.range().isEmpty())) {
             throw NokvException
-                    .invalid("a backup requests at most " + PageRequest.MAX_PAGES + " pages, of ranges that are not empty");
+                    .invalid("a backup requests at most " + PageRequest.MAX_PAGES
+                            + " pages, of ranges that are not empty");
         }
         return pages;
     }

@@ -32,7 +32,8 @@ final class TemporaryDirectory implements AutoCloseable {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            throw new NokvException(FailureCode.IO_ERROR, "cannot delete the temporary directory " + path + ": " + e, e);
+            throw new NokvException(FailureCode.IO_ERROR, "cannot delete the temporary directory " + path + ": " + e,
+                    e);
         }
     }
 }

@@ -56,7 +56,8 @@ final class RandomRequests {
             entry("ttl_ms", a -> a.oneIn(20) ? 1 : Session.MAX_TTL_MILLIS), entry("wait_ms", _ -> 0),
             entry("LockInfo.owner", Arguments::small), entry("LockInfo.start", _ -> 0),
             entry("LockInfo.end", a -> a.oneIn(10) ? -1 : FileLock.TO_THE_END), entry("token", _ -> 0),
-            entry("file", _ -> 0), entry("pages", _ -> ""), entry("window_events", _ -> 0), entry("id", _ -> 1), entry("messages", _ -> 1_000),
+            entry("file", _ -> 0), entry("pages", _ -> ""), entry("window_events", _ -> 0), entry("id", _ -> 1),
+            entry("messages", _ -> 1_000),
             entry("async_leader", _ -> 0), entry("max_staleness_ms", _ -> 0), entry("max_response_bytes", _ -> 0),
             entry("horizon", _ -> 0),
             entry("principal", a -> a.oneIn(4) ? "root" : ""));
