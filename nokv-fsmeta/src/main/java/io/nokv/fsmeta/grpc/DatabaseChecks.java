@@ -10,9 +10,6 @@ record DatabaseChecks(Namespace namespace) implements AnswerStream.Source<CheckD
     @Override
     public void answer(CheckDatabaseRequest request, AnswerStream.Outlet<CheckDatabaseResponse> to) {
         to.send(WireChecks.encode(namespace.checkDatabase(finding -> to.send(WireChecks.encode(finding)),
-                directories -> {
-                    to.send(CheckDatabaseResponse.newBuilder().setDirectories(directories).build());
-                    Thread.yield();
-                })));
+                directories -> to.send(CheckDatabaseResponse.newBuilder().setDirectories(directories).build()))));
     }
 }

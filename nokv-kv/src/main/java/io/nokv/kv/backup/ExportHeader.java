@@ -26,7 +26,7 @@ public record ExportHeader(Timestamp version, SafePoints safePoints, long aheadM
         return out.toBytes();
     }
 
-    /** @throws NokvException UNSUPPORTED_VERSION if a later release wrote it */
+    /** Decodes a header. UNSUPPORTED_VERSION if a later release wrote it. */
     public static ExportHeader decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int format = in.u8();

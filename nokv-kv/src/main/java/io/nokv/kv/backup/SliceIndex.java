@@ -45,7 +45,7 @@ public record SliceIndex(ExportHeader header, Timestamp changesFloor, List<Slice
         return out.u32(checksum(out.array(), out.size())).toBytes();
     }
 
-    /** @throws NokvException CORRUPTION if it is damaged; UNSUPPORTED_VERSION if a later release wrote it */
+    /** Decodes an index. CORRUPTION if it is damaged; UNSUPPORTED_VERSION if a later release wrote it. */
     public static SliceIndex decode(byte[] bytes) {
         int length = bytes.length - Integer.BYTES;
         if (length < 1 || new ByteReader(bytes, length, Integer.BYTES).u32() != checksum(bytes, length)) {
