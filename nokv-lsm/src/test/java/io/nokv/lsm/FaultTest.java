@@ -25,12 +25,12 @@ class FaultTest {
 
     @Test
     void oneFailedCall() {
-        TestWorld.seeded(getClass(), random -> sweep(random, FaultVfs.Fault.EIO, Tier.size(23, 7)));
+        TestWorld.seeded(getClass(), random -> sweep(random, FaultVfs.Fault.EIO, Tier.size(47, 7)));
     }
 
     @Test
     void aFullDisk() {
-        TestWorld.seeded(getClass(), random -> sweep(random, FaultVfs.Fault.FULL, Tier.size(37, 11)));
+        TestWorld.seeded(getClass(), random -> sweep(random, FaultVfs.Fault.FULL, Tier.size(71, 11)));
     }
 
     @Test

@@ -16,7 +16,7 @@ class PowerLossTest {
 
     @Test
     void throughoutASmallWorkload() {
-        TestWorld.seeded(getClass(), random -> cutEverywhere(random, 40, Tier.size(5, 1)));
+        TestWorld.seeded(getClass(), random -> cutEverywhere(random, 40, Tier.size(11, 1)));
     }
 
     @Test

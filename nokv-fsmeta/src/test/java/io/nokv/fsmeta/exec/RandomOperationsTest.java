@@ -83,7 +83,7 @@ class RandomOperationsTest {
         Replay.run(getClass(), "theNamespaceDoesWhatAPlainFileSystemDoes", entropy -> {
             try (NamespaceUnderTest fs = store.namespace()) {
                 new Run(store, fs, entropy).operations(store == TestStore.KV
-                        ? Tier.size(OPERATIONS / 5, OPERATIONS / 2)
+                        ? Tier.size(OPERATIONS / 10, OPERATIONS / 2)
                         : Tier.size(OPERATIONS / 20, OPERATIONS / 5));
             }
         });

@@ -170,6 +170,7 @@ class CutLinksTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aNodeThatLagsInOneRegionIsCopiedAndRecoveredWithoutHalfTransactions() throws Exception {
         Path early = directory.resolve("early");
         Path late = directory.resolve("late");

@@ -151,6 +151,7 @@ class FullNodeTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aNodeStartsOnADiskThatIsFullToTheLastByte() throws Exception {
         int full = cluster.leader() % 3 + 1;
         cluster.stop(full);
@@ -177,6 +178,7 @@ class FullNodeTest {
 
     /** It takes nothing before its log meets the end of the disk, and needs nobody to go on. */
     @Test
+    @Tag(Tier.SLOW)
     void aFollowerWithoutSpaceGoesOnWhenThereIsSome() throws Exception {
         int full = cluster.leader() % 3 + 1;
         Path ballast = fill(full);

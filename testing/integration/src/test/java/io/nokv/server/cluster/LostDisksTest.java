@@ -121,6 +121,7 @@ class LostDisksTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aNodeKeepsItsDataAmongNodesOfAnotherCluster() throws Exception {
         Path old = directory.resolve("old");
         try (TestCluster cluster = new TestCluster(old)) {

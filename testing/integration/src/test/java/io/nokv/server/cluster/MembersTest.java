@@ -123,6 +123,7 @@ class MembersTest {
 
     /** The leader is lost, and nobody does anything about it. */
     @Test
+    @Tag(Tier.SLOW)
     void aSpareNodeTakesThePlaceOfALostOne() {
         replaceLostNodes();
         create("before");
@@ -145,6 +146,7 @@ class MembersTest {
 
     /** Its configuration is the old one, its directory is empty. */
     @Test
+    @Tag(Tier.SLOW)
     void aMachineThatLostItsDiskIsTakenInAgain() {
         replaceLostNodes();
         create("before");

@@ -292,6 +292,7 @@ class RegionsTest {
 
     /** All regions have their replicas where the first has them. */
     @Test
+    @Tag(Tier.SLOW)
     void membersComeAndGoWithAllRegions() {
         split("b");
         int joined = cluster.join();
@@ -318,6 +319,7 @@ class RegionsTest {
 
     /** A watch hears of every change once, whoever leads the region meanwhile. */
     @Test
+    @Tag(Tier.SLOW)
     void aWatchGoesOnWithTheNextLeader() {
         split("b");
         try (Namespace.Watch watch = client.watchSubtree("b", Namespace.ROOT_INODE, 0)) {

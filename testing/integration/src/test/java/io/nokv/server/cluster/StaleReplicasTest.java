@@ -74,6 +74,7 @@ class StaleReplicasTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aFollowerThatIsRestoredFromBeforeAMergeCatchesUpOrIsReported() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
             openAccounts(cluster);

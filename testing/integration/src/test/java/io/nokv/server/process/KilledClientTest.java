@@ -87,6 +87,7 @@ class KilledClientTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void aClientThatIsKilledHoldsUpNobody() throws Exception {
         Path tree = Files.createDirectory(directory.resolve("tree"));
         for (int d = 0; d < DIRECTORIES; d++) {

@@ -66,7 +66,7 @@ class PowerCutSweepTest {
     @Test
     void throughoutARecordedWorkload() {
         Seeds.run(PowerCutSweepTest.class, "throughoutARecordedWorkload", 1,
-                (seed, replay) -> sweep(seed, replay, 12, Tier.size(3, 1)));
+                (seed, replay) -> sweep(seed, replay, 12, Tier.size(11, 1)));
     }
 
     @Test

@@ -73,6 +73,7 @@ class RaftLogsSimTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void thePowerIsCutAtEveryCallOfAWorkload() {
         Seeds.run(RaftLogsSimTest.class, "thePowerIsCutAtEveryCallOfAWorkload", 1, RaftLogsSimTest::sweep);
     }

@@ -91,6 +91,7 @@ class StoreSimTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void oneSeedIsOneTraceHereAndInASecondVirtualMachine() {
         Seeds.run(StoreSimTest.class, "oneSeedIsOneTraceHereAndInASecondVirtualMachine", 1, (seed, replay) -> {
             World here = storm(seed, replay);

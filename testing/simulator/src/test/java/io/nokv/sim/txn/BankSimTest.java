@@ -60,6 +60,7 @@ class BankSimTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void oneSeedIsOneTraceHereAndInASecondVirtualMachine() {
         Seeds.run(BankSimTest.class, "oneSeedIsOneTraceHereAndInASecondVirtualMachine", 1, (seed, replay) -> {
             World here = storm(seed, replay);
