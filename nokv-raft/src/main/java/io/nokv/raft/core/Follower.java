@@ -47,6 +47,12 @@ final class Follower implements Role {
         electionTicks = shortest + (int) Math.min(1 + TICKS_BETWEEN_CAMPAIGNS * before, shortest - 1);
     }
 
+    /** Like {@link #leaderUnreachable}, when the shortest election timeout has already passed. */
+    void leaderSilent() {
+        leaderUnreachable();
+        elapsedTicks = Math.max(elapsedTicks, core.options.electionTicks());
+    }
+
     @Override
     public void tick() {
         elapsedTicks++;

@@ -124,6 +124,10 @@ final class Leader implements Role {
         return reads.leaseEndsNanos();
     }
 
+    boolean mayHoldLease() {
+        return reads.mayHoldLease();
+    }
+
     private void append(Entry.Kind kind, byte[] data) {
         Entry entry = new Entry(core.term(), core.log.last() + 1, kind, data);
         core.log.append(entry);

@@ -86,6 +86,10 @@ final class ReadRounds {
         return core.nowNanos() - confirmedAtNanos < core.options.promiseNanos();
     }
 
+    boolean mayHoldLease() {
+        return isReady() && !leaseGivenUp;
+    }
+
     void giveUpLease() {
         leaseGivenUp = true;
     }

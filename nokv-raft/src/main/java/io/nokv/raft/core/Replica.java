@@ -136,6 +136,13 @@ public final class Replica {
         }
     }
 
+    /** Notifies a follower that was not ticking that its leader has been silent for an election timeout. It campaigns within a few ticks. */
+    public void leaderSilent() {
+        if (core.role() instanceof Follower follower) {
+            follower.leaderSilent();
+        }
+    }
+
     /** The snapshot sent to {@code id} arrived there, or did not. Without a report it is given up after a while. */
     public void snapshotDone(long id, boolean arrived) {
         if (core.role() instanceof Leader leader) {
@@ -296,6 +303,11 @@ public final class Replica {
      */
     public long leaseEndsNanos() {
         return core.role() instanceof Leader leader ? leader.leaseEndsNanos() : core.nowNanos();
+    }
+
+    /** Returns whether this leader has committed an entry of its term and has not asked a member to take over. */
+    public boolean mayHoldLease() {
+        return core.role() instanceof Leader leader && leader.mayHoldLease();
     }
 
     /** As long as this is on, Readys hand out no committed entries: too much waits to be applied. */

@@ -28,4 +28,9 @@ public interface ApplyObserver {
 
     /** This store leads the region in {@code term} and has applied everything acknowledged before; or does so no more. */
     default void leads(RegionDescriptor region, long term, boolean now) {}
+
+    /** Returns whether a region that this store leads may hibernate. Called on the region's loop, once a tick while Raft has nothing to do. */
+    default boolean mayHibernate(long regionId) {
+        return true;
+    }
 }

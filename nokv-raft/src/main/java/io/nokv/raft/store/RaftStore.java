@@ -76,6 +76,18 @@ public interface RaftStore extends AutoCloseable {
     boolean hasLease(long regionId, long term);
 
     /**
+     * Returns the time of the boot clock until which {@link #hasLease} holds, unless the {@link #revision} changes. It is not in the future if there is
+     * no lease.
+     */
+    long leaseEndsNanos(long regionId, long term);
+
+    /**
+     * Returns a number that changes when a replica is added or removed, or changes its descriptor, state, term or leader, or gives up its lease. Read it
+     * first, and cache what is derived from {@link #regions} while it stays the same.
+     */
+    long revision();
+
+    /**
      * Whether this store leads the region in {@code term}, as far as it knows: true after a {@link #read} was permitted, no other term began
      * before that. A look at memory.
      */

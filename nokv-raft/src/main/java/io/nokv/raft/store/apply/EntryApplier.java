@@ -52,6 +52,28 @@ final class EntryApplier {
     /** Puts the effects of {@code entry} into {@code batch} and into what the flow knows of regions. */
     ProposalOutcome apply(AppliedRegion region, Entry entry, Membership membership, WriteBatch batch,
             ApplyReader reader) {
+        RegionEpoch before = region.region().epoch();
+        ProposalOutcome outcome = carryOut(region, entry, membership, batch, reader);
+        if (!region.region().epoch().equals(before)) {
+            failMergesInto(region.id, before);
+        }
+        return outcome;
+    }
+
+    /** Marks the regions that still wait to be absorbed by {@code target} in an epoch that has just ended. */
+    private void failMergesInto(long target, RegionEpoch ended) {
+        for (AppliedRegion source : flow.regions().values()) {
+            RegionRecord.Frozen frozen = source.record.frozen();
+            if (frozen != null && frozen.targetId() == target && frozen.targetEpoch().equals(ended) && !source.arriving
+                    && !source.ended) {
+                source.change(source.record.withFailedMerge());
+                flow.touch(source);
+            }
+        }
+    }
+
+    private ProposalOutcome carryOut(AppliedRegion region, Entry entry, Membership membership, WriteBatch batch,
+            ApplyReader reader) {
         return switch (entry.kind()) {
             case EMPTY -> new ProposalOutcome.Applied(entry.index(), null);
             case CHANGE -> change(region, entry, membership);
@@ -173,7 +195,19 @@ final class EntryApplier {
         RegionDescriptor old = source.region();
         source.change(source.record.with(old.withEpoch(old.epoch().withNextVersion()),
                 new RegionRecord.Frozen(prepare.targetId(), prepare.targetEpoch(), entry.index())));
+        // A commit needs this store's confirmation of the freeze, so an epoch that ended before the freeze had no commit.
+        if (hasEnded(prepare.targetId(), prepare.targetEpoch())) {
+            source.change(source.record.withFailedMerge());
+        }
         return new ProposalOutcome.Applied(entry.index(), null);
+    }
+
+    private boolean hasEnded(long regionId, RegionEpoch epoch) {
+        AppliedRegion region = flow.regions().get(regionId);
+        Tombstone tombstone = table.tombstone(regionId);
+        RegionDescriptor last = region != null ? region.region() : tombstone != null ? tombstone.last() : null;
+        return last != null
+                && (last.epoch().version() > epoch.version() || last.epoch().confVersion() > epoch.confVersion());
     }
 
     private ProposalOutcome commit(AppliedRegion target, Entry entry, Command.Commit commit, WriteBatch batch) {

@@ -86,7 +86,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
         this.executionLog = new ExecutionLog(setup.ports().clock());
         this.health = new StoreHealth(setup, executionLog, counters, alarm, () -> table().hosted());
         this.loops = Stream.generate(this::newLoop).limit(setup.options().loops()).toList();
-        this.table = new RegionTable(setup, executionLog, health, loops, this::newRegion);
+        this.table = new RegionTable(setup, counters, executionLog, health, loops, this::newRegion);
         this.messenger = new StoreMessenger(setup, this::receiveFromSelf);
         this.sync = new LogSync(setup.logs(), scheduler(), loops, health::failed, counters.syncs);
         this.logRoom = new LogRoom(scheduler(), setup.logs());
@@ -297,6 +297,19 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
     public boolean hasLease(long regionId, long term) {
         HostedRegion region = table.region(regionId);
         return region != null && !health.isClosed() && region.leasedReads().hasLease(term);
+    }
+
+    @Override
+    public long leaseEndsNanos(long regionId, long term) {
+        HostedRegion region = table.region(regionId);
+        return region == null || health.isClosed()
+                ? setup.ports().clock().bootNanos()
+                : region.leasedReads().endNanos(term);
+    }
+
+    @Override
+    public long revision() {
+        return counters.revision.get();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.nokv.raft.core.Replica;
 import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionEpoch;
+import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStoreOptions;
 import io.nokv.raft.store.RaftStoreSetup;
 import io.nokv.raft.store.RegionStatus;
@@ -12,18 +13,16 @@ import io.nokv.raft.store.state.Control;
 import io.nokv.raft.store.state.Counters;
 import io.nokv.raft.store.state.RegionRecord;
 import io.nokv.raft.store.state.StoreMessenger;
+import io.nokv.raft.store.state.StoreRules;
 import io.nokv.raft.store.state.Tombstone;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /**
  * Whether a region is awake, still a member, and still needed here. Used by the region's loop alone.
  *
- * <p><b>Sleep.</b> A region in which nothing happens does not tick. The leader proposes it when every member has everything and knows that it
- * is committed; each that agrees stops to tick; when all have, the leader does too, and a heartbeat that comes late is answered in sleep. Nothing that is promised depends on ticks:
- * leases and promises are times, and are over when the region wakes, so the first read asks a quorum. Whatever concerns the
- * replica wakes it. A follower relies on the heartbeats between the stores
- * meanwhile: when those of its leader's store end, or tell of another life of it, it wakes and campaigns in its time. While they
- * come, it does not help others to become leader, but wakes the leader.
+ * <p><b>Hibernation.</b> An idle region does not tick. The leader proposes that when every member has the whole log and knows that it is committed.
+ * Each follower that agrees stops ticking and keeps its {@link LeaderSupport}. When all have agreed, the leader stops too, and reads under a
+ * {@link StoreLease}. A proposal wakes the region. So does the silence or restart of the leader's store, and the loss of the lease.
  */
 public final class Hibernation {
     private final HostedRegion region;
@@ -32,13 +31,19 @@ public final class Hibernation {
     private final Counters counters;
     private final RegionTable table;
     private final StoreMessenger messenger;
-    private final StoreHeartbeats heartbeats;
+    private final StoreLinks links;
+    private final ApplyObserver observer;
+    private final StoreRules rules;
     private final RegionServices services;
     private volatile boolean awake;
     /** Of a leader: nothing was asked for so long. */
     private int idleTicks;
-    /** Of a leader: who sleeps, since it proposed that. */
-    private TreeSet<Long> asleep;
+    /** The tokens of the peers that have agreed to hibernate; null unless this leader has proposed that. */
+    private TreeMap<Long, Long> asleep;
+    /** Null unless this is a hibernating leader. */
+    private StoreLease lease;
+    /** Null unless this follower has agreed to hibernate, and its leader may still rely on that. */
+    private LeaderSupport support;
     /** Since a leader was heard. */
     private int silentTicks;
     private int removedTicks;
@@ -48,7 +53,7 @@ public final class Hibernation {
     /** Since the range or the leadership is what it is. */
     private volatile long steadySinceNanos;
 
-    Hibernation(HostedRegion region, RaftStoreSetup setup, Counters counters, RegionTable table,
+    Hibernation(HostedRegion region, RaftStoreSetup setup, StoreRules rules, Counters counters, RegionTable table,
             StoreMessenger messenger, StoreHeartbeats heartbeats, RegionServices services) {
         this.region = region;
         this.options = setup.options();
@@ -56,7 +61,9 @@ public final class Hibernation {
         this.counters = counters;
         this.table = table;
         this.messenger = messenger;
-        this.heartbeats = heartbeats;
+        this.links = heartbeats.links();
+        this.observer = setup.observer();
+        this.rules = rules;
         this.services = services;
         this.farewell = new Farewell(region, setup, messenger);
     }
@@ -71,6 +78,7 @@ public final class Hibernation {
     public void wake() {
         idleTicks = 0;
         asleep = null;
+        lease = null;
         if (!awake) {
             awake = true;
             silentTicks = 0;
@@ -92,6 +100,12 @@ public final class Hibernation {
     /** It is over: nothing here ticks. Who slept while this led has to look for another leader. */
     void end() {
         awake = false;
+        lease = null;
+        withdrawSupport();
+        wakePeers();
+    }
+
+    private void wakePeers() {
         RegionRecord record = region.record();
         if (record != null) {
             record.region().peers().forEach(peer -> messenger.sendControl(peer.storeId(), new Control.Wake(region.id)));
@@ -103,7 +117,13 @@ public final class Hibernation {
         return steadySinceNanos;
     }
 
+    /** Returns the lease of a hibernating leader, or null. */
+    StoreLease lease() {
+        return lease;
+    }
+
     void opened() {
+        withdrawSupport();
         steadySinceNanos = region.now();
         version = region.record().region().epoch().version();
         silentTicks = 0;
@@ -119,6 +139,9 @@ public final class Hibernation {
     /** False when {@code message} is not for the replica now. */
     boolean admits(Message message) {
         boolean slept = !awake;
+        if (support != null && support.isReleasedBy(message)) {
+            support = null;
+        }
         switch (message) {
             case Message.Append _,Message.InstallSnapshot _ -> {
                 silentTicks = 0;
@@ -136,7 +159,7 @@ public final class Hibernation {
             }
             case Message.PreVote _,Message.RequestVote _ -> {
                 wake();
-                if (slept && (region.isLeader() || leaderLives())) {
+                if ((slept && region.isLeader()) || supportsLeader()) {
                     nudgeLeader();
                     return message instanceof Message.RequestVote ask && ask.transfer();
                 }
@@ -146,10 +169,32 @@ public final class Hibernation {
         return true;
     }
 
-    /** Whether the store of the leader, of which nothing else is heard in sleep, is heard. */
-    private boolean leaderLives() {
-        long leader = region.leaderStore();
-        return !region.isLeader() && leader != 0 && heartbeats.isAlive(leader);
+    private boolean supportsLeader() {
+        if (support != null && !(rules.hibernatingFollowersKeepTheirPromise()
+                && links.isBinding(support.store(), support.token()))) {
+            support = null;
+            region.replica().leaderSilent();
+        }
+        return support != null;
+    }
+
+    private void withdrawSupport() {
+        if (support != null) {
+            links.withdraw(support.store(), support.token());
+        }
+    }
+
+    /** Returns whether the replica is to skip this tick, because it must not campaign. Gives up on a leader that ignores requests to wake. */
+    boolean holdsTick() {
+        if (!supportsLeader()) {
+            return false;
+        }
+        if (silentTicks >= 2 * options.replica().electionTicks()) {
+            withdrawSupport();
+        } else if (awake && silentTicks > 0 && silentTicks % (2 * options.replica().heartbeatTicks()) == 0) {
+            messenger.sendControl(support.store(), new Control.Wake(region.id));
+        }
+        return true;
     }
 
     private void nudgeLeader() {
@@ -170,6 +215,14 @@ public final class Hibernation {
         if (!awake && region.replica() != null && region.leaderStore() == storeId) {
             wake();
         }
+        checkLease();
+    }
+
+    /** Wakes a leader whose lease is no longer renewed. It then collects new agreements, or steps down. */
+    void checkLease() {
+        if (lease != null && !lease.isRenewable()) {
+            wake();
+        }
     }
 
     /** A member that was removed while it slept, or whose leader sleeps no more, would hear of nothing. */
@@ -183,6 +236,8 @@ public final class Hibernation {
     void checkWhenStopped() {
         if (region.state() == RegionStatus.State.STOPPED && region.record() != null && region.peerId() != 0) {
             askWhetherStale();
+            // It may have been their leader, and the first message may have been lost.
+            wakePeers();
         }
     }
 
@@ -192,7 +247,8 @@ public final class Hibernation {
             return;
         }
         boolean quiet = replica.isQuiet() && region.requests().isEmpty() && region.record().frozen() == null
-                && region.record().region().peer(region.peerId()) != null;
+                && replica.membership().isVoter(region.peerId()) && replica.mayHoldLease()
+                && observer.mayHibernate(region.id);
         if (!quiet) {
             idleTicks = 0;
             asleep = null;
@@ -203,20 +259,33 @@ public final class Hibernation {
             return;
         }
         if (asleep == null) {
-            asleep = new TreeSet<>();
+            asleep = new TreeMap<>();
         }
         boolean all = true;
         for (Peer peer : region.record().region().peers()) {
-            if (peer.id() != region.peerId() && !asleep.contains(peer.id())) {
+            if (peer.id() != region.peerId() && !asleep.containsKey(peer.id())) {
                 all = false;
                 if ((idleTicks - patience) % 4 == 0) {
                     messenger.sendControl(peer.storeId(), new Control.Sleep(region.id, peer.id(), region.peerId(),
-                            replica.term(), replica.lastIndex(), false));
+                            replica.term(), replica.lastIndex(), 0));
                 }
             }
         }
         if (all) {
+            sleepWithLease();
+        }
+    }
+
+    private void sleepWithLease() {
+        StoreLease agreed = new StoreLease(links, region.record().region().peers().stream()
+                .filter(peer -> peer.id() != region.peerId() && peer.role() != Peer.Role.LEARNER)
+                .map(peer -> new StoreLease.Supporter(peer.storeId(), asleep.get(peer.id()))).toList(),
+                options.replica().leaseNanos());
+        if (agreed.isRenewable()) {
             sleep();
+            lease = agreed;
+        } else {
+            asleep = null;
         }
     }
 
@@ -227,18 +296,24 @@ public final class Hibernation {
                 || message.index() != replica.lastIndex()) {
             return;
         }
-        if (message.agreed()) {
+        if (message.token() != 0) {
             if (asleep != null) {
-                asleep.add(message.fromPeer());
+                asleep.put(message.fromPeer(), message.token());
             }
         } else if (!replica.isLeader() && replica.leader() == message.fromPeer()
-                && replica.applied() == replica.lastIndex() && region.requests().isEmpty()
-                && heartbeats.isAlive(fromStore)) {
+                && replica.applied() == replica.lastIndex() && region.requests().isEmpty()) {
+            long token = links.token(fromStore);
+            if (token == 0) {
+                return;
+            }
+            support = new LeaderSupport(fromStore, token, message.fromPeer(), replica.term(), replica.lastIndex());
+            silentTicks = 0;
             if (awake) {
                 sleep();
+                region.loop.touch(region);
             }
             messenger.sendControl(fromStore, new Control.Sleep(region.id, message.fromPeer(), region.peerId(),
-                    replica.term(), replica.lastIndex(), true));
+                    replica.term(), replica.lastIndex(), token));
         }
     }
 

@@ -113,11 +113,11 @@ public final class HostedRegion implements LogSource {
         this.backpressure = backpressure;
         this.deviceRoom = deviceRoom;
         this.requestHandler = new RegionRequestHandler(this, setup, counters);
-        this.leasedReads = new LeasedReads(this, rules, clock);
+        this.leasedReads = new LeasedReads(this, rules, counters, clock);
         this.uninitialized = new UninitializedReplica(this, setup, health, table, messenger, services);
         this.cutter = new LogCutter(this, setup);
         this.snapshots = new SnapshotSource(this, setup, counters, services);
-        this.hibernation = new Hibernation(this, setup, counters, table, messenger, heartbeats, services);
+        this.hibernation = new Hibernation(this, setup, rules, counters, table, messenger, heartbeats, services);
         this.merge = new MergeDriver(this, setup, rules, table, messenger);
         this.autoSplit = new AutoSplit(this, setup, rules, counters, executionLog, services);
         publish();
@@ -408,7 +408,9 @@ public final class HostedRegion implements LogSource {
             return;
         }
         try {
-            replica.tick(now());
+            if (!hibernation.holdsTick()) {
+                replica.tick(now());
+            }
             long leased = leasedReads.takeCount();
             if (leased > 0) {
                 autoSplit.asked(leased);
@@ -598,6 +600,7 @@ public final class HostedRegion implements LogSource {
 
     /** Makes what it is now known to everybody. */
     void publish() {
+        RegionStatus before = status;
         Replica running = replica;
         RegionDescriptor region = record == null ? null : record.region();
         if (running == null) {
@@ -612,6 +615,15 @@ public final class HostedRegion implements LogSource {
                     running.baseIndex() + 1, running.lastIndex(), running.committed(), running.applied(), isAwake(),
                     running.lacksEntries());
         }
+        if (before != null && before != status && differsInLayout(before, status)) {
+            counters.revision.incrementAndGet();
+        }
+    }
+
+    private static boolean differsInLayout(RegionStatus before, RegionStatus now) {
+        return before.region() != now.region() || before.state() != now.state() || before.standing() != now.standing()
+                || before.term() != now.term() || before.leaderStoreId() != now.leaderStoreId()
+                || before.peerId() != now.peerId() || before.lacksEntries() != now.lacksEntries();
     }
 
     /** Whether {@link #status} says it all; most turns of a follower change nothing. */

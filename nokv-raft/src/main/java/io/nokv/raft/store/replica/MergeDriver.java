@@ -164,7 +164,7 @@ public final class MergeDriver {
             return;
         }
         boolean all = !rules.mergeWaitsForAllReplicas() || frozen.containsAll(stores(record.region()));
-        if (ticks > options.topology().mergeTicks()) {
+        if (ticks > options.topology().mergeTicks() || record.hasFailedMerge()) {
             tell(record, new Control.Refuse(record.frozen().targetId(), record.frozen().targetEpoch(), region.id,
                     record.frozen().atIndex()));
         } else if (all) {

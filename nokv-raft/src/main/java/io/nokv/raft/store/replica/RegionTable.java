@@ -6,6 +6,7 @@ import io.nokv.raft.core.Restored;
 import io.nokv.raft.storage.RaftLogs;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStoreSetup;
+import io.nokv.raft.store.state.Counters;
 import io.nokv.raft.store.state.ExecutionLog;
 import io.nokv.raft.store.state.StoreKeys;
 import io.nokv.raft.store.state.Tombstone;
@@ -21,6 +22,7 @@ public final class RegionTable {
     private final RaftLogs logs;
     private final Scheduler scheduler;
     private final ApplyObserver observer;
+    private final Counters counters;
     private final ExecutionLog executionLog;
     private final StoreHealth health;
     private final List<EventLoop> loops;
@@ -29,11 +31,13 @@ public final class RegionTable {
     private final ConcurrentSkipListMap<Long, Tombstone> tombstones = new ConcurrentSkipListMap<>();
     private final AtomicInteger lives = new AtomicInteger();
 
-    public RegionTable(RaftStoreSetup setup, ExecutionLog executionLog, StoreHealth health, List<EventLoop> loops,
+    public RegionTable(RaftStoreSetup setup, Counters counters, ExecutionLog executionLog, StoreHealth health,
+            List<EventLoop> loops,
             BiFunction<Long, EventLoop, HostedRegion> factory) {
         this.logs = setup.logs();
         this.scheduler = setup.ports().scheduler();
         this.observer = setup.observer();
+        this.counters = counters;
         this.executionLog = executionLog;
         this.health = health;
         this.loops = loops;
@@ -46,7 +50,9 @@ public final class RegionTable {
 
     /** Returns the region, and creates it if this store does not have it. */
     public HostedRegion adopt(long regionId) {
-        return regions.computeIfAbsent(regionId, id -> factory.apply(id, loopOf(id)));
+        HostedRegion region = regions.computeIfAbsent(regionId, id -> factory.apply(id, loopOf(id)));
+        counters.revision.incrementAndGet();
+        return region;
     }
 
     /** Returns a live view of all regions in any state, ordered by id. */
@@ -107,6 +113,7 @@ public final class RegionTable {
             logs.remove(region.id);
             executionLog.mended(region.id);
             regions.remove(region.id, region);
+            counters.revision.incrementAndGet();
             observer.gone(tombstone.last());
         });
     }
@@ -116,6 +123,7 @@ public final class RegionTable {
         if (region.replica() == null && region.record() == null) {
             region.hibernation().end();
             regions.remove(region.id, region);
+            counters.revision.incrementAndGet();
         }
     }
 }

@@ -1,7 +1,5 @@
 package io.nokv.raft.store.replica;
 
-import io.nokv.base.port.Clock;
-import io.nokv.base.port.Entropy;
 import io.nokv.base.port.Net;
 import io.nokv.raft.store.RaftStoreOptions;
 import io.nokv.raft.store.RaftStoreSetup;
@@ -9,92 +7,63 @@ import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.store.state.Control;
 import io.nokv.raft.store.state.RegionRecord;
 import io.nokv.raft.store.state.StoreMessenger;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 
-/**
- * Heartbeats between stores that share regions: one per pair, in place of those of all regions that sleep. Each names the life of
- * its sender, so that a store that was away for a moment is known to have forgotten what it led. Thread-safe.
- */
+/** The heartbeats between stores that share regions: one per pair, in place of those of all hibernating regions. Thread-safe. */
 public final class StoreHeartbeats {
-    /** So many election timeouts pass between questions of one that sleeps whether it is still a member. */
+    /** The election timeouts after which a hibernating follower checks that it is still a member. */
     private static final int SLEEPER_CHECKS = 100;
-    /** So many between those of one that is stopped. */
+    /** The same for a stopped replica. */
     private static final int STOPPED_CHECKS = 5;
 
-    /** @param life of the store that was heard last */
-    private record Heard(long life, long atNanos, boolean lost) {}
-
     private final RaftStoreOptions options;
-    private final Clock clock;
-    private final Entropy entropy;
     private final long ownStoreId;
     private final RegionTable table;
     private final StoreMessenger messenger;
-    private final long life;
-    /** Guards {@code heard}; memory only. */
-    private final ReentrantLock guard = new ReentrantLock();
-    private final TreeMap<Long, Heard> heard = new TreeMap<>();
+    private final StoreLinks links;
     private volatile boolean changed = true;
-    // Used by the flow that ticks.
+
+    // Used by the task that ticks.
     private TreeSet<Long> neighbours = new TreeSet<>();
-    private int ticks;
+    private long ticks;
 
     public StoreHeartbeats(RaftStoreSetup setup, RegionTable table, StoreMessenger messenger) {
         this.options = setup.options();
-        this.clock = setup.ports().clock();
-        this.entropy = setup.ports().entropy();
         this.ownStoreId = setup.storeId();
         this.table = table;
         this.messenger = messenger;
-        this.life = entropy.nextLong() >>> 2 | 1;
+        this.links = new StoreLinks(setup);
     }
 
-    /** How long a store may be silent: as long as a leader may. */
-    private long patienceNanos() {
-        return options.tickNanos() * options.replica().electionTicks();
+    StoreLinks links() {
+        return links;
     }
 
-    /** Called once a tick by one flow. */
+    /** Called once a tick by one task. */
     public void tick() {
         if (ticks++ % options.replica().heartbeatTicks() == 0) {
-            byte[] beat = new Control.Alive(life).encode();
             for (long other : neighbours()) {
-                messenger.send(other, Net.Lane.URGENT, beat);
+                messenger.send(other, Net.Lane.URGENT, links.heartbeatFor(other).encode());
             }
         }
-        if (ticks % (SLEEPER_CHECKS * options.replica().electionTicks()) == 0) {
-            table.loops().forEach(loop -> loop.post(() -> table.hosted().forEach(region -> {
-                if (region.loop == loop) {
-                    region.hibernation().checkInSleep();
-                }
-            })));
+        long checkTicks = (long) STOPPED_CHECKS * options.replica().electionTicks();
+        if (ticks % checkTicks == 0) {
+            checkMemberships(ticks / checkTicks);
         }
-        if (ticks % (STOPPED_CHECKS * options.replica().electionTicks()) == 0) {
-            table.hosted().forEach(region -> {
-                if (region.state() == RegionStatus.State.STOPPED) {
-                    region.loop.post(region.hibernation()::checkWhenStopped);
-                }
-            });
+        links.tick().forEach(store -> notifyRegions(region -> region.storeLost(store)));
+    }
+
+    /** Hibernating followers take turns, so that their messages do not fill the queues at once. */
+    private void checkMemberships(long round) {
+        int turns = SLEEPER_CHECKS / STOPPED_CHECKS;
+        for (HostedRegion region : table.hosted()) {
+            if (region.state() == RegionStatus.State.STOPPED) {
+                region.loop.post(region.hibernation()::checkWhenStopped);
+            } else if (Math.floorMod(region.id, turns) == round % turns && !region.isAwake()) {
+                region.loop.post(region.hibernation()::checkInSleep);
+            }
         }
-        List<Long> lost = new ArrayList<>();
-        long now = clock.monotonicNanos();
-        guard.lock();
-        try {
-            heard.replaceAll((other, last) -> {
-                if (last.lost || now - last.atNanos < patienceNanos()) {
-                    return last;
-                }
-                lost.add(other);
-                return new Heard(last.life, last.atNanos, true);
-            });
-        } finally {
-            guard.unlock();
-        }
-        lost.forEach(this::wake);
     }
 
     /** The peers of some region are others now. Callable from any flow. */
@@ -120,45 +89,24 @@ public final class StoreHeartbeats {
     }
 
     public void heard(long other, Control.Alive beat) {
-        boolean anew;
-        guard.lock();
-        try {
-            Heard last = heard.put(other, new Heard(beat.life(), clock.monotonicNanos(), false));
-            anew = last != null && last.life != beat.life();
-        } finally {
-            guard.unlock();
-        }
-        if (anew) {
-            wake(other);
+        StoreLinks.Change change = links.received(other, beat);
+        if (change == StoreLinks.Change.RESTARTED) {
+            notifyRegions(region -> region.storeLost(other));
+        } else if (change == StoreLinks.Change.TOKEN_CHANGED) {
+            notifyRegions(Hibernation::checkLease);
         }
     }
 
-    private void wake(long other) {
+    private void notifyRegions(Consumer<Hibernation> event) {
         table.loops().forEach(loop -> loop.post(() -> table.hosted().forEach(region -> {
             if (region.loop == loop) {
-                region.hibernation().storeLost(other);
+                event.accept(region.hibernation());
             }
         })));
     }
 
-    /** -1 when it was never heard. */
+    /** Returns the time since the last heartbeat of a store, or -1 if there was none. */
     public long silentNanos(long other) {
-        guard.lock();
-        try {
-            Heard last = heard.get(other);
-            return last == null ? -1 : clock.monotonicNanos() - last.atNanos;
-        } finally {
-            guard.unlock();
-        }
-    }
-
-    boolean isAlive(long other) {
-        guard.lock();
-        try {
-            Heard last = heard.get(other);
-            return last != null && !last.lost && clock.monotonicNanos() - last.atNanos < patienceNanos();
-        } finally {
-            guard.unlock();
-        }
+        return links.silentNanos(other);
     }
 }

@@ -20,9 +20,9 @@ import io.nokv.raft.region.RegionEpoch;
  * 6 takeOver      varint:target varint:version varint:confVersion varint:atIndex bytes:source
  * 7 refuse        varint:target varint:version varint:confVersion varint:source varint:atIndex
  * 8 refused       varint:region varint:atIndex u8:certain
- * 9 alive         varint:life
+ * 9 alive         varint:life u64:sentNanos varint:echoLife u64:echoNanos varint:token
  * 10 wake         varint:region
- * 11 sleep        varint:region varint:toPeer varint:fromPeer varint:term varint:index u8:agreed
+ * 11 sleep        varint:region varint:toPeer varint:fromPeer varint:term varint:index varint:token
  * </pre>
  */
 public sealed interface Control {
@@ -62,8 +62,16 @@ public sealed interface Control {
      */
     record Refused(long region, long atIndex, boolean certain) implements Control {}
 
-    /** The sender lives, and has since it said so first with this number. */
-    record Alive(long life) implements Control {
+    /**
+     * A heartbeat between two stores.
+     *
+     * @param life changes when the sender restarts
+     * @param sentNanos the sender's boot clock
+     * @param echoLife the life in the last heartbeat that the sender has received from the receiver; 0 if there was none
+     * @param echoNanos the time in that heartbeat
+     * @param token identifies the sender's current support for the receiver's hibernating leaders
+     */
+    record Alive(long life, long sentNanos, long echoLife, long echoNanos, long token) implements Control {
         @Override
         public long region() {
             return 0;
@@ -74,12 +82,13 @@ public sealed interface Control {
     record Wake(long region) implements Control {}
 
     /**
-     * Let us stop to tick, as nothing happens; or, {@code agreed}: I do.
+     * A leader's proposal to hibernate, or a follower's agreement.
      *
      * @param term of both
      * @param index the last of both
+     * @param token 0 in a proposal; in an agreement, the token under which the follower supports the leader
      */
-    record Sleep(long region, long toPeer, long fromPeer, long term, long index, boolean agreed) implements Control {}
+    record Sleep(long region, long toPeer, long fromPeer, long term, long index, long token) implements Control {}
 
     default byte[] encode() {
         ByteWriter out = new ByteWriter().u8(Frames.CONTROL);
@@ -96,10 +105,11 @@ public sealed interface Control {
                 put(out.u8(7).varint(region), epoch).varint(sourceId).varint(atIndex);
             case Refused(long region, long atIndex, boolean certain) ->
                 out.u8(8).varint(region).varint(atIndex).u8(certain ? 1 : 0);
-            case Alive(long life) -> out.u8(9).varint(life);
+            case Alive(long life, long sent, long echoLife, long echo, long token) ->
+                out.u8(9).varint(life).u64(sent).varint(echoLife).u64(echo).varint(token);
             case Wake(long region) -> out.u8(10).varint(region);
-            case Sleep(long region, long to, long from, long term, long index, boolean agreed) ->
-                out.u8(11).varint(region).varint(to).varint(from).varint(term).varint(index).u8(agreed ? 1 : 0);
+            case Sleep(long region, long to, long from, long term, long index, long token) ->
+                out.u8(11).varint(region).varint(to).varint(from).varint(term).varint(index).varint(token);
             case SnapshotDone(long region, long leader, long peer, boolean arrived) ->
                 out.u8(3).varint(region).varint(leader).varint(peer).u8(arrived ? 1 : 0);
         }
@@ -128,9 +138,9 @@ public sealed interface Control {
             case 6 -> new TakeOver(in.varint(), epoch(in), in.varint(), RegionDescriptor.decode(in.bytes()));
             case 7 -> new Refuse(in.varint(), epoch(in), in.varint(), in.varint());
             case 8 -> new Refused(in.varint(), in.varint(), in.u8() != 0);
-            case 9 -> new Alive(in.varint());
+            case 9 -> new Alive(in.varint(), in.u64(), in.varint(), in.u64(), in.varint());
             case 10 -> new Wake(in.varint());
-            case 11 -> new Sleep(in.varint(), in.varint(), in.varint(), in.varint(), in.varint(), in.u8() != 0);
+            case 11 -> new Sleep(in.varint(), in.varint(), in.varint(), in.varint(), in.varint(), in.varint());
             default -> throw new NokvException(FailureCode.CORRUPTION, "store message of kind " + kind);
         };
         in.end();

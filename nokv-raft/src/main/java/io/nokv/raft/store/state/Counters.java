@@ -37,6 +37,9 @@ public final class Counters {
     public final LongAdder wakes = new LongAdder();
     public final LongAdder listenersFailed = new LongAdder();
 
+    /** See {@link io.nokv.raft.store.RaftStore#revision}. */
+    public final AtomicLong revision = new AtomicLong();
+
     public RaftStoreStats stats(int regions, int leading, int awake) {
         return new RaftStoreStats(regions, leading, awake, proposals.sum(), applied.sum(), applyBatches.sum(),
                 syncs.sum(), turns.sum(),

@@ -64,6 +64,16 @@ public record RegionRecord(RegionDescriptor region, Membership membership, Froze
                 all.subList(Math.max(0, all.size() - MOST_REFUSALS), all.size()));
     }
 
+    /** Returns this frozen region with the note that its target can no longer absorb it. The note is a refusal that names the region itself. */
+    public RegionRecord withFailedMerge() {
+        return refusing(region, new Refusal(region.id(), frozen.atIndex));
+    }
+
+    /** Returns whether the region is frozen for a merge that can never be committed. */
+    public boolean hasFailedMerge() {
+        return frozen != null && refusals.contains(new Refusal(region.id(), frozen.atIndex));
+    }
+
     void encode(ByteWriter out) {
         out.u8(FORMAT).u8(frozen == null ? 0 : 1).bytes(region.encode());
         membership.encode(out);

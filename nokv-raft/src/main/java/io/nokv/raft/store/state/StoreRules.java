@@ -31,6 +31,11 @@ public class StoreRules {
         return true;
     }
 
+    /** Returns whether a follower that has agreed to hibernate rejects candidates while its leader's store sends heartbeats. */
+    public boolean hibernatingFollowersKeepTheirPromise() {
+        return true;
+    }
+
     /** Whether regions may split and merge by themselves at present; a run that is to come to rest says no. */
     public boolean regionsChangeByThemselves() {
         return true;

@@ -32,6 +32,10 @@ public final class MergeResponder {
                     || here.record.frozen().atIndex() != ask.atIndex()) {
                 return;
             }
+            if (here.record.hasFailedMerge()) {
+                messenger.deliver(toStore, new Control.Refused(ask.region(), ask.atIndex(), true));
+                return;
+            }
             long position = logs.mark();
             scheduler.execute("raft-frozen", () -> {
                 logs.awaitDurable(position);
@@ -41,8 +45,8 @@ public final class MergeResponder {
     }
 
     /**
-     * Reports this store's knowledge of a merge that is to be rolled back. A refusal in the target's log is conclusive. If the target's
-     * epoch ended in another way, the source still exists only on stores where the target did not absorb it, or skipped that entry through
+     * Reports this store's knowledge of a merge that is to be rolled back. A store that has applied the entry which ended the
+     * target's epoch knows the outcome, and its response is conclusive. Otherwise the source still exists only on stores where the target did not absorb it, or skipped that entry through
      * a snapshot. The first store that applied a commit has lost the source, so the responses of all stores together are conclusive.
      */
     public void answer(long toStore, Control.Refuse request) {
@@ -54,9 +58,9 @@ public final class MergeResponder {
             }
             AppliedRegion target = apply.regions().get(request.region());
             boolean over = target == null || !target.region().epoch().equals(request.epoch());
-            boolean certain = target != null && (target.record.refusals()
+            boolean certain = source.record.hasFailedMerge() || (target != null && (target.record.refusals()
                     .contains(new RegionRecord.Refusal(request.sourceId(), request.epoch().version()))
-                    || endedWithoutMerge(target.region().epoch(), request.epoch(), source.region().epoch()));
+                    || endedWithoutMerge(target.region().epoch(), request.epoch(), source.region().epoch())));
             if (certain || over) {
                 messenger.deliver(toStore, new Control.Refused(request.sourceId(), request.atIndex(), certain));
             }

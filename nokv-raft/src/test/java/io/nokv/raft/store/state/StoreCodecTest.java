@@ -96,10 +96,11 @@ class StoreCodecTest {
             case 5 -> new Control.TakeOver(number(random), epoch(random), number(random), region(random));
             case 6 -> new Control.Refuse(number(random), epoch(random), number(random), number(random));
             case 7 -> new Control.Refused(number(random), number(random), random.nextBoolean());
-            case 8 -> new Control.Alive(number(random));
+            case 8 ->
+                new Control.Alive(number(random), random.nextLong(), number(random), random.nextLong(), number(random));
             case 9 -> new Control.Wake(number(random));
             default -> new Control.Sleep(number(random), number(random), number(random), number(random),
-                    number(random), random.nextBoolean());
+                    number(random), number(random));
         };
     }
 

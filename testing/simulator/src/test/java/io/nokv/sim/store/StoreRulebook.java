@@ -63,6 +63,11 @@ public final class StoreRulebook {
             }
 
             @Override
+            public boolean mayHibernate(long regionId) {
+                return next.mayHibernate(regionId);
+            }
+
+            @Override
             public void gone(RegionDescriptor region) {
                 next.gone(region);
             }

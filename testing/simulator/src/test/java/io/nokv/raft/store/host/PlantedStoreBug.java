@@ -42,6 +42,13 @@ public enum PlantedStoreBug {
         public boolean leaseIsWithdrawnAtOnce() {
             return false;
         }
+    }),
+    /** A hibernating follower votes for a candidate although its leader's lease rests on it. */
+    SLEEPERS_VOTE(new StoreRules() {
+        @Override
+        public boolean hibernatingFollowersKeepTheirPromise() {
+            return false;
+        }
     });
 
     private final StoreRules rules;
@@ -83,6 +90,11 @@ public enum PlantedStoreBug {
         @Override
         public boolean leaseIsWithdrawnAtOnce() {
             return base.leaseIsWithdrawnAtOnce();
+        }
+
+        @Override
+        public boolean hibernatingFollowersKeepTheirPromise() {
+            return base.hibernatingFollowersKeepTheirPromise();
         }
 
         @Override
