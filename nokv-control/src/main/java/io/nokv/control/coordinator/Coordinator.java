@@ -5,6 +5,7 @@ import io.nokv.base.port.Ports;
 import io.nokv.control.heartbeat.Heartbeat;
 import io.nokv.control.heartbeat.HeartbeatReply;
 import io.nokv.control.heartbeat.RegionLoad;
+import io.nokv.control.heartbeat.StoreStats;
 import io.nokv.control.members.Member;
 import io.nokv.control.members.MemberList;
 import io.nokv.control.regions.KeySpace;
@@ -50,8 +51,12 @@ public final class Coordinator implements AutoCloseable {
 
     private static final System.Logger LOG = System.getLogger(Coordinator.class.getName());
     private static final int ROUTES_PER_BATCH = 256;
-    /** An idle cluster is scheduled once in this many periods. */
+    /** A small cluster is scheduled at least once in this many periods. */
     private static final int IDLE_PERIODS = 5;
+    /** That interval is added once more for each so many regions while only sizes and rates change. */
+    private static final int BUSY_REGIONS_PER_INTERVAL = 2_000;
+    /** The same while nothing changes. */
+    private static final int IDLE_REGIONS_PER_INTERVAL = 200;
     /** Scheduling takes at most about one part in this many of the time. */
     private static final int TIME_SHARE = 20;
 
@@ -69,6 +74,9 @@ public final class Coordinator implements AutoCloseable {
     private final RangeRequests ranges;
     private final RootUpdates updates;
     private volatile List<Long> silentStores = List.of();
+    /** The capacity of the smallest disk that holds replicas, as of the last round; 0 if unknown. */
+    private volatile long smallestDiskBytes;
+    private volatile long changedAtNanos;
     /** The members with a recorded outage. This and the next field belong to the scheduling task. */
     private final Set<Long> outages = new TreeSet<>();
     /** Regions that the root log names without a route, as release 0.2.0 recorded them. */
@@ -80,6 +88,7 @@ public final class Coordinator implements AutoCloseable {
         this.options = options;
         this.ports = ports;
         this.wake = wake;
+        this.changedAtNanos = ports.clock().monotonicNanos();
         RootRows rows = RootRows.of(root.engine);
         tenure = new Tenure(ports, options);
         table = new MemberTable(rows, root.log, tenure, ports.scheduler(), founders, options.initial());
@@ -156,7 +165,7 @@ public final class Coordinator implements AutoCloseable {
 
     /** Returns the cluster as the last heartbeats describe it. Does not wait. */
     public ClusterView view() {
-        Scheduling scheduling = table.scheduling();
+        Scheduling scheduling = table.scheduling().fittedTo(smallestDiskBytes);
         SortedMap<Long, StoreView> storeViews = stores.views(table.members(), scheduling);
         List<RegionView> regions = routes.views(id -> {
             StoreView store = storeViews.get(id);
@@ -191,46 +200,71 @@ public final class Coordinator implements AutoCloseable {
     /** Handles a heartbeat. May wait. Throws OVERLOADED if another node may be the coordinator. */
     public HeartbeatReply heartbeat(Heartbeat beat) {
         root.lease.run();
-        boolean wasUp = stores.isUp(beat.store());
         StoreRegistry.Order order = apply(beat);
-        if (!wasUp || !beat.regions().isEmpty() || !beat.released().isEmpty()) {
-            tenure.reschedule();
-        }
+
         HeartbeatReply.Update update = updates.after(beat.revision());
-        Scheduling scheduling = table.scheduling();
+        Scheduling scheduling = table.scheduling().fittedTo(smallestDiskBytes);
         return new HeartbeatReply(root.route.term(), order != StoreRegistry.Order.NEXT, scheduling, silentStores,
                 order == StoreRegistry.Order.NEXT ? board.pendingAt(beat.store(), scheduling) : List.of(), update);
     }
 
     private synchronized StoreRegistry.Order apply(Heartbeat beat) {
+        boolean wasUp = stores.isUp(beat.store());
+        StoreStats before = stores.stats(beat.store());
         StoreRegistry.Order order = stores.received(beat);
-        if (order == StoreRegistry.Order.NEXT) {
-            routes.apply(beat);
-        }
+        boolean isUrgent = order == StoreRegistry.Order.NEXT && routes.apply(beat);
         beat.results().forEach(result -> board.finished(beat.store(), result));
+        if (isUrgent || !wasUp || before.hasSpace() != beat.stats().hasSpace()
+                || !before.damaged().equals(beat.stats().damaged())) {
+            tenure.reschedule();
+        }
+        if (!beat.regions().isEmpty()) {
+            changedAtNanos = ports.clock().monotonicNanos();
+        }
         return order;
     }
 
     private void run() {
         boolean isDue = true;
         long scheduledAtNanos = ports.clock().monotonicNanos();
+        int regions = 0;
         while (!tenure.isOver()) {
             isDue |= stores.tick(table.members());
             silentStores = table.members().present().stream().map(Member::id)
                     .filter(id -> stores.silentNanos(id) >= options.silentNanos()).toList();
             long now = ports.clock().monotonicNanos();
-            if (isDue || now - scheduledAtNanos >= IDLE_PERIODS * options.periodNanos()) {
+            if (isDue || !silentStores.isEmpty()) {
+                changedAtNanos = now;
+            }
+            if (isDue || now - scheduledAtNanos >= intervalNanos(regions, now)) {
                 scheduledAtNanos = now;
-                ClusterView view = view();
-                List<Operator> operators = RegionScheduler.schedule(view);
-                long tookNanos = ports.clock().monotonicNanos() - now;
-                board.update(operators, view).forEach(wake::accept);
-                save(view);
-                ports.scheduler().pause(Math.clamp(TIME_SHARE * tookNanos, options.periodNanos() / TIME_SHARE,
-                        2 * options.periodNanos()));
+                regions = scheduleOnce();
             }
             isDue = tenure.pause(options.periodNanos());
         }
+    }
+
+    /** A round costs time for every region, so large clusters have fewer rounds without an urgent reason. */
+    private long intervalNanos(int regions, long now) {
+        boolean isIdle = now - changedAtNanos > 2 * options.outageNanos();
+        return IDLE_PERIODS * options.periodNanos()
+                * (1 + regions / (isIdle ? IDLE_REGIONS_PER_INTERVAL : BUSY_REGIONS_PER_INTERVAL));
+    }
+
+    /** Runs one round, and returns the number of regions. */
+    private int scheduleOnce() {
+        long began = ports.clock().monotonicNanos();
+        smallestDiskBytes = table.members().present().stream().filter(member -> member.state().votes())
+                .mapToLong(member -> stores.stats(member.id()).capacityBytes()).filter(bytes -> bytes > 0).min()
+                .orElse(0);
+        ClusterView view = view();
+        List<Operator> operators = RegionScheduler.schedule(view);
+        long tookNanos = ports.clock().monotonicNanos() - began;
+        board.update(operators, view).forEach(wake::accept);
+        save(view);
+        ports.scheduler().pause(
+                Math.clamp(TIME_SHARE * tookNanos, options.periodNanos() / TIME_SHARE, 2 * options.periodNanos()));
+        return view.regions().size();
     }
 
     private void save(ClusterView view) {

@@ -50,11 +50,24 @@ final class RouteRegistry implements RouteSource {
         this.clock = clock;
     }
 
-    /** Applies the regions of a heartbeat. */
-    synchronized void apply(Heartbeat beat) {
+    /** Applies the regions of a heartbeat. Returns whether more than sizes and rates have changed. */
+    synchronized boolean apply(Heartbeat beat) {
+        boolean isUrgent = beat.full() || !beat.released().isEmpty();
         (beat.full() ? routes.all().stream().map(route -> route.region().id()).toList() : beat.released())
                 .forEach(id -> release(id, beat.store()));
-        beat.regions().forEach(region -> report(region.route(), region.load()));
+        for (Heartbeat.Region region : beat.regions()) {
+            isUrgent = isUrgent || isUrgent(region);
+            report(region.route(), region.load());
+        }
+        return isUrgent;
+    }
+
+    private boolean isUrgent(Heartbeat.Region reported) {
+        long id = reported.route().region().id();
+        Activity known = activities.get(id);
+        return known == null || !known.isLed || !known.isMeasured || !reported.route().equals(routes.get(id))
+                || (known.load.sizeSplit() == null && reported.load().sizeSplit() != null)
+                || (known.load.loadSplit() == null && reported.load().loadSplit() != null);
     }
 
     private void release(long region, long store) {
@@ -89,7 +102,8 @@ final class RouteRegistry implements RouteSource {
             // Until a new leader has measured, the figures of the previous one apply.
             activity.load = new RegionLoad(load.bytes() < 0 ? activity.load.bytes() : load.bytes(),
                     load.commitsPerSecond() < 0 ? activity.load.commitsPerSecond() : load.commitsPerSecond(),
-                    load.sizeSplit(), load.loadSplit());
+                    load.readsPerSecond() < 0 ? activity.load.readsPerSecond() : load.readsPerSecond(),
+                    load.sizeSplit(), load.loadSplit(), load.hotDirectory());
         }
         if (isCurrent && (before == null || !before.equals(routes.get(id)))) {
             unsaved.add(id);
@@ -122,11 +136,13 @@ final class RouteRegistry implements RouteSource {
         for (Route route : routes.all()) {
             Activity activity = activity(route.region().id());
             RegionLoad load = activity.load;
-            if (scheduling.splitAbove() > 0 && load.commitsPerSecond() > scheduling.splitAbove() / QUIET_RATE_DIVISOR) {
+            if (scheduling.splitAbove() > 0 && RegionView.load(load.commitsPerSecond(),
+                    load.readsPerSecond()) > scheduling.splitAbove() / QUIET_RATE_DIVISOR) {
                 activity.quietSinceNanos = now;
             }
             views.add(new RegionView(route.region(), activity.isLed && isUp.test(route.leader()) ? route.leader() : 0,
-                    Math.max(0, load.bytes()), Math.max(0, load.commitsPerSecond()), load.sizeSplit(), load.loadSplit(),
+                    Math.max(0, load.bytes()), Math.max(0, load.commitsPerSecond()),
+                    Math.max(0, load.readsPerSecond()), load.sizeSplit(), load.loadSplit(), load.hotDirectory(),
                     activity.isMeasured && now - activity.ledSinceNanos >= options.settleNanos(), activity.isMeasured
                             && now - activity.quietSinceNanos >= scheduling.mergeAfterMillis() * 1_000_000L));
         }

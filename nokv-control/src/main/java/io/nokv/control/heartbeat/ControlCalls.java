@@ -72,14 +72,16 @@ public final class ControlCalls {
 
     private static void write(ByteWriter out, Heartbeat.Region region) {
         Route.CODEC.write(out, region.route());
-        out.signedVarint(region.load().bytes()).signedVarint(region.load().commitsPerSecond());
+        out.signedVarint(region.load().bytes()).signedVarint(region.load().commitsPerSecond())
+                .signedVarint(region.load().readsPerSecond());
         BOUNDARY.writeNullable(out, region.load().sizeSplit());
         BOUNDARY.writeNullable(out, region.load().loadSplit());
+        BOUNDARY.writeNullable(out, region.load().hotDirectory());
     }
 
     private static Heartbeat.Region region(ByteReader in) {
         return new Heartbeat.Region(Route.CODEC.read(in), new RegionLoad(in.signedVarint(), in.signedVarint(),
-                BOUNDARY.readNullable(in), BOUNDARY.readNullable(in)));
+                in.signedVarint(), BOUNDARY.readNullable(in), BOUNDARY.readNullable(in), BOUNDARY.readNullable(in)));
     }
 
     private static void write(ByteWriter out, HeartbeatReply reply) {

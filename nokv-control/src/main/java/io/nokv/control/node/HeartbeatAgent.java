@@ -1,92 +1,89 @@
 package io.nokv.control.node;
 
-import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.control.heartbeat.Heartbeat;
 import io.nokv.control.heartbeat.HeartbeatReply;
-import io.nokv.control.heartbeat.RegionLoad;
 import io.nokv.control.heartbeat.StoreStats;
 import io.nokv.control.route.Route;
 import io.nokv.control.schedule.Scheduling;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Builds the heartbeats of one store. It reports a region only when the coordinator's copy differs. One task builds, and another one measures. */
 final class HeartbeatAgent {
-    private static final System.Logger LOG = System.getLogger(HeartbeatAgent.class.getName());
-
     private final RaftStore store;
-    private final LocalRegions regions;
+    private final RegionMeters meters;
     private final Supplier<ControlNode.Machine> machine;
-    private final Ports ports;
     private final long life;
-    private volatile Map<Long, RegionMeter> meters = Map.of();
-    /** The regions as of the last heartbeat. */
-    private Map<Long, Heartbeat.Region> reported = Map.of();
+    /** The led regions as of the last heartbeat. */
+    private final Map<Long, Heartbeat.Region> reported = new TreeMap<>();
+    private List<Long> damaged = List.of();
+    private int replicas;
+    private long storeRevision = -1;
     private boolean isAcknowledged;
     private long sequence;
 
     HeartbeatAgent(RaftStore store, LocalRegions regions, Supplier<ControlNode.Machine> machine, Ports ports) {
         this.store = store;
-        this.regions = regions;
+        this.meters = new RegionMeters(store, regions, ports.clock());
         this.machine = machine;
-        this.ports = ports;
         this.life = ports.entropy().nextLong();
     }
 
     /** Returns the next heartbeat: a delta if the previous one was {@linkplain #acknowledged acknowledged}, else a full one. */
     Heartbeat next(long revision, List<Heartbeat.Result> results) {
-        List<RegionStatus> hosted = store.regions();
-        Map<Long, Heartbeat.Region> led = new HashMap<>();
-        List<Heartbeat.Region> changed = new ArrayList<>();
-        List<Long> damaged = new ArrayList<>();
         boolean isFull = !isAcknowledged;
-        for (RegionStatus status : hosted) {
-            if (status.state() == RegionStatus.State.STOPPED) {
-                damaged.add(status.regionId());
-            } else if (status.isLeader() && status.region() != null) {
-                RegionMeter meter = meters.get(status.regionId());
-                Heartbeat.Region region = new Heartbeat.Region(Route.of(status, store.storeId()),
-                        meter != null && meter.measures(status) ? meter.load() : RegionLoad.UNKNOWN);
-                led.put(status.regionId(), region);
-                if (isFull || !region.equals(reported.get(status.regionId()))) {
+        isAcknowledged = false;
+        List<Long> remeasured = meters.takeChanged();
+        long currentRevision = store.revision();
+        List<Long> released = List.of();
+        List<RegionStatus> candidates;
+        if (isFull || currentRevision != storeRevision) {
+            storeRevision = currentRevision;
+            candidates = store.regions();
+            replicas = candidates.size();
+            damaged = candidates.stream().filter(status -> status.state() == RegionStatus.State.STOPPED)
+                    .map(RegionStatus::regionId).toList();
+            Set<Long> led = candidates.stream().filter(HeartbeatAgent::isLed).map(RegionStatus::regionId)
+                    .collect(Collectors.toSet());
+            released = reported.keySet().stream().filter(id -> !led.contains(id)).toList();
+            released.forEach(reported::remove);
+        } else {
+            candidates = remeasured.stream().map(store::status).filter(Objects::nonNull).toList();
+        }
+        List<Heartbeat.Region> changed = new ArrayList<>();
+        for (RegionStatus status : candidates) {
+            if (isLed(status)) {
+                Heartbeat.Region region = new Heartbeat.Region(Route.of(status, store.storeId()), meters.load(status));
+                if (!region.equals(reported.put(status.regionId(), region)) || isFull) {
                     changed.add(region);
                 }
             }
         }
-        List<Long> released = reported.keySet().stream().filter(id -> !led.containsKey(id)).sorted().toList();
-        reported = led;
-        isAcknowledged = false;
         ControlNode.Machine now = machine.get();
         return new Heartbeat(store.storeId(), life, ++sequence, isFull, revision, new StoreStats(now.zone(),
-                store.hasSpace() && now.isWritable(), now.capacityBytes(), now.freeBytes(), hosted.size(), damaged),
+                store.hasSpace() && now.isWritable(), now.capacityBytes(), now.freeBytes(), replicas, damaged),
                 changed, released, results);
+    }
+
+    private static boolean isLed(RegionStatus status) {
+        return status.isLeader() && status.region() != null && status.state() != RegionStatus.State.STOPPED;
     }
 
     void acknowledged(HeartbeatReply reply) {
         isAcknowledged = !reply.wantsFull();
     }
 
-    /** Takes one sample of every region that this store leads. May wait. */
+    /** Takes one sample of the regions that are in use. May wait. */
     void measure(Scheduling scheduling) {
-        Map<Long, RegionMeter> next = new HashMap<>();
-        for (RegionStatus status : store.regions()) {
-            if (status.isLeader() && status.region() != null) {
-                RegionMeter meter = meters.get(status.regionId());
-                meter = meter != null && meter.measures(status) ? meter : new RegionMeter(status);
-                next.put(status.regionId(), meter);
-                try {
-                    meter.sample(status, regions, scheduling, ports.clock());
-                } catch (NokvException e) {
-                    LOG.log(System.Logger.Level.DEBUG, "cannot measure region " + status.regionId(), e);
-                }
-            }
-        }
-        meters = next;
+        meters.sample(scheduling);
     }
 }

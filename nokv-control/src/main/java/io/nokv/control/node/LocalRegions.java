@@ -11,6 +11,12 @@ public interface LocalRegions {
     /** Returns the number of commits in this leadership of a region. Does not wait. */
     long commits(long region);
 
+    /** Returns the number of read requests in this leadership of a region. Does not wait. */
+    long reads(long region);
+
+    /** Returns the regions that were read or written since the previous call. Does not wait. */
+    List<Long> takeUsed();
+
     /** Returns the approximate size of a region. */
     long bytes(RegionDescriptor region);
 
@@ -22,9 +28,13 @@ public interface LocalRegions {
     @Nullable
     Boundary sizeSplit(RegionDescriptor region, boolean insideDirectory);
 
-    /** Returns a boundary between directories that divides the recent commits of a region, or null if one directory has most of them. */
+    /** Returns a boundary between directories that divides the recent commits or reads of a region, or null if one directory has most of them. */
     @Nullable
-    Boundary loadSplit(RegionDescriptor region);
+    Boundary loadSplit(long region, boolean byReads);
+
+    /** Returns the start of the directory with most of the recent commits or reads of a region, or null if they are spread widely. */
+    @Nullable
+    Boundary hotDirectory(long region, boolean byReads);
 
     TopologyOutcome split(long region, List<Boundary> keys);
 

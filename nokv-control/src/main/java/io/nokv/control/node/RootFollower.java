@@ -9,7 +9,11 @@ import io.nokv.control.root.RootReader;
 import io.nokv.control.root.RootRows;
 import io.nokv.control.route.Route;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A node's cache of the members and routes in the root. It follows the root's events, which arrive with the replies to heartbeats, so the node needs no
@@ -18,6 +22,8 @@ import java.util.List;
 public final class RootFollower {
     private final RootRows replica;
     private RegionMap routes = new RegionMap();
+    /** Null after the routes have changed. */
+    private @Nullable Map<Long, Long> regionByLeader;
     private volatile long revision = -1;
     /** The revision that {@link #members} is at least as new as. */
     private long membersRevision = -1;
@@ -64,6 +70,9 @@ public final class RootFollower {
                 }
             }
         }
+        if (update.reload() || !update.routes().isEmpty()) {
+            regionByLeader = null;
+        }
         MemberList updated = update.members();
         adopt(updated == null ? members : updated, update.revision());
         revision = update.revision();
@@ -82,5 +91,15 @@ public final class RootFollower {
     /** Returns the routes in key order. */
     public synchronized List<Route> routes() {
         return routes.all();
+    }
+
+    /** Returns the first region of each node that leads any. */
+    public synchronized Map<Long, Long> regionByLeader() {
+        if (regionByLeader == null) {
+            Map<Long, Long> first = new LinkedHashMap<>();
+            routes.all().forEach(route -> first.putIfAbsent(route.leader(), route.region().id()));
+            regionByLeader = Collections.unmodifiableMap(first);
+        }
+        return regionByLeader;
     }
 }

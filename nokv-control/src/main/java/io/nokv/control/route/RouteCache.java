@@ -39,6 +39,7 @@ public final class RouteCache {
     /** The regions that other nodes were asked about since {@link #askedAtNanos}; 0 stands for unknown keys. Guarded by the monitor. */
     private final Set<Long> asked = new HashSet<>();
     private long askedAtNanos;
+    private volatile long revision;
 
     /** @param members the nodes to ask when not even the root's leader is known */
     public RouteCache(Rpc rpc, Clock clock, LongSupplier self, Supplier<? extends Collection<Long>> members) {
@@ -71,6 +72,11 @@ public final class RouteCache {
         return List.copyOf(routes.values());
     }
 
+    /** Returns a number that changes after a cached route has. */
+    public long revision() {
+        return revision;
+    }
+
     /** Adopts {@code route}, unless a cached one is newer. */
     public synchronized void learn(Route route) {
         KeyRange range = route.region().range();
@@ -84,15 +90,21 @@ public final class RouteCache {
         }
         if (!next.region().range().equals(range)) {
             // The cached range is the newer one; only the leader may be news.
-            routes.put(next.region().range().from(), next);
+            put(next);
             return;
         }
         long version = next.region().epoch().version();
         if (overlapped.stream().noneMatch(old -> old.region().epoch().version() > version)) {
-            routes.put(range.from(), next);
+            put(next);
             overlapped.stream().map(old -> old.region().range().from())
                     .filter(from -> !Arrays.equals(from, range.from()))
                     .forEach(routes::remove);
+        }
+    }
+
+    private synchronized void put(Route route) {
+        if (!route.equals(routes.put(route.region().range().from(), route))) {
+            revision = revision + 1;
         }
     }
 

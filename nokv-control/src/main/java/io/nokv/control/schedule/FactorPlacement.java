@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class FactorPlacement implements Placement {
     /** A move for balance must leave the target this far below the source's present score. */
     private static final double TOLERANCE = 0.02;
+    /** The same for load, which fluctuates more. */
+    private static final double LOAD_TOLERANCE = 0.1;
     /** Sizes are estimates that differ between replicas, so a move must still pay off if the region is this much larger. */
     private static final double SIZE_MARGIN = 1.5;
 
@@ -105,7 +107,8 @@ final class FactorPlacement implements Placement {
         }
         long next = worst(region, without(voters, worst), replicas);
         return urgency(region, next) == urgency(region, worst) && crowding(next, replicas) == crowding(worst, replicas)
-                && usage.scoreWith(next, region, 1) > usage.score(worst) && usage.score(next) > usage.score(learner)
+                && usage.scoreWith(next, region, 1) > usage.score(worst, region)
+                && usage.score(next, region) > usage.score(learner, region)
                         ? next
                         : worst;
     }
@@ -173,20 +176,24 @@ final class FactorPlacement implements Placement {
     }
 
     @Override
-    public @Nullable Operator levelBytes(RegionView region) {
-        List<Long> voters = Replicas.voters(region.descriptor());
-        if (region.id() == RootRows.REGION || !region.settled() || !isSteady(region, voters)) {
+    public @Nullable Operator level(RegionView region) {
+        if (region.id() == RootRows.REGION || !region.settled()) {
             return null;
         }
-        for (long from : voters.stream().sorted(usage.byScore().reversed()).toList()) {
+        boolean byLoad = usage.isPlacedByLoad(region);
+        List<Long> voters = Replicas.voters(region.descriptor());
+        for (long from : voters.stream().sorted(usage.byScore(region).reversed()).toList()) {
+            double limit = usage.score(from, region) * (1 - (byLoad ? LOAD_TOLERANCE : TOLERANCE));
+            if (limit <= usage.lowestScore(region) || !isSteady(region, voters)) {
+                return null;
+            }
             List<Long> others = without(voters, from);
-            double limit = usage.score(from) * (1 - TOLERANCE);
             Optional<Long> to = bestTarget(region, others,
                     store -> usage.scoreWith(store.id(), region, SIZE_MARGIN) < limit && store.liveness() == Liveness.UP
-                            && crowding(store.id(), others) <= crowding(from, others));
+                            && usage.accepts(store, region) && crowding(store.id(), others) <= crowding(from, others));
             // The move ends by removing the worst voter, so it starts only if that is the intended source.
             if (to.isPresent() && worst(region, voters, with(voters, to.get())) == from) {
-                return start(Kind.BALANCE_REPLICA, region, from, to.get());
+                return start(byLoad ? Kind.BALANCE_LOAD : Kind.BALANCE_REPLICA, region, from, to.get());
             }
         }
         return null;
@@ -202,11 +209,11 @@ final class FactorPlacement implements Placement {
                 && voters.stream().allMatch(voter -> urgency(region, voter) == Urgency.NONE);
     }
 
-    /** Returns the voter to replace: by urgency, then by the number of {@code replicas} in its zone, then by bytes. */
+    /** Returns the voter to replace: by urgency, then by the number of {@code replicas} in its zone, then by score. */
     private long worst(RegionView region, List<Long> voters, List<Long> replicas) {
         return Collections.max(voters,
                 Comparator.comparing((Long voter) -> urgency(region, voter))
-                        .thenComparingInt(voter -> crowding(voter, replicas)).thenComparing(usage.byScore()));
+                        .thenComparingInt(voter -> crowding(voter, replicas)).thenComparing(usage.byScore(region)));
     }
 
     private Urgency urgency(RegionView region, long voter) {
@@ -230,7 +237,7 @@ final class FactorPlacement implements Placement {
         return store.liveness() == Liveness.OUT && !isDrained ? Urgency.OUT : Urgency.NONE;
     }
 
-    /** Returns the store with the fewest of {@code others} in its zone, and then with the fewest bytes. */
+    /** Returns the store with the fewest of {@code others} in its zone, and then with the lowest score. */
     private Optional<Long> bestTarget(RegionView region, List<Long> others, Predicate<StoreView> eligible) {
         List<Long> candidates = usage.active().stream()
                 .filter(store -> region.descriptor().peerOn(store.id()) == null && store.hasSpace()
@@ -240,7 +247,7 @@ final class FactorPlacement implements Placement {
         int leastCrowding = candidates.stream().mapToInt(id -> crowding(id, others)).min().orElse(0);
         return candidates.stream()
                 .filter(id -> crowding(id, others) == leastCrowding && usage.canReceive(view.store(id), region))
-                .min(usage.byScore());
+                .min(usage.byScore(region));
     }
 
     /** Returns how many other stores among {@code replicas} share the zone of {@code store}. */

@@ -10,26 +10,28 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses leaders during one scheduling round. A leadership weighs 1, plus its commit rate. */
+/** Chooses leaders during one scheduling round. The leaders of hot regions are levelled by load, and all others by number. */
 final class LeaderBalance {
-    /** This many commits per second weigh as much as one idle leadership. */
-    private static final double COMMITS_PER_UNIT = 100;
+
     /** Makes the root's leader the last store to get another data region. */
     private static final double ROOT_WEIGHT = 1.5;
     /** With more stores than this, the root's leader leads no data region that another store can lead. */
     private static final int MAX_STORES_SHARING_ROOT = 5;
     private static final double DEDICATED_ROOT_WEIGHT = 1e9;
-    /** Commit rates fluctuate, so a move must gain this share of the source's rate. */
+    /** Commit rates fluctuate, so a move must pay off with a load that is this much higher. */
     private static final double TOLERANCE = 0.2;
 
     private final ClusterView view;
+    private final StoreUsage usage;
     private final double rootWeight;
     private final Map<Long, Double> weights = new HashMap<>();
-    private final Map<Long, Double> rates = new HashMap<>();
+    /** Of the hot regions and the root only. */
+    private final Map<Long, Double> loads = new HashMap<>();
     private final Map<Long, Integer> transfers = new HashMap<>();
 
-    LeaderBalance(ClusterView view) {
+    LeaderBalance(ClusterView view, StoreUsage usage) {
         this.view = view;
+        this.usage = usage;
         this.rootWeight = view.stores().values().stream().filter(LeaderBalance::canLead)
                 .count() > MAX_STORES_SHARING_ROOT ? DEDICATED_ROOT_WEIGHT : ROOT_WEIGHT;
         view.regions().forEach(region -> add(region, region.leader(), 1));
@@ -58,8 +60,9 @@ final class LeaderBalance {
             return null;
         }
         return idlest(region, store -> canLead(store) && store.liveness() == StoreView.Liveness.UP)
-                .filter(to -> weight(from) - weight(to) > weight(region) + TOLERANCE * rates.getOrDefault(from, 0.0)
-                        + 0.01)
+                .filter(to -> usage.isHot(region)
+                        ? load(from) - load(to) > (double) region.load() * (1 + TOLERANCE)
+                        : weight(from) - weight(to) > weight(region) + 0.01)
                 .map(to -> transfer(Operator.Kind.BALANCE_LEADER, region, to)).orElse(null);
     }
 
@@ -76,7 +79,8 @@ final class LeaderBalance {
     private Optional<Long> idlest(RegionView region, Predicate<StoreView> eligible) {
         return Replicas.voters(region.descriptor()).stream().filter(id -> id != region.leader())
                 .filter(id -> view.store(id).serves(region.id()) && eligible.test(view.store(id)))
-                .min(Comparator.comparingDouble(id -> weight(id)));
+                .min(Comparator.comparingDouble((Long id) -> usage.isHot(region) ? load(id) : 0)
+                        .thenComparingDouble(id -> weight(id)));
     }
 
     private static boolean canLead(StoreView store) {
@@ -85,7 +89,12 @@ final class LeaderBalance {
 
     private void add(RegionView region, long store, int sign) {
         weights.merge(store, sign * weight(region), Double::sum);
-        rates.merge(store, sign * region.commitsPerSecond() / COMMITS_PER_UNIT, Double::sum);
+        double load = usage.isHot(region) ? (double) region.load() : 0;
+        loads.merge(store, sign * (region.id() == RootRows.REGION ? load + rootWeight : load), Double::sum);
+    }
+
+    private double load(long store) {
+        return loads.getOrDefault(store, 0.0);
     }
 
     private double weight(long store) {
@@ -93,6 +102,6 @@ final class LeaderBalance {
     }
 
     private double weight(RegionView region) {
-        return (region.id() == RootRows.REGION ? rootWeight : 1) + region.commitsPerSecond() / COMMITS_PER_UNIT;
+        return region.id() == RootRows.REGION ? rootWeight : 1;
     }
 }

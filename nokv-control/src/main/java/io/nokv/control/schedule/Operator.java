@@ -23,6 +23,8 @@ public record Operator(Kind kind, RegionHeader region, Step step) {
         MERGE_SMALL_REGION(true),
         /** A replica is damaged, or its store has been silent for too long. */
         RESTORE_REPLICA(false), SEPARATE_ZONES(true), BALANCE_REPLICA(true),
+        /** A replica of a hot region moves to a store with less load. */
+        BALANCE_LOAD(true),
         /** A learner replaces a voter. */
         FINISH_MOVE(false),
         /** An operator has requested it. */

@@ -25,7 +25,8 @@ interface Placement {
         return null;
     }
 
-    default @Nullable Operator levelBytes(RegionView region) {
+    /** Returns the step that adds a replica on a store with fewer bytes or, for a hot region, with less load. */
+    default @Nullable Operator level(RegionView region) {
         return null;
     }
 }

@@ -30,13 +30,14 @@ public final class RegionScheduler {
     private final Map<Long, RegionView> mergeTargets = new HashMap<>();
     /** Both regions of each planned merge. */
     private final Set<Long> merging = new HashSet<>();
+    private final StoreUsage usage;
     private final LeaderBalance leaders;
     private final Placement placement;
 
     private RegionScheduler(ClusterView view) {
         this.view = view;
-        this.leaders = new LeaderBalance(view);
-        StoreUsage usage = new StoreUsage(view);
+        this.usage = new StoreUsage(view);
+        this.leaders = new LeaderBalance(view, usage);
         this.placement = view.scheduling().replicas() == Scheduling.EVERY_NODE
                 ? new EveryNodePlacement(view, usage, leaders)
                 : new FactorPlacement(view, usage, leaders, mergeTargets);
@@ -57,10 +58,14 @@ public final class RegionScheduler {
         pass(placement::followMembers);
         pass(this::merge);
         optionalPass(region -> split(region, Kind.SPLIT_LARGE_REGION, region.sizeSplit()));
-        optionalPass(region -> split(region, Kind.SPLIT_HOT_REGION, region.loadSplit()));
+        optionalPass(region -> usage.isWorthSplitting(region)
+                ? split(region, Kind.SPLIT_HOT_REGION, region.loadSplit())
+                : null);
         optionalPass(placement::separateZones);
-        optionalPass(placement::levelBytes);
-        optionalPass(leaders::balance);
+        optionalPass(region -> usage.isHot(region) ? placement.level(region) : null);
+        optionalPass(region -> usage.isHot(region) ? leaders.balance(region) : null);
+        optionalPass(region -> usage.isHot(region) ? null : placement.level(region));
+        optionalPass(region -> usage.isHot(region) ? null : leaders.balance(region));
         return operators;
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The scheduler's settings, stored in the root. Immutable. The constructor throws INVALID_ARGUMENT for values out of range.
  *
  * @param paused whether optional operators are held back
- * @param splitAbove commits per second above which a region is split; 0: never
+ * @param splitAbove the {@linkplain RegionView#load() load} above which a region may be split; 0: never
  * @param cancelled ids of optional operators that are held back
  * @param replicas voters per region, or {@link #EVERY_NODE}
  * @param splitBytes size above which a region is split between directories; 0: never
@@ -43,6 +43,8 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
     private static final long MIN_MILLIS = 1_000;
     private static final long MAX_MILLIS = 365 * 86_400_000L;
     private static final int DIRECTORY_SPLIT_FACTOR = 4;
+    private static final int MIN_REGIONS_PER_DISK = 32;
+    private static final long MIN_FITTED_BYTES = 16 << 20;
 
     public Scheduling {
         cancelled = Collections.unmodifiableSet(new TreeSet<>(cancelled));
@@ -74,6 +76,16 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
     /** Returns the size above which a region is split inside a directory: 1 GiB with the default split size. */
     public long directorySplitBytes() {
         return DIRECTORY_SPLIT_FACTOR * splitBytes;
+    }
+
+    /**
+     * Returns these settings with regions small enough to be levelled over disks of {@code diskBytes}.
+     *
+     * @param diskBytes 0 if unknown
+     */
+    public Scheduling fittedTo(long diskBytes) {
+        long fitted = Math.max(MIN_FITTED_BYTES, diskBytes / MIN_REGIONS_PER_DISK);
+        return diskBytes == 0 || splitBytes <= fitted ? this : with(settings -> settings.regionBytes(fitted));
     }
 
     /** Returns whether {@code operator} is paused or cancelled. */

@@ -7,18 +7,31 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The bytes and the moves of each store during one scheduling round, including those that the round has planned. */
+/**
+ * The bytes, the load and the moves of each store during one scheduling round, including those that the round has planned. Hot regions are placed by
+ * load and all others by bytes, so the two goals do not undo each other's moves.
+ */
 final class StoreUsage {
     /** A region counts with at least this share of the split size, so that small regions are levelled by number. */
     private static final int MIN_SIZE_DIVISOR = 16;
     private static final long MAX_RESERVE_BYTES = 1L << 30;
     private static final int RESERVE_DIVISOR = 20;
+    /** A hot region has at least this load, and at least one part in {@link #MAX_HOT_PER_STORE} of the mean load of a store. */
+    private static final long MIN_HOT_LOAD = 50;
+    private static final int MAX_HOT_PER_STORE = 16;
+    /** With less of a disk free, all its regions are placed by bytes. A store gets replicas for load only with the second share free. */
+    private static final double SCARCE_SPACE = 0.2;
+    private static final double AMPLE_SPACE = 0.3;
 
     private final ClusterView view;
     private final long minRegionBytes;
     private final double meanCapacity;
     private final List<StoreView> active;
+    private final long totalLoad;
+    private final double lowestBytes;
     private final Map<Long, Long> bytes = new HashMap<>();
+    /** Of the hot regions only. */
+    private final Map<Long, Long> loads = new HashMap<>();
     private final Map<Long, Integer> sending = new HashMap<>();
     private final Map<Long, Integer> receiving = new HashMap<>();
 
@@ -30,14 +43,16 @@ final class StoreUsage {
                 .filter(store -> store.state() == Member.State.ACTIVE && store.isUp()).toList();
         this.meanCapacity = active.stream().mapToLong(StoreView::capacityBytes).filter(capacity -> capacity > 0)
                 .average().orElse(1);
+        this.totalLoad = view.regions().stream().mapToLong(RegionView::load).sum();
         for (RegionView region : view.regions()) {
-            region.descriptor().peers().forEach(peer -> bytes.merge(peer.storeId(), size(region), Long::sum));
+            region.descriptor().peers().forEach(peer -> count(region, peer.storeId(), 1));
             for (long learner : Replicas.learners(region.descriptor())) {
                 if (view.store(learner).state().votes() && view.store(learner).isUp()) {
                     countMove(region, learner);
                 }
             }
         }
+        this.lowestBytes = active.stream().mapToDouble(store -> scaledBytes(store.id())).min().orElse(0);
     }
 
     /** Returns the stores that are up and may get replicas. */
@@ -45,18 +60,52 @@ final class StoreUsage {
         return active;
     }
 
-    /** Returns the bytes of a store, scaled to a disk of the mean capacity. */
-    double score(long store) {
-        return scaled(store, bytes.getOrDefault(store, 0L));
+    /** Returns whether the region has a significant part of the cluster's load. */
+    boolean isHot(RegionView region) {
+        return region.load() >= MIN_HOT_LOAD && region.load() * MAX_HOT_PER_STORE * active.size() >= totalLoad;
+    }
+
+    /** Returns whether a split by load can help: the region has more than half of the mean load of a store, and another store could take a part. */
+    boolean isWorthSplitting(RegionView region) {
+        return active.size() > 1 && 2 * region.load() * active.size() > totalLoad;
+    }
+
+    boolean isPlacedByLoad(RegionView region) {
+        return isHot(region) && region.descriptor().peers().stream()
+                .allMatch(peer -> hasFree(view.store(peer.storeId()), SCARCE_SPACE));
+    }
+
+    /** Returns whether a replica of {@code region} may move to {@code store} for balance. */
+    boolean accepts(StoreView store, RegionView region) {
+        return !isPlacedByLoad(region) || hasFree(store, AMPLE_SPACE);
+    }
+
+    private static boolean hasFree(StoreView store, double share) {
+        return (double) store.freeBytes() >= share * (double) store.capacityBytes();
+    }
+
+    /** Returns the measure by which {@code region} is placed: the store's load, or its bytes scaled to a disk of the mean capacity. */
+    double score(long store, RegionView region) {
+        return isPlacedByLoad(region) ? (double) loads.getOrDefault(store, 0L) : scaledBytes(store);
     }
 
     /** Returns the score that {@code store} would have with {@code copies} more replicas of {@code region}. */
     double scoreWith(long store, RegionView region, double copies) {
-        return score(store) + copies * scaled(store, size(region));
+        return score(store, region)
+                + copies * (isPlacedByLoad(region) ? (double) region.load() : scaled(store, size(region)));
     }
 
-    Comparator<Long> byScore() {
-        return Comparator.comparingDouble(this::score);
+    /** Returns a quick estimate of the lowest score among the active stores. */
+    double lowestScore(RegionView region) {
+        return isPlacedByLoad(region) ? 0 : lowestBytes;
+    }
+
+    Comparator<Long> byScore(RegionView region) {
+        return Comparator.comparingDouble((Long store) -> score(store, region)).thenComparingDouble(this::scaledBytes);
+    }
+
+    private double scaledBytes(long store) {
+        return scaled(store, bytes.getOrDefault(store, 0L));
     }
 
     /** Returns whether {@code store} has room for a replica of {@code region}, and both it and the leader can start another move. */
@@ -78,13 +127,20 @@ final class StoreUsage {
 
     /** Records that {@code store} gets a replica of {@code region}. */
     void add(RegionView region, long store) {
-        bytes.merge(store, size(region), Long::sum);
+        count(region, store, 1);
         countMove(region, store);
     }
 
     /** Records that {@code store} loses its replica of {@code region}. */
     void remove(RegionView region, long store) {
-        bytes.merge(store, -size(region), Long::sum);
+        count(region, store, -1);
+    }
+
+    private void count(RegionView region, long store, int sign) {
+        bytes.merge(store, sign * size(region), Long::sum);
+        if (isHot(region)) {
+            loads.merge(store, sign * region.load(), Long::sum);
+        }
     }
 
     private void countMove(RegionView region, long to) {

@@ -100,7 +100,7 @@ final class ModelCluster {
                 .voters(region.descriptor).stream().filter(id -> stores.get(id).isUp()).findFirst().orElseThrow());
         return RegionScheduler.schedule(new ClusterView(stores,
                 regions.stream().map(region -> new RegionView(region.descriptor, region.leader, region.bytes,
-                        region.rate, region.sizeSplit, region.loadSplit, true, region.quiet)).toList(),
+                        region.rate, 0, region.sizeSplit, region.loadSplit, null, true, region.quiet)).toList(),
                 scheduling, new ClusterView.Ranges(key(1.1), fixed, splits, merges)));
     }
 

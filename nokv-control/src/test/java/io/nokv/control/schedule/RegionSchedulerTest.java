@@ -51,6 +51,40 @@ class RegionSchedulerTest {
     }
 
     @Test
+    void aNewStoreGetsHotRegionsAmongManyIdleOnes() {
+        ModelCluster cluster = spread(3, 200);
+        List<ModelCluster.Region> hot = LongStream.rangeClosed(189, 200).mapToObj(cluster::region).toList();
+        hot.forEach(region -> region.rate = 500);
+        LongStream.rangeClosed(4, 9).forEach(id -> cluster.store(id, State.ACTIVE, Liveness.UP));
+        cluster.converge(random);
+        for (long store : cluster.stores.keySet()) {
+            long replicas = hot.stream().filter(region -> region.descriptor.peerOn(store) != null).count();
+            assertTrue(replicas >= 3 && replicas <= 5, () -> "store " + store + " has " + replicas + " hot regions");
+            assertTrue(hot.stream().filter(region -> region.leader == store).count() <= 3);
+            assertEquals(200.0 * 3 / 9, (double) cluster.replicasOn(store), 4);
+        }
+    }
+
+    @Test
+    void aRegionIsSplitByLoadOnlyIfItHasALargePartOfIt() {
+        ModelCluster cluster = new ModelCluster(3, 10);
+        cluster.regions.stream().skip(1).forEach(region -> {
+            region.rate = 1_000;
+            region.loadSplit = key((double) region.descriptor.id() + 0.5);
+        });
+        cluster.region(4).rate = 2_000;
+        assertEquals(List.of("split-hot-region:4"),
+                cluster.operators().stream().map(Operator::id).filter(id -> id.startsWith("split")).toList());
+    }
+
+    @Test
+    void regionsShrinkToFitSmallDisks() {
+        assertEquals(List.of(256L << 20, 256L << 20, 32L << 20, 16L << 20),
+                LongStream.of(0, 1L << 40, 1L << 30, 1 << 20)
+                        .mapToObj(disk -> Scheduling.DEFAULT.fittedTo(disk).splitBytes()).toList());
+    }
+
+    @Test
     void aStoreThatWasSilentGetsNoLeadershipForBalanceAndADrainedOneKeepsNone() {
         ModelCluster cluster = new ModelCluster(3, 2);
         cluster.store(2, State.ACTIVE, Liveness.RECOVERING);

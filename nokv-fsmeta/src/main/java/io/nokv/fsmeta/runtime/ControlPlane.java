@@ -96,6 +96,17 @@ public final class ControlPlane {
         }
 
         @Override
+        public long reads(long region) {
+            LedRegion led = kv.led(region);
+            return led == null ? 0 : led.reads();
+        }
+
+        @Override
+        public List<Long> takeUsed() {
+            return kv.activity().takeUsed();
+        }
+
+        @Override
         public long bytes(RegionDescriptor region) {
             return SplitPoints.bytes(engine, region.range());
         }
@@ -106,10 +117,20 @@ public final class ControlPlane {
         }
 
         @Override
-        public @Nullable Boundary loadSplit(RegionDescriptor region) {
-            LedRegion led = kv.led(region.id());
-            List<byte[]> keys = led == null ? List.of() : led.writes().sampledKeys();
-            return keys.size() < MIN_LOAD_SAMPLES ? null : SplitPoints.byLoad(keys);
+        public @Nullable Boundary loadSplit(long region, boolean byReads) {
+            return SplitPoints.byLoad(sample(region, byReads));
+        }
+
+        @Override
+        public @Nullable Boundary hotDirectory(long region, boolean byReads) {
+            return SplitPoints.hotDirectory(sample(region, byReads));
+        }
+
+        /** Returns one key of each of some recent requests; none if there were too few. */
+        private List<byte[]> sample(long region, boolean ofReads) {
+            LedRegion led = kv.led(region);
+            List<byte[]> keys = led == null ? List.of() : ofReads ? led.sampledReadKeys() : led.writes().sampledKeys();
+            return keys.size() < MIN_LOAD_SAMPLES ? List.of() : keys;
         }
 
         @Override

@@ -10,6 +10,9 @@ import io.nokv.lsm.Range;
 import io.nokv.raft.region.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses where to split a region. A boundary is at the start of a directory's group, unless that directory alone is too large. */
@@ -103,5 +106,14 @@ final class SplitPoints {
             }
         }
         return best;
+    }
+
+    /** Returns the start of the group with most of {@code sampledKeys}, or null if even that has few of them. */
+    static @Nullable Boundary hotDirectory(List<byte[]> sampledKeys) {
+        Map<Boundary, Long> counts = sampledKeys.stream().map(KeyPosition::ofUserKey).collect(Collectors
+                .groupingBy(position -> position.groupStartAfter(position), TreeMap::new, Collectors.counting()));
+        return counts.entrySet().stream().max(Map.Entry.comparingByValue())
+                .filter(group -> group.getValue() * MIN_SHARE_DIVISOR >= sampledKeys.size()).map(Map.Entry::getKey)
+                .orElse(null);
     }
 }

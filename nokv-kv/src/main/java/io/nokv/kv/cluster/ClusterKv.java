@@ -38,7 +38,7 @@ public final class ClusterKv implements TransactionalStore {
     private final Regions regions;
     private final TimestampClient timestamps;
     private final RegionReads reads;
-    private final Replicas replicas;
+    private final ReplicaCatchUp replicas;
     private final CommitClient commits;
     private final MergedChangeLog log;
     private final SafePoint safePoint;
@@ -48,7 +48,7 @@ public final class ClusterKv implements TransactionalStore {
     private volatile @Nullable Recent recent;
     private volatile boolean closed;
 
-    ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, Replicas replicas, CommitClient commits,
+    ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, ReplicaCatchUp replicas, CommitClient commits,
             MergedChangeLog log, SafePoint safePoint, Claims claims, Supplier<ClusterExport> exports) {
         this.regions = regions;
         this.timestamps = timestamps;
@@ -122,12 +122,8 @@ public final class ClusterKv implements TransactionalStore {
     private Timestamp catchUp(Patience patience, boolean needsAll) {
         long asOf = regions.ports().clock().monotonicNanos();
         Timestamp version = timestamps.now(patience);
-        regions.forAll(patience, (route, own) -> {
-            if (needsAll || replicas.has(route.region())) {
-                reads.catchUp(route, version, own);
-            }
-            return route;
-        });
+        replicas.run(version, needsAll, patience);
+
         synchronized (this) {
             Recent before = recent;
             recent = before != null && before.version.isAfter(version) ? before : new Recent(version, asOf);

@@ -66,7 +66,7 @@ final class GarbageCollection {
     private final Clock clock;
     private final SafePoint holds;
     private final Router.Endpoint<Report, Timestamp> report;
-    private final Router.Endpoint<Boolean, Timestamp> oldestLock;
+    private final StoreQueries.Endpoint<Boolean, Timestamp> oldestLock;
     private final Router.Endpoint<Report, Timestamp> pin;
     /** Held during a report, and during a round that moves the safe point. */
     private final FairMutex reporting;
@@ -75,7 +75,8 @@ final class GarbageCollection {
     /** The newest timestamp at the time of the last report; a transaction may have got it and not have its hold yet. */
     private Timestamp reported = Timestamp.ZERO;
 
-    GarbageCollection(Regions regions, TimestampClient timestamps, KvOptions options, KvNode.Host host) {
+    GarbageCollection(Regions regions, StoreQueries stores, TimestampClient timestamps, KvOptions options,
+            KvNode.Host host) {
         this.regions = regions;
         this.timestamps = timestamps;
         this.options = options;
@@ -86,7 +87,8 @@ final class GarbageCollection {
         this.reporting = new FairMutex(regions.ports().scheduler());
         this.advancing = new FairMutex(regions.ports().scheduler());
         this.pin = regions.endpoint(PIN, (root, one) -> holding(advancing, () -> take(root, one)));
-        this.oldestLock = regions.endpoint(OLDEST_LOCK, (region, _) -> region.oldestLock());
+        this.oldestLock = stores.endpoint(OLDEST_LOCK,
+                (active, _) -> active.stream().map(LedRegion::oldestLock).reduce(Timestamp.MAX, Timestamp::min));
     }
 
     /** Returns this node's holds, with the safe point as far as it knows it. */
@@ -173,7 +175,7 @@ final class GarbageCollection {
         Timestamp candidate = now.leases.values().stream().map(Lease::floor).reduce(retained(), Timestamp::min);
         candidate = Timestamp.min(candidate, host.oldestSnapshot());
         // A lock that is written after this belongs to a commit above the candidate, whose record therefore stays.
-        for (Timestamp lock : regions.forAll(patience, (route, own) -> oldestLock.once(route, true, own))) {
+        for (Timestamp lock : oldestLock.ask(Timestamp.MAX, true, patience).byStore()) {
             candidate = Timestamp.min(candidate, lock.previous());
         }
         if (candidate.isAfter(now.published)) {

@@ -20,6 +20,7 @@ import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.leader.Leaderships;
 import io.nokv.kv.leader.LedRegion;
+import io.nokv.kv.leader.RegionActivity;
 import io.nokv.kv.leader.RegionContext;
 import io.nokv.kv.store.LatchTable;
 import io.nokv.lsm.Engine;
@@ -49,6 +50,8 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     private static final long REPORT_NANOS = 1_000_000_000L;
     /** A leader asks about a lock that it finds in two sweeps in a row. */
     private static final long SWEEP_NANOS = 500_000_000L;
+    /** A region is idle once it was not written for this long. */
+    private static final long IDLE_NANOS = 1_000_000_000L;
 
     /** What a node needs from the layers above. */
     public interface Host {
@@ -76,6 +79,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     private final Clock rootClock;
     private final Host host;
     private final KvCounters counters = new KvCounters();
+    private final RegionActivity activity = new RegionActivity();
     private final RouteCache routes;
     private final Regions regions;
     private final TimestampClient timestamps;
@@ -108,17 +112,19 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         this.timestamps = new TimestampClient(router, ports, () -> service);
         this.replicas = new Replicas(engine, () -> store, timestamps::lifetimeMillis, ports.scheduler());
         this.resolver = new LockResolver(regions, counters);
-        this.garbage = new GarbageCollection(regions, timestamps, options, host);
+        StoreQueries stores = new StoreQueries(regions, activity, () -> store);
+        ReplicaCatchUp catchUp = new ReplicaCatchUp(() -> store, replicas, stores, resolver, ports.scheduler());
+        this.garbage = new GarbageCollection(regions, stores, timestamps, options, host);
         this.upgrade = new Upgrade(regions);
         RegionExports exports = new RegionExports(regions, resolver);
-        MergedChangeLog log = new MergedChangeLog(regions, rpc);
-        this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, counters), replicas,
+        MergedChangeLog log = new MergedChangeLog(regions, stores, rpc);
+        this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, catchUp, counters), catchUp,
                 new CommitClient(regions, timestamps, new HomeCommits(regions, resolver, counters, options), resolver),
                 log,
                 garbage.holds(), new Claims(regions, rpc, host),
                 () -> ClusterExport.open(regions, exports, garbage, timestamps));
         this.leaderships = new Leaderships(new RegionContext(engine, filter, options, ports, timestamps,
-                new LatchTable(ports.scheduler(), options.latchStripes()), log::logged), this::lead);
+                new LatchTable(ports.scheduler(), options.latchStripes()), activity, log::logged), this::lead);
     }
 
     /** Begins to work. {@code opened} has had this for its observer; it is null on a node without replicas. */
@@ -133,6 +139,8 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         repeat("topics", 0, POLL_NANOS, () -> timestamps.poll(regions.patience(REPORT_NANOS)));
         repeat("holds", 0, Math.min(REPORT_NANOS, collectNanos), () -> garbage.report(regions.patience(REPORT_NANOS)));
         repeat("lock-sweep", SWEEP_NANOS, SWEEP_NANOS, this::sweepLocks);
+        repeat("idle-regions", IDLE_NANOS, IDLE_NANOS,
+                () -> activity.markIdle(() -> timestamps.now(regions.patience(REPORT_NANOS))));
         repeat("safe-point", collectNanos, collectNanos, garbage::advance);
         repeat("garbage", collectNanos, collectNanos,
                 () -> leaderships.open().forEach(region -> attempt("garbage", () -> garbage.collect(region))));
@@ -161,7 +169,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     private void sweepLocks() {
         Set<Timestamp> found = new HashSet<>();
         List<Runnable> questions = new ArrayList<>();
-        for (LedRegion region : leaderships.open()) {
+        for (LedRegion region : activity.active()) {
             Map<Timestamp, LockRecord> byTransaction = new TreeMap<>();
             region.locks().within(region.keys()).values().forEach(lock -> byTransaction.put(lock.startTs(), lock));
             found.addAll(byTransaction.keySet());
@@ -241,6 +249,11 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     }
 
     @Override
+    public boolean mayHibernate(long regionId) {
+        return activity.isIdle(regionId);
+    }
+
+    @Override
     public void gone(RegionDescriptor region) {
         replicas.forget(region.id());
         leaderships.gone(region);
@@ -254,6 +267,10 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
 
     public Leaderships leaderships() {
         return leaderships;
+    }
+
+    public RegionActivity activity() {
+        return activity;
     }
 
     /** Returns a region while this node leads it, else null. */

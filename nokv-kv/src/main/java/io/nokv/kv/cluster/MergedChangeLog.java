@@ -2,8 +2,6 @@ package io.nokv.kv.cluster;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Promise;
-import io.nokv.control.route.Route;
-import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
 import io.nokv.control.rpc.Codec;
 import io.nokv.control.rpc.Patience;
@@ -25,7 +23,9 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
 final class MergedChangeLog {
-    private static final int PAGE_BYTES = 256 << 10;
+    /** The regions of a store share this budget, but each may return at least the second. */
+    private static final int PAGE_BYTES = 1 << 20;
+    private static final int MIN_REGION_BYTES = 4 << 10;
     /** How long another node holds a question for news. It bounds the delay of events whose leader has changed. */
     private static final long NEWS_NANOS = 500_000_000L;
 
@@ -85,16 +85,18 @@ final class MergedChangeLog {
 
     private final Regions regions;
     private final Rpc rpc;
-    private final Router.Endpoint<Span, Page> read;
+    private final StoreQueries stores;
+    private final StoreQueries.Endpoint<Span, Page> read;
     /** The newest commit that this node has logged, and the newest that it knows any node to have logged. */
     private final Newest logged = new Newest();
     private final Newest heard = new Newest();
     private final Set<Long> asked = ConcurrentHashMap.newKeySet();
 
-    MergedChangeLog(Regions regions, Rpc rpc) {
+    MergedChangeLog(Regions regions, StoreQueries stores, Rpc rpc) {
         this.regions = regions;
         this.rpc = rpc;
-        this.read = regions.endpoint(READ, MergedChangeLog::page);
+        this.stores = stores;
+        this.read = stores.endpoint(READ, MergedChangeLog::page);
         rpc.serve(NEWS, after -> logged.await(after, NEWS_NANOS));
     }
 
@@ -106,9 +108,9 @@ final class MergedChangeLog {
 
     /** Waits until some region may have a change above {@code after}. It can return without one. */
     void awaitChanges(Timestamp after, long timeoutNanos) {
-        for (Route route : regions.router().routes().all()) {
-            long node = route.leader();
-            if (node != 0 && !regions.router().isLocal(route) && asked.add(node)) {
+        for (StoreQueries.Share share : stores.plan(regions.clientPatience()).shares()) {
+            long node = share.node();
+            if (!regions.router().isLocal(share.routes().getFirst()) && asked.add(node)) {
                 rpc.send(node, NEWS, after, 2 * NEWS_NANOS).whenDone((newest, _) -> {
                     asked.remove(node);
                     if (newest != null) {
@@ -121,13 +123,18 @@ final class MergedChangeLog {
         heard.await(after, Math.min(timeoutNanos, NEWS_NANOS));
     }
 
-    private static Page page(LedRegion region, Span span) {
+    private static Page page(List<LedRegion> written, Span span) {
+        int maxBytes = Math.max(MIN_REGION_BYTES, PAGE_BYTES / Math.max(1, written.size()));
+        return merge(written.stream().map(region -> page(region, span, maxBytes)).toList(), span);
+    }
+
+    private static Page page(LedRegion region, Span span, int maxBytes) {
         List<Change> page = new ArrayList<>();
         long bytes = 0;
         try (CommittedChanges changes = region.changes(span.after, span.last)) {
             while (changes.next()) {
                 // Regions of release 0.2.0 could commit at the same version.
-                if (bytes >= PAGE_BYTES && !changes.commitTs().equals(page.getLast().commitTs)) {
+                if (bytes >= maxBytes && !changes.commitTs().equals(page.getLast().commitTs)) {
                     return new Page(page, page.getLast().commitTs);
                 }
                 page.add(new Change(changes.commitTs(), changes.annotation()));
@@ -143,8 +150,10 @@ final class MergedChangeLog {
     }
 
     private Page merge(Span span) {
-        List<Page> pages = regions.forAll(regions.clientPatience(),
-                (route, patience) -> read.once(route, span, patience));
+        return merge(read.ask(span.after, span, regions.clientPatience()).byStore(), span);
+    }
+
+    private static Page merge(List<Page> pages, Span span) {
         Timestamp reached = pages.stream().map(Page::reached).reduce(span.last, Timestamp::min);
         // A merge copies a log, and release 0.2.0 copied one at each split.
         TreeSet<Change> changes = new TreeSet<>(

@@ -75,15 +75,18 @@ final class RegionReads {
     private final Regions regions;
     private final LockResolver resolver;
     private final Replicas replicas;
+    private final ReplicaCatchUp catchUp;
     private final KvCounters counters;
     private final Router.Endpoint<Get, Got> get;
     private final Router.Endpoint<Scan, Page> scan;
     private final Router.Endpoint<Changed, List<byte[]>> changed;
 
-    RegionReads(Regions regions, LockResolver resolver, Replicas replicas, KvCounters counters) {
+    RegionReads(Regions regions, LockResolver resolver, Replicas replicas, ReplicaCatchUp catchUp,
+            KvCounters counters) {
         this.regions = regions;
         this.resolver = resolver;
         this.replicas = replicas;
+        this.catchUp = catchUp;
         this.counters = counters;
         this.get = regions.endpoint(GET, this::serve);
         this.scan = regions.endpoint(SCAN, this::serve);
@@ -121,6 +124,7 @@ final class RegionReads {
         List<KeyedRow> page = new ArrayList<>();
         boolean more = true;
         if (request.maxBytes > 0) {
+            region.countRead(List.of(request.range.from()));
             try (RowScan rows = reader.scan(request.range.from(), request.range.to(), request.reverse)) {
                 long bytes = 0;
                 for (more = rows.next(); more && bytes < request.maxBytes; more = rows.next()) {
@@ -150,7 +154,11 @@ final class RegionReads {
     /** Returns a reader of the local replica that needs no leader, or null. */
     @Nullable
     SnapshotReader resolvedReader(@Nullable Route route, Timestamp at) {
-        SnapshotReader reader = route == null ? null : replicas.resolvedReader(route.region(), at);
+        if (route == null) {
+            return null;
+        }
+        SnapshotReader reader = replicas.resolvedReader(route.region(), at);
+        reader = reader != null ? reader : catchUp.reader(route.region(), at);
         if (reader != null) {
             counters.replicaReads.increment();
         }
@@ -185,6 +193,7 @@ final class RegionReads {
             return replica;
         }
         LedRegion region = regions.led(route);
+        region.countRead(List.of(range.from()));
         return region.complete(range, at, resolver.forReader(region, at));
     }
 

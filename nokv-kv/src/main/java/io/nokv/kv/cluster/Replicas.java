@@ -103,16 +103,22 @@ final class Replicas {
     /** Waits until the replica has applied the log up to {@code index}, and returns its reader. Null if it stays behind or is not here. */
     @Nullable
     SnapshotReader awaitReader(RegionDescriptor region, long index, Timestamp at, long timeoutNanos) {
+        RegionStatus status = await(region, index, timeoutNanos);
+        return status == null ? null : reader(region, status, at);
+    }
+
+    /** Like {@link #awaitReader}, but returns the replica's status. */
+    @Nullable
+    RegionStatus await(RegionDescriptor region, long index, long timeoutNanos) {
         RaftStore hosted = store.get();
         RegionStatus status = serving(region);
-        if (hosted != null && status != null && status.applied() < index && hosted.hasSpace()) {
+        if (hosted != null && status != null && status.applied() < index && timeoutNanos > 0 && hosted.hasSpace()) {
             Promise<Boolean> applied = hosted.awaitApplied(region.id(), index);
             boolean isThere = Patience.await(scheduler, applied, timeoutNanos) && applied.await();
             applied.complete(false);
-            status = serving(region);
-            return isThere && status != null ? reader(region, status, at) : null;
+            return isThere ? serving(region) : null;
         }
-        return status != null && status.applied() >= index ? reader(region, status, at) : null;
+        return status != null && status.applied() >= index ? status : null;
     }
 
     /** Makes the followers of a region that this node leads apply what is committed without delay. */

@@ -1,13 +1,15 @@
 package io.nokv.kv.gc;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.lsm.CompactionFilter;
 import io.nokv.lsm.Family;
 import io.nokv.raft.region.KeyRange;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * Drops superseded versions and evidence below the safe point while family WRITE is rewritten.
@@ -28,7 +30,7 @@ public final class VersionFilter implements CompactionFilter {
     private record Owner(KeyRange range, SafePoint safePoint, GarbageSweeper sweeper, boolean drops) {}
 
     /** Empty until there is one, because an engine may compact while its store is being opened. */
-    private final List<Owner> owners = new CopyOnWriteArrayList<>();
+    private final ConcurrentSkipListMap<byte[], Owner> owners = new ConcurrentSkipListMap<>(Bytes.ORDER);
 
     /** Ends what {@link #start} began. */
     public interface Work {
@@ -44,8 +46,8 @@ public final class VersionFilter implements CompactionFilter {
      */
     public Work start(KeyRange range, SafePoint by, GarbageSweeper reportTo, boolean alone) {
         Owner owner = new Owner(range, by, reportTo, alone);
-        owners.add(owner);
-        return () -> owners.removeIf(other -> other == owner);
+        owners.put(range.from(), owner);
+        return () -> owners.remove(range.from(), owner);
     }
 
     @Override
@@ -58,17 +60,14 @@ public final class VersionFilter implements CompactionFilter {
         if (family != Family.WRITE || owners.isEmpty()) {
             return KEEP_ALL;
         }
-        List<VersionPass> passes = owners.stream().map(owner -> new VersionPass(owner, bottommost)).toList();
-        if (passes.size() == 1 && passes.getFirst().range.equals(KeyRange.ALL)) {
-            return passes.getFirst();
+        TreeMap<byte[], VersionPass> passes = new TreeMap<>(Bytes.ORDER);
+        owners.forEach((from, owner) -> passes.put(from, new VersionPass(owner, bottommost)));
+        if (passes.size() == 1 && passes.firstEntry().getValue().range.equals(KeyRange.ALL)) {
+            return passes.firstEntry().getValue();
         }
         return (key, value) -> {
-            for (VersionPass pass : passes) {
-                if (pass.range.contains(key)) {
-                    return pass.keep(key, value);
-                }
-            }
-            return true;
+            Map.Entry<byte[], VersionPass> pass = passes.floorEntry(key);
+            return pass == null || !pass.getValue().range.contains(key) || pass.getValue().keep(key, value);
         };
     }
 

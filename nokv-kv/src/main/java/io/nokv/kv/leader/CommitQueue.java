@@ -45,6 +45,7 @@ final class CommitQueue {
     private final Engine writes;
     private final RegionContext node;
     private final BooleanSupplier isClosed;
+    private final Runnable onQueued;
 
     /** Guards the fields below; nobody waits in it. */
     private final ReentrantLock guard = new ReentrantLock();
@@ -56,10 +57,11 @@ final class CommitQueue {
     /** Every commit up to here has its place in the log. */
     private volatile Timestamp placed = Timestamp.ZERO;
 
-    CommitQueue(Engine writes, RegionContext node, BooleanSupplier isClosed) {
+    CommitQueue(Engine writes, RegionContext node, BooleanSupplier isClosed, Runnable onQueued) {
         this.writes = writes;
         this.node = node;
         this.isClosed = isClosed;
+        this.onQueued = onQueued;
     }
 
     /** Returns after {@code entry} has been placed. A failure means that it wrote nothing. */
@@ -74,6 +76,7 @@ final class CommitQueue {
         } finally {
             guard.unlock();
         }
+        onQueued.run();
         if (isFirst && placeBatch()) {
             node.ports().scheduler().execute("commit-queue", () -> {
                 boolean more = true;
@@ -199,6 +202,16 @@ final class CommitQueue {
         }
         if (last != null) {
             last.awaitDurable();
+        }
+    }
+
+    /** Returns whether no commit is queued or being placed. */
+    boolean isEmpty() {
+        guard.lock();
+        try {
+            return !working;
+        } finally {
+            guard.unlock();
         }
     }
 

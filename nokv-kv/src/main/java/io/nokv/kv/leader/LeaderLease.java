@@ -24,6 +24,11 @@ public final class LeaderLease implements Runnable {
         this.term = term;
     }
 
+    /** See {@link RaftStore#leaseEndsNanos}. */
+    long endNanos() {
+        return store.leaseEndsNanos(region.regionId(), term);
+    }
+
     /** OVERLOADED when this store leads no more. */
     @Override
     public void run() {

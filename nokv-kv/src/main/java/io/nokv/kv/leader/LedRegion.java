@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
 /**
@@ -45,7 +46,11 @@ public final class LedRegion implements AutoCloseable {
     private final long term;
     private final KeyRange keys;
     private final ReplicatedEngine engine;
-    private final Runnable lease;
+    private final LeaderLease lease;
+    private final RegionContext node;
+    private final RegionActivity.Entry activity;
+    private final LongAdder reads = new LongAdder();
+    private final KeySample readKeys = new KeySample();
     private final LockIndex locks;
     private final SafePoint safePoint;
     private final GarbageSweeper sweeper;
@@ -61,8 +66,11 @@ public final class LedRegion implements AutoCloseable {
     /** A version that was issued before a successful check of the lease, so every later leader commits above it. */
     private volatile Timestamp leased = Timestamp.ZERO;
     private volatile boolean closed;
+    /** The last write and the last collected change at the previous garbage collection. Both belong to the collecting task. */
+    private long collectedSequence;
+    private Timestamp collectedChanges = Timestamp.ZERO;
 
-    LedRegion(RegionContext node, RegionDescriptor region, long term, ReplicatedEngine engine, Runnable lease) {
+    LedRegion(RegionContext node, RegionDescriptor region, long term, ReplicatedEngine engine, LeaderLease lease) {
         Scheduler scheduler = node.ports().scheduler();
         this.region = region;
         this.term = term;
@@ -70,6 +78,8 @@ public final class LedRegion implements AutoCloseable {
         this.keys = VersionedKey.userRange(region.range());
         this.engine = engine;
         this.lease = lease;
+        this.node = node;
+        this.activity = node.activity().entryOf(this, region.id());
         this.background = new BackgroundWork(scheduler);
         this.locks = new LockIndex(engine, region.range(), scheduler);
         this.safePoint = SafePoint.of(engine, scheduler);
@@ -80,10 +90,12 @@ public final class LedRegion implements AutoCloseable {
             engine.requireRows(term);
             return safePoint.ofRows();
         }, node.timestamps()::lifetimeMillis);
-        this.queue = new CommitQueue(engine, node, () -> closed);
-        this.writes = new RegionWrites(node, engine, store, locks, queue, safePoint, this::requireLease);
+        this.queue = new CommitQueue(engine, node, () -> closed, activity::write);
+        this.writes = new RegionWrites(node, engine, store, locks, queue, safePoint, this::requireLease,
+                activity::write);
         this.changes = new ChangeLog(engine, engine.applied());
         this.filtering = node.filter().start(region.range(), safePoint, sweeper, false);
+        node.activity().add(activity);
     }
 
     /** Returns the region as it was when the leadership began; its members may have changed since. */
@@ -137,6 +149,34 @@ public final class LedRegion implements AutoCloseable {
         }
     }
 
+    /** See {@link io.nokv.raft.store.RaftStore#leaseEndsNanos}. */
+    public long leaseEndsNanos() {
+        return lease.endNanos();
+    }
+
+    /** Returns whether the region has no lock, no queued commit and no write in flight. */
+    boolean isAtRest() {
+        // In this order: a commit leaves the queue, and a lock the index, only after its write was submitted.
+        return queue.isEmpty() && locks.within(keys).isEmpty() && engine.visibleSequence() == engine.durableSequence();
+    }
+
+    /** Returns how many read requests this leadership has served. */
+    public long reads() {
+        return reads.sum();
+    }
+
+    /** Returns one key of each of some recent read requests. */
+    public List<byte[]> sampledReadKeys() {
+        return readKeys.keys();
+    }
+
+    /** Counts a client's read of {@code requested} towards the region's load. */
+    public void countRead(List<byte[]> requested) {
+        reads.increment();
+        readKeys.add(requested);
+        activity.use();
+    }
+
     private void beginRead(Timestamp at) {
         requireLease();
         if (at.isAfter(leased)) {
@@ -149,6 +189,7 @@ public final class LedRegion implements AutoCloseable {
     /** Reads rows; null where there is none. It waits for the replication of these keys only. */
     public List<StoredRow> get(List<byte[]> wanted, Timestamp at, LockHandler handler) {
         beginRead(at);
+        countRead(wanted);
         List<StoredRow> rows = new ArrayList<>(wanted.size());
         Set<Timestamp> passed = new HashSet<>(0);
         Timestamp newest = Timestamp.ZERO;
@@ -243,11 +284,34 @@ public final class LedRegion implements AutoCloseable {
         return counters.claim(key, floor, count);
     }
 
-    /** Drops the history below the cluster's safe point, and the change log up to {@code changesUpTo}. Waits. */
+    /**
+     * Drops the history below the cluster's safe point, and the change log up to {@code changesUpTo}. An idle region is written only a few more
+     * times, until its last write is collected and its last row with a lifetime has expired. Waits.
+     */
     public void collectGarbage(Timestamp clusterSafePoint, Timestamp changesUpTo) {
-        safePoint.advance(clusterSafePoint);
-        changes.collect(changesUpTo);
+        Timestamp idleSince = activity.idleSince();
+        boolean isWritten = idleSince.equals(Timestamp.MAX) || engine.visibleSequence() != collectedSequence;
+        if (isWritten || isCollectionDue(idleSince, clusterSafePoint)) {
+            safePoint.advance(clusterSafePoint);
+        }
+        if (isWritten || passes(idleSince, collectedChanges, changesUpTo)) {
+            changes.collect(changesUpTo);
+            collectedChanges = changesUpTo;
+        }
         sweeper.sweep();
+        collectedSequence = engine.visibleSequence();
+    }
+
+    private boolean isCollectionDue(Timestamp idleSince, Timestamp next) {
+        long promiseMillis = node.options().longestPromiseMillis();
+        Timestamp expired = Timestamp.ofMillis(idleSince.millis() + promiseMillis);
+        Timestamp own = safePoint.get();
+        return passes(idleSince, own, next) || passes(expired, own, next)
+                || (own.isBefore(expired) && next.millis() - own.millis() >= promiseMillis);
+    }
+
+    private static boolean passes(Timestamp mark, Timestamp from, Timestamp to) {
+        return from.isBefore(mark) && !to.isBefore(mark);
     }
 
     private void sweepLater() {
@@ -274,6 +338,7 @@ public final class LedRegion implements AutoCloseable {
     /** Rejects further reads; the writes under way may still end. */
     void retire() {
         closed = true;
+        node.activity().remove(activity);
         filtering.stop();
     }
 

@@ -16,4 +16,4 @@ import java.util.function.Consumer;
  * @param logged hears the version of each commit that enters a change log; must not wait
  */
 public record RegionContext(Engine engine, VersionFilter filter, KvOptions options, Ports ports,
-        TimestampClient timestamps, LatchTable latches, Consumer<Timestamp> logged) {}
+        TimestampClient timestamps, LatchTable latches, RegionActivity activity, Consumer<Timestamp> logged) {}

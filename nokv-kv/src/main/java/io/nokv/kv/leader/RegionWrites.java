@@ -46,6 +46,7 @@ public final class RegionWrites {
     private final CommitQueue queue;
     private final SafePoint safePoint;
     private final Runnable lease;
+    private final Runnable onWrite;
     /** The starts of the transactions that have their home here and may still commit. */
     private final Set<Timestamp> running = ConcurrentHashMap.newKeySet();
     private final AtomicReference<WriteTicket> lastResolution = new AtomicReference<>();
@@ -55,7 +56,7 @@ public final class RegionWrites {
     private volatile CommitWriter writer;
 
     RegionWrites(RegionContext node, Engine engine, KvStore store, LockIndex locks, CommitQueue queue,
-            SafePoint safePoint, Runnable lease) {
+            SafePoint safePoint, Runnable lease, Runnable onWrite) {
         this.node = node;
         this.engine = engine;
         this.store = store;
@@ -63,6 +64,7 @@ public final class RegionWrites {
         this.queue = queue;
         this.safePoint = safePoint;
         this.lease = lease;
+        this.onWrite = onWrite;
         this.writer = (batch, _) -> engine.submit(batch);
     }
 
@@ -263,6 +265,7 @@ public final class RegionWrites {
             note(lastResolution, ticket);
         }
         locks.applied(batch);
+        onWrite.run();
         return ticket;
     }
 

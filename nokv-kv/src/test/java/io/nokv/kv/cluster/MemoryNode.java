@@ -68,7 +68,7 @@ public final class MemoryNode implements KvNode.Host {
         kv = new KvNode(engine, filter, options, ports, ports.clock(), rpc, this);
         transfer = NetSnapshotTransfer.open(id, cluster, ports, SnapshotTransferOptions.of("moving"));
         RaftStoreOptions fast = RaftStoreOptions.defaults()
-                .withTicks(20_000_000L, ReplicaOptions.defaults().withPromise(200_000_000L, 1_000)).withSleepTicks(0)
+                .withTicks(20_000_000L, ReplicaOptions.defaults().withPromise(200_000_000L, 1_000))
                 .withTopology(new RaftStoreOptions.Topology(0, 0, 100));
         raft = RaftStore.open(new RaftStoreSetup(id, engine, logs, cluster, ports, fast, new WriteApplier(), kv,
                 transfer,

@@ -334,9 +334,9 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         }
     }
 
-    /** The coordinator decides on splits and merges. Regions are always awake, so that their leaders always have a lease. */
+    /** The coordinator decides on splits and merges. */
     private static RaftStoreOptions regionOptions() {
-        return RaftStoreOptions.defaults().withSleepTicks(0).withTopology(new RaftStoreOptions.Topology(0, 0, 100));
+        return RaftStoreOptions.defaults().withTopology(new RaftStoreOptions.Topology(0, 0, 100));
     }
 
     /** What the store of regions tells. */
@@ -362,6 +362,11 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         @Override
         public void gone(RegionDescriptor region) {
             regions.gone(region);
+        }
+
+        @Override
+        public boolean mayHibernate(long regionId) {
+            return kv.mayHibernate(regionId);
         }
     }
 
@@ -616,7 +621,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         }
         String problem = status != null && status.state() != RegionStatus.State.SERVING && !isEndedByFullDisk()
                 ? status.state().name()
-                : regions.hasSpace() && !isEndedByFullDisk() ? NodeHealth.replicaProblem(regions) : DISK_FULL;
+                : regions.hasSpace() && !isEndedByFullDisk() ? this.regions.layout().problem() : DISK_FULL;
         node.setLeaderId(this.regions.rootLeader()).setProblem(problem);
         return status == null
                 ? node.setTerm(control.node().tenure()).build()

@@ -1,11 +1,13 @@
 package io.nokv.server.cluster;
 
 import io.nokv.control.node.MajorityClock;
+import io.nokv.control.schedule.RegionView;
 import io.nokv.proto.cluster.v1.ListRegionsResponse;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.proto.cluster.v1.Region;
 import io.nokv.proto.cluster.v1.RegionHealth;
+import io.nokv.proto.cluster.v1.RegionOrBuilder;
 import io.nokv.proto.cluster.v1.StoreUsage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -69,13 +71,12 @@ public record ClusterSummary(boolean serves, long answering, long needed) {
                 .ifPresent(list -> lines.add("Unavailable regions: " + list + "."));
         list(regions, region -> region.getHealth() == RegionHealth.REGION_HEALTH_UNDER_REPLICATED, _ -> "")
                 .ifPresent(list -> lines.add("Under-replicated regions: " + list + "."));
-        list(regions, region -> regions.getRegionsCount() > 1 && region.getCommitsPerSecond() > 0,
-                region -> " with " + region.getCommitsPerSecond() + " commits/s")
+        list(regions, region -> regions.getRegionsCount() > 1 && load(region) > 0, ClusterSummary::describeLoad)
                 .ifPresent(list -> lines.add("Busiest regions: " + list + "."));
-        int moves = regions.getStoresList().stream().mapToInt(StoreUsage::getIncoming).sum();
-        if (moves > 0) {
-            lines.add("Replicas being copied: " + moves + ". See nokv cluster operators.");
-        }
+        list(regions, region -> region.getIncomingCount() > 0, region -> " to node "
+                + region.getIncomingList().stream().map(String::valueOf).collect(Collectors.joining(" and ")))
+                .ifPresent(list -> lines.add("Regions being copied: " + list + ". See nokv cluster operators."));
+
         nodes.forEach((id, node) -> {
             if (node != null && takesPart(node) && !node.getNotReady().isEmpty()) {
                 lines.add("Node " + id + " is not ready: " + node.getNotReady() + ".");
@@ -88,11 +89,20 @@ public record ClusterSummary(boolean serves, long answering, long needed) {
         return lines;
     }
 
+    static long load(RegionOrBuilder region) {
+        return RegionView.load(region.getCommitsPerSecond(), region.getReadsPerSecond());
+    }
+
+    private static String describeLoad(Region region) {
+        return " with " + region.getCommitsPerSecond() + " commits/s and " + region.getReadsPerSecond() + " reads/s"
+                + (region.getHotDirectory().isEmpty() ? "" : ", most in " + region.getHotDirectory());
+    }
+
     /** Names the busiest few of the matching regions. */
     private static Optional<String> list(ListRegionsResponse regions, Predicate<Region> matches,
             Function<Region, String> detail) {
         List<Region> found = regions.getRegionsList().stream().filter(matches)
-                .sorted(Comparator.comparingLong(Region::getCommitsPerSecond).reversed()).toList();
+                .sorted(Comparator.comparingLong((Region region) -> load(region)).reversed()).toList();
         String named = found.stream().limit(MAX_NAMED).map(region -> region.getId() + " ("
                 + (region.getStart().isEmpty() ? "root" : "from " + region.getStart()) + ")" + detail.apply(region))
                 .collect(Collectors.joining(", "));

@@ -65,7 +65,9 @@ final class ClusterTopology implements Topology {
                     region.getLeaderId() == 0 ? null : region.getLeaderId(), region.getTerm(), region.getMembersList(),
                     orNull(region.getStart()),
                     isKnown ? region.getHealth().name().substring("REGION_HEALTH_".length()) : null,
-                    isKnown ? region.getBytes() : null, isKnown ? region.getCommitsPerSecond() : null);
+                    isKnown ? region.getBytes() : null, isKnown ? region.getCommitsPerSecond() : null,
+                    isKnown ? region.getReadsPerSecond() : null, orNull(region.getHotDirectory()),
+                    region.getIncomingList());
         }).toList();
     }
 

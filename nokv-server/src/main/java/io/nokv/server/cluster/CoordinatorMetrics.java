@@ -5,12 +5,15 @@ import io.nokv.proto.cluster.v1.Region;
 import io.nokv.proto.cluster.v1.RegionHealth;
 import io.nokv.proto.cluster.v1.StoreUsage;
 import io.nokv.server.metrics.Exposition;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 
 /** The metrics of the whole cluster, which only the coordinator's node exports. */
 public final class CoordinatorMetrics {
+    private static final int MAX_HOT_REGIONS = 10;
+
     private CoordinatorMetrics() {}
 
     public static String of(ListRegionsResponse cluster) {
@@ -23,6 +26,13 @@ public final class CoordinatorMetrics {
         }
         out.metric("nokv_cluster_hottest_region_commits", "gauge", "Commits per second of the busiest region.");
         out.sample((double) cluster.getRegionsList().stream().mapToLong(Region::getCommitsPerSecond).max().orElse(0));
+        List<Region> hot = cluster.getRegionsList().stream().filter(region -> ClusterSummary.load(region) > 0)
+                .sorted(Comparator.comparingLong(region -> -ClusterSummary.load(region))).limit(MAX_HOT_REGIONS)
+                .toList();
+        eachRegion(out, hot, "nokv_cluster_hot_region_commits", "Commits per second of the busiest regions.",
+                Region::getCommitsPerSecond);
+        eachRegion(out, hot, "nokv_cluster_hot_region_reads", "Reads per second of the busiest regions.",
+                Region::getReadsPerSecond);
         eachStore(out, cluster, "nokv_cluster_store_regions", "Regions of which a node has a replica.",
                 StoreUsage::getRegions);
         eachStore(out, cluster, "nokv_cluster_store_leaders", "Regions that a node leads.", StoreUsage::getLeaders);
@@ -33,6 +43,14 @@ public final class CoordinatorMetrics {
         eachStore(out, cluster, "nokv_cluster_store_incoming_replicas", "Replicas that are being copied to a node.",
                 StoreUsage::getIncoming);
         return out.toString();
+    }
+
+    /** Directories are named by inode number, because the metrics need no login. */
+    private static void eachRegion(Exposition out, List<Region> regions, String name, String help,
+            ToDoubleFunction<Region> value) {
+        out.metric(name, "gauge", help);
+        regions.forEach(region -> out.sample(value.applyAsDouble(region), "region", Long.toString(region.getId()),
+                "directory", region.getHotDirectory()));
     }
 
     private static void eachStore(Exposition out, ListRegionsResponse cluster, String name, String help,

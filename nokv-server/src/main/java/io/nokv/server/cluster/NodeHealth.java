@@ -2,10 +2,9 @@ package io.nokv.server.cluster;
 
 import io.nokv.base.error.NodeIsolated;
 import io.nokv.base.port.Scheduler;
-import io.nokv.control.regions.RegionMap;
 import io.nokv.control.regions.Replicas;
 import io.nokv.control.route.Route;
-import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.control.schedule.Scheduling;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
 import io.nokv.server.standalone.ClientServers;
@@ -13,9 +12,11 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,22 +105,30 @@ final class NodeHealth implements AutoCloseable {
         if (regions.namespace().executor().ifOpen() == null) {
             return "the namespace is not open yet";
         }
-        List<RegionDescriptor> own = regions.all();
-        if (regions.replicationFactor() == 0 && RegionMap.isWhole(own)) {
-            return own.stream().map(RegionDescriptor::id)
-                    .filter(id -> !isServed(now, id, LeaderWatch.leaderOf(now.store, now.store.status(id)))).findFirst()
-                    .map(NodeHealth::unreachable).orElse(null);
+        ReplicaLayout own = regions.layout();
+        int factor = regions.replicationFactor();
+        if (own.isWhole() && (factor == Scheduling.EVERY_NODE || membership.size() <= factor)) {
+            return firstUnserved(now, own);
         }
-        if (regions.replicationFactor() == 0) {
+        if (factor == Scheduling.EVERY_NODE) {
             return "this node has no replica of some mounts yet";
         }
-        for (Route route : regions.followedRoutes()) {
-            long leader = route.leader();
+        for (Map.Entry<Long, Long> led : regions.regionByLeader().entrySet()) {
+            long leader = led.getKey();
             if (leader != now.store.storeId() && !now.peers.responds(leader) && !regions.control().isSilent(leader)) {
-                return unreachable(route.region().id());
+                return unreachable(led.getValue());
             }
         }
         return null;
+    }
+
+    private @Nullable String firstUnserved(Joined now, ReplicaLayout own) {
+        // One region stands for all of its leader, unless this node has yet to open some of its own.
+        Stream<RegionStatus> checked = regions.kv().activity().size() == own.led()
+                ? own.byLeader().values().stream()
+                : now.store.regions().stream().filter(status -> status.region() != null);
+        return checked.filter(status -> !isServed(now, status.regionId(), LeaderWatch.leaderOf(now.store, status)))
+                .findFirst().map(status -> unreachable(status.regionId())).orElse(null);
     }
 
     private static String unreachable(long region) {
@@ -129,19 +138,6 @@ final class NodeHealth implements AutoCloseable {
     /** Returns the result of {@link #reasonNotReady} from less than a second ago; empty if the node was ready. */
     String lastReasonNotReady() {
         return lastReasonNotReady;
-    }
-
-    /** Returns why the replicas of this node do not count towards a majority, or an empty string if they do. */
-    static String replicaProblem(RaftStore store) {
-        for (RegionStatus region : store.regions()) {
-            if (region.lacksEntries()) {
-                return "catches up after losing acknowledged entries";
-            }
-            if (region.state() == RegionStatus.State.STOPPED) {
-                return "its replica of region " + region.regionId() + " has stopped";
-            }
-        }
-        return "";
     }
 
     private boolean isServed(Joined now, long region, long leader) {

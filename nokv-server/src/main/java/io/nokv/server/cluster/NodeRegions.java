@@ -3,7 +3,6 @@ package io.nokv.server.cluster;
 import io.nokv.base.codec.Bytes;
 import io.nokv.control.node.ControlNode;
 import io.nokv.control.node.RootFollower;
-import io.nokv.control.regions.Boundary;
 import io.nokv.control.regions.RegionMap;
 import io.nokv.control.root.RootRows;
 import io.nokv.control.route.Route;
@@ -11,14 +10,12 @@ import io.nokv.control.schedule.Scheduling;
 import io.nokv.kv.cluster.KvNode;
 import io.nokv.kv.leader.Leaderships;
 import io.nokv.kv.leader.LedRegion;
-import io.nokv.proto.cluster.v1.ListRegionsResponse;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.function.LongFunction;
 
 /** The regions as one node knows them: from its own replicas, and from the root's events. Thread-safe; no method waits. */
@@ -32,6 +29,7 @@ final class NodeRegions implements ApplyObserver {
     private final NodeNamespace namespace;
     private final LongFunction<String> addressOf;
     private volatile RaftStore store;
+    private volatile ReplicaLayout layout = ReplicaLayout.NONE;
 
     /** @param addressOf where the other nodes are, by id */
     NodeRegions(KvNode kv, ControlNode control, RootFollower follower, NodeNamespace namespace,
@@ -93,13 +91,22 @@ final class NodeRegions implements ApplyObserver {
 
     /** Returns the regions of which this node has a replica, in key order. */
     List<RegionDescriptor> all() {
-        return replicas().stream().map(RegionStatus::region).filter(Objects::nonNull)
-                .sorted(Comparator.comparing(Boundary::startOf)).toList();
+        return layout().all();
     }
 
-    /** Returns the routes in the root's events, in key order; none before the first heartbeat is answered. */
-    List<Route> followedRoutes() {
-        return follower.routes();
+    ReplicaLayout layout() {
+        RaftStore hosted = store;
+        ReplicaLayout cached = layout;
+        if (hosted != null && cached.revision() != hosted.revision()) {
+            cached = ReplicaLayout.of(hosted);
+            layout = cached;
+        }
+        return cached;
+    }
+
+    /** Returns one region for each node that leads some, by the root's events; none before the first heartbeat is answered. */
+    Map<Long, Long> regionByLeader() {
+        return follower.regionByLeader();
     }
 
     /** Returns all regions in key order. A replica on this node has the last word on the leader. */

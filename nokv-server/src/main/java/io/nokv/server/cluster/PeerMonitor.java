@@ -17,6 +17,8 @@ final class PeerMonitor implements AutoCloseable {
     private static final long TIMEOUT_MILLIS = 1_000;
     private static final long HEARD_NANOS = 900_000_000L;
     private static final long POLL_NANOS = 500_000_000L;
+    /** A node polls at most this many members in that time, so that the cost does not grow with the cluster. */
+    private static final int MAX_POLLS = 16;
     private static final long RETRY_NANOS = 200_000_000L;
     /** Each failed poll counts for at most its timeout, so that a pause of this process disconnects nobody. */
     private static final long DISCONNECT_NANOS = 2_000_000_000L;
@@ -84,7 +86,7 @@ final class PeerMonitor implements AutoCloseable {
                     responses.put(id, node);
                     failing.remove(id);
                     silentNanos = 0;
-                    ports.scheduler().pause(POLL_NANOS);
+                    ports.scheduler().pause(POLL_NANOS * Math.ceilDiv(polled.size(), MAX_POLLS));
                     continue;
                 }
                 responses.remove(id);

@@ -18,10 +18,13 @@ import io.nokv.proto.cluster.v1.StoreUsage;
 import io.nokv.raft.region.RegionDescriptor;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Builds one list of the regions and stores of a cluster. Not thread-safe. */
 final class RegionListing {
@@ -31,6 +34,7 @@ final class RegionListing {
     private final MemberList members;
     private final Scheduler scheduler;
     private final List<RegionDescriptor> descriptors = new ArrayList<>();
+    private final Map<Long, @Nullable Boundary> hotDirectories = new HashMap<>();
     private final List<Region.Builder> regions = new ArrayList<>();
     private final SortedMap<Long, StoreUsage.Builder> stores = new TreeMap<>();
 
@@ -47,8 +51,9 @@ final class RegionListing {
         int wanted = view.wantedVoters();
         for (RegionView region : view.regions()) {
             Route route = coordinator.route(region.id());
+            hotDirectories.put(region.id(), region.hotDirectory());
             add(new Route(region.descriptor(), region.leader(), route == null ? 0 : route.term()), region.bytes())
-                    .setCommitsPerSecond(region.commitsPerSecond())
+                    .setCommitsPerSecond(region.commitsPerSecond()).setReadsPerSecond(region.readsPerSecond())
                     .setHealth(RegionHealth.valueOf("REGION_HEALTH_" + view.health(region, wanted)));
         }
         stores.forEach((id, store) -> store.setDiskSizeBytes(view.store(id).capacityBytes())
@@ -77,6 +82,9 @@ final class RegionListing {
             StoreUsage.Builder store = store(id);
             Member member = members.get(id);
             boolean isIncoming = member != null && member.state().votes() && region.getLearnersList().contains(id);
+            if (isIncoming) {
+                region.addIncoming(id);
+            }
             store.setRegions(store.getRegions() + 1).setBytes(store.getBytes() + bytes)
                     .setLeaders(store.getLeaders() + (id == route.leader() ? 1 : 0))
                     .setIncoming(store.getIncoming() + (isIncoming ? 1 : 0));
@@ -89,10 +97,12 @@ final class RegionListing {
     private ListRegionsResponse build(int replicas) {
         // Busy regions are named first, in case the time for lookups runs out.
         List<Integer> order = IntStream.range(0, regions.size()).boxed()
-                .sorted(Comparator.comparingLong(i -> -regions.get(i).getCommitsPerSecond())).toList();
+                .sorted(Comparator.comparingLong(i -> -ClusterSummary.load(regions.get(i)))).toList();
         Parallel.map(scheduler, IntStream.range(0, Math.min(PARALLEL_LOOKUPS, order.size())).boxed().toList(), lane -> {
             for (int at = lane; at < order.size(); at += PARALLEL_LOOKUPS) {
                 int i = order.get(at);
+                Boundary hot = hotDirectories.get(regions.get(i).getId());
+                regions.get(i).setHotDirectory(hot == null ? "" : names.of(hot));
                 regions.get(i).setStart(names.of(Boundary.startOf(descriptors.get(i))));
             }
             return lane;

@@ -7,8 +7,6 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.kv.replica.ReplicaCut;
 import io.nokv.lsm.Engine;
 import io.nokv.raft.store.RaftStore;
-import io.nokv.raft.store.RegionStatus;
-import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -58,12 +56,13 @@ final class ReplicaSync implements AutoCloseable {
 
     private void tryAdvance(long timeoutNanos) {
         try {
-            List<RegionStatus> all = store.regions();
-            if (all.size() > 1) {
+            ReplicaLayout own = regions.layout();
+            if (own.all().size() > 1 || !own.allServe()) {
                 // Without a leader for every region, the attempt would only poll the nodes that are busy with an election or a merge.
-                if (RegionMap.isWhole(regions.all())
-                        && all.stream().allMatch(region -> region.state() == RegionStatus.State.SERVING
-                                && LeaderWatch.leaderOf(store, region) != 0)) {
+                if (own.isWhole() && own.allServe()
+                        && own.byLeader().values().stream()
+                                .allMatch(region -> LeaderWatch.leaderOf(store, region) != 0)) {
+
                     advance(timeoutNanos);
                 }
             } else {
@@ -86,7 +85,7 @@ final class ReplicaSync implements AutoCloseable {
             return;
         }
         Timestamp stored = ReplicaCut.complete(engine);
-        boolean isOneRegion = version == null || store.regions().size() < 2;
+        boolean isOneRegion = version == null || (regions.all().size() < 2 && regions.layout().allServe());
         if (isOneRegion ? stored != null : stored == null || stored.isBefore(Objects.requireNonNull(version))) {
             ReplicaCut.setComplete(engine, isOneRegion ? null : version);
         }

@@ -37,15 +37,18 @@ function card(node, self) {
 function regionTable(regions) {
   const mounts = (names) => names.slice(0, MOST_MOUNTS).map(shown).join(', ')
     + (names.length > MOST_MOUNTS ? ` and ${count(names.length - MOST_MOUNTS)} more` : '');
-  const ill = (region) => (region.health === null || region.health === 'HEALTHY' ? 0 : 1);
-  // A long list shows the regions that need attention: the unhealthy ones, then the busiest.
+  const ill = (region) => (region.health === null || region.health === 'HEALTHY' ? Math.sign(region.incoming.length) : 2);
+  const rate = (value) => (value === null ? '' : count(value));
+  // A long list shows the regions that need attention: the unhealthy ones, those that move, then the busiest.
   const listed = regions.length <= MAX_REGIONS ? regions
-    : regions.toSorted((a, b) => ill(b) - ill(a) || b.commits_per_second - a.commits_per_second).slice(0, MAX_REGIONS);
+    : regions.toSorted((a, b) => ill(b) - ill(a) || b.commits_per_second - a.commits_per_second
+      || b.reads_per_second - a.reads_per_second).slice(0, MAX_REGIONS);
   return [el('h2', {}, listed === regions ? 'Regions' : `Regions: ${count(MAX_REGIONS)} of ${count(regions.length)}, unhealthy and busy ones first`),
-    table(['Region', 'Mounts', 'Leader', 'Replicas', 'Term', 'Starts at', 'Health', 'Size', 'Commits/s'], listed.map((region) => [
-      String(region.id), mounts(region.mounts), region.leader === null ? 'none' : `Node ${region.leader}`, region.nodes.join(', '),
+    table(['Region', 'Mounts', 'Leader', 'Replicas', 'Term', 'Starts at', 'Health', 'Size', 'Commits/s', 'Reads/s', 'Busiest directory'], listed.map((region) => [
+      String(region.id), mounts(region.mounts), region.leader === null ? 'none' : `Node ${region.leader}`,
+      region.nodes.map((node) => (region.incoming.includes(node) ? `${node} (being copied)` : node)).join(', '),
       count(region.term ?? 0), shown(region.start ?? ''), (region.health ?? '').toLowerCase().replace('_', '-'),
-      region.bytes === null ? '' : bytes(region.bytes), region.commits_per_second === null ? '' : count(region.commits_per_second)]))];
+      region.bytes === null ? '' : bytes(region.bytes), rate(region.commits_per_second), rate(region.reads_per_second), shown(region.hot_directory ?? '')]))];
 }
 
 export async function nodes(page, _, signal) {

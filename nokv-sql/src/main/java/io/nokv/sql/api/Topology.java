@@ -21,10 +21,12 @@ public interface Topology {
      * @param term of the leader; null when the region is not replicated
      * @param nodes that have a replica
      * @param start where it starts, as MOUNT or MOUNT:/path; null for the first region
-     * @param health HEALTHY, UNDER_REPLICATED or UNAVAILABLE; null without a coordinator, as the two figures
+     * @param health HEALTHY, UNDER_REPLICATED or UNAVAILABLE; null without a coordinator, as the three figures
+     * @param hotDirectory the directory with the largest part of the load, as MOUNT:/path; null if there is none
+     * @param incoming the nodes to which a replica is being copied
      */
     record Region(long id, List<String> mounts, Long leader, Long term, List<Long> nodes, String start, String health,
-            Long bytes, Long commitsPerSecond) {}
+            Long bytes, Long commitsPerSecond, Long readsPerSecond, String hotDirectory, List<Long> incoming) {}
 
     /**
      * A node as it describes itself; all but the first three are null when it does not answer, or works alone.
@@ -82,7 +84,9 @@ public interface Topology {
 
             @Override
             public List<Region> regions() {
-                return List.of(new Region(1, mounts.get(), 1L, null, List.of(1L), null, "HEALTHY", null, null));
+                return List
+                        .of(new Region(1, mounts.get(), 1L, null, List.of(1L), null, "HEALTHY", null, null, null, null,
+                                List.of()));
             }
 
             @Override

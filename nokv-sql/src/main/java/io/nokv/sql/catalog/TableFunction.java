@@ -204,7 +204,14 @@ public enum TableFunction {
                             (_, s) -> ((RegionRow) s).region().health()).asNullable(),
                     bigint("bytes", "its approximate size", (_, s) -> ((RegionRow) s).region().bytes()).asNullable(),
                     bigint("commits_per_second", "the lowest rate of the last 5 s",
-                            (_, s) -> ((RegionRow) s).region().commitsPerSecond()).asNullable())),
+                            (_, s) -> ((RegionRow) s).region().commitsPerSecond()).asNullable(),
+                    bigint("reads_per_second", "the same for the reads that its leader serves",
+                            (_, s) -> ((RegionRow) s).region().readsPerSecond()).asNullable(),
+                    text("hot_directory", 8192, "the directory with the largest part of its load, as MOUNT:/path",
+                            (_, s) -> ((RegionRow) s).region().hotDirectory()).asNullable(),
+                    text("moving_to", 255, "the nodes to which a replica is being copied, as 4,5; empty for none",
+                            (_, s) -> ((RegionRow) s).region().incoming().stream().map(String::valueOf)
+                                    .collect(Collectors.joining(","))))),
     /** Source rows: {@link Topology.Store}. */
     STORES("STORES()", "version, disk, regions and ports of each node, for administrators", false, List.of(),
             List.of(List.of()), List.of(), ClusterViews.stores()),

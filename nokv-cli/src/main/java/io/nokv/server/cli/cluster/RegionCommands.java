@@ -50,14 +50,19 @@ final class RegionCommands {
         @Override
         public Integer call() {
             Table table = new Table("region", "leader", "term", "replicas", "mounts", "starts_at", "health", "bytes",
-                    "commits_per_second");
+                    "commits_per_second", "reads_per_second", "hot_directory", "moving_to");
             for (Region region : ask(node -> node.listRegions(ListRegionsRequest.getDefaultInstance()))
                     .getRegionsList()) {
                 table.row(region.getId(), region.getLeaderId() == 0 ? null : region.getLeaderId(), region.getTerm(),
                         region.getMembersList().stream().map(String::valueOf).collect(Collectors.joining(",")),
                         String.join(",", region.getMountsList()),
                         region.getStart().isEmpty() ? null : region.getStart(),
-                        health(region), region.getBytes(), region.getCommitsPerSecond());
+                        health(region), region.getBytes(), region.getCommitsPerSecond(), region.getReadsPerSecond(),
+                        region.getHotDirectory().isEmpty() ? null : region.getHotDirectory(),
+                        region.getIncomingCount() == 0
+                                ? null
+                                : region.getIncomingList().stream().map(String::valueOf)
+                                        .collect(Collectors.joining(",")));
             }
             table.print(terminal.out(), json);
             return ExitCode.OK;

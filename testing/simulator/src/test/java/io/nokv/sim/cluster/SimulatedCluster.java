@@ -71,7 +71,7 @@ final class SimulatedCluster {
         /** Returns the timeouts of a real server. Nodes 1 to 3 begin with the replicas. */
         static Settings production(int nodes) {
             return new Settings(new StoreCluster.Shape(nodes,
-                    RaftStoreOptions.defaults().withSleepTicks(0).withTopology(MANUAL)), KvOptions.defaults(), null,
+                    RaftStoreOptions.defaults().withTopology(MANUAL)), KvOptions.defaults(), null,
                     null, 8 << 20);
         }
 
