@@ -48,7 +48,8 @@ public final class ClusterKv implements TransactionalStore {
     private volatile @Nullable Recent recent;
     private volatile boolean closed;
 
-    ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, ReplicaCatchUp replicas, CommitClient commits,
+    ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, ReplicaCatchUp replicas,
+            CommitClient commits,
             MergedChangeLog log, SafePoint safePoint, Claims claims, Supplier<ClusterExport> exports) {
         this.regions = regions;
         this.timestamps = timestamps;

@@ -118,7 +118,8 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         this.upgrade = new Upgrade(regions);
         RegionExports exports = new RegionExports(regions, resolver);
         MergedChangeLog log = new MergedChangeLog(regions, stores, rpc);
-        this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, catchUp, counters), catchUp,
+        this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, catchUp, counters),
+                catchUp,
                 new CommitClient(regions, timestamps, new HomeCommits(regions, resolver, counters, options), resolver),
                 log,
                 garbage.holds(), new Claims(regions, rpc, host),
