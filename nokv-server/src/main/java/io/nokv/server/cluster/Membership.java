@@ -185,17 +185,19 @@ final class Membership implements StoreAddresses, AutoCloseable {
         String logged = "";
         for (int round = 0; !closed; round++) {
             Map<Long, Node> answers = nodes.askAll(others);
-            answers.entrySet()
-                    .removeIf(answer -> answer.getValue() == null || Releases.isOlder(answer.getValue())
-                            || answer.getValue().getId() != answer.getKey());
+            // A machine that has replaced an initial member has another id, and speaks for its cluster all the same.
+            answers.entrySet().removeIf(answer -> answer.getValue() == null || Releases.isOlder(answer.getValue())
+                    || (answer.getValue().getId() != answer.getKey() && answer.getValue().getClusterId().isEmpty()));
             foundersRespond = answers.size() == others.size();
-            if (foundersRespond && found(answers)) {
+            if (foundersRespond
+                    && answers.entrySet().stream().allMatch(answer -> answer.getValue().getId() == answer.getKey())
+                    && found(answers)) {
                 return true;
             }
             List<String> clusters = answers.values().stream().map(Node::getClusterId).filter(id -> !id.isEmpty())
                     .distinct().toList();
-            List<String> led = answers.values().stream().filter(node -> node.getLeaderId() != 0)
-                    .map(node -> others.get(node.getId())).toList();
+            List<String> led = answers.entrySet().stream().filter(answer -> answer.getValue().getLeaderId() != 0)
+                    .map(answer -> others.get(answer.getKey())).toList();
             if (clusters.size() == 1 && !led.isEmpty()) {
                 JoinResponse answer = introduction(() -> led);
                 if (answer != null) {

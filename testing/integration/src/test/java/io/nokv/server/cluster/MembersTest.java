@@ -164,6 +164,21 @@ class MembersTest {
         requireNames("before", "after");
     }
 
+    @Test
+    @Tag(Tier.SLOW)
+    void theLastFounderIsTakenInAgainByThoseThatReplacedTheOthers() {
+        replaceLostNodes();
+        create("before");
+        for (int founder = 1; founder <= 3; founder++) {
+            cluster.stop(founder);
+            ClusterNode back = cluster.start(founder, directory.resolve("empty-" + founder));
+            cluster.awaitRole(3 + founder, MemberRole.MEMBER_ROLE_FOLLOWER);
+            assertEquals(3 + founder, back.id());
+            cluster.awaitSize(3);
+        }
+        requireNames("before");
+    }
+
     private void replaceLostNodes() {
         cluster.close();
         cluster = new TestCluster(directory.resolve("replacing"), 1_000);

@@ -14,6 +14,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.LocalTime;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -120,6 +121,8 @@ class ClusterStormTest {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         List<Fault> allowed = Stream.of(Fault.values())
                 .filter(fault -> ONLY.isEmpty() || List.of(ONLY.split(",")).contains(fault.name())).toList();
+        // Every kind is drawn once before any is repeated.
+        List<Fault> deck = new ArrayList<>();
         Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
         Map<Fault, Long> silences = new EnumMap<>(Fault.class);
         long upgradeAt = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds) / 4;
@@ -129,7 +132,11 @@ class ClusterStormTest {
                 cluster.upgrade(random.nextBoolean());
                 spread(cluster, random);
             }
-            Fault fault = allowed.get(random.nextInt(allowed.size()));
+            if (deck.isEmpty()) {
+                deck.addAll(allowed);
+                Collections.shuffle(deck, random);
+            }
+            Fault fault = deck.removeLast();
             if (isPossible(cluster, fault)) {
                 System.out.println(LocalTime.now() + " " + fault);
                 strike(cluster, fault, random);
