@@ -44,8 +44,9 @@ class EveryScriptTest {
     /** How long making the tree took, and whether garbage collection has seen to it yet that the time before it cannot be read. */
     private static final Pattern CHANCE = Pattern.compile("max\\(mtime\\) - min\\(mtime\\)|AS OF TIMESTAMP '202[56]-");
 
-    /** This script relies on directories of two mounts having the same inode numbers, which a cluster does not arrange. */
+    /** In this script a number stands for a directory of each of two mounts. A cluster gives them different numbers, so such queries are left out. */
     private static final String SAME_NUMBERS = "mounts.iq";
+    private static final Pattern SHARED_NUMBER = Pattern.compile("\\b(33554432|50331648)\\b");
     private static final String MOUNT = "m";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -63,8 +64,7 @@ class EveryScriptTest {
 
     static List<String> scripts() throws Exception {
         try (Stream<Path> files = Files.list(SCRIPTS)) {
-            return files.map(file -> file.getFileName().toString()).filter(name -> !name.equals(SAME_NUMBERS))
-                    .filter(ONLY.asPredicate()).sorted().toList();
+            return files.map(file -> file.getFileName().toString()).filter(ONLY.asPredicate()).sorted().toList();
         }
     }
 
@@ -91,7 +91,7 @@ class EveryScriptTest {
             String differences;
             try (Connection single = connect(server.jdbcAddress());
                     Connection spread = connect(cluster.address(node, "jdbc"))) {
-                differences = differences(statements, single, spread);
+                differences = differences(statements, single, spread, script.equals(SAME_NUMBERS));
             }
             if (together.mounts().size() == 2) {
                 reset(together, cluster.address(node, "jdbc"));
@@ -109,7 +109,8 @@ class EveryScriptTest {
         return DriverManager.getConnection("jdbc:nokv://" + address + "/" + MOUNT);
     }
 
-    private static String differences(Script script, Connection single, Connection spread) throws SQLException {
+    private static String differences(Script script, Connection single, Connection spread, boolean sharesNumbers)
+            throws SQLException {
         Answers alone = new Answers(Way.OURS, single, 0);
         Answers together = new Answers(Way.OURS, spread, 0);
         InodeTranslation inodes = new InodeTranslation();
@@ -117,7 +118,7 @@ class EveryScriptTest {
         StringBuilder differences = new StringBuilder();
         for (Script.Part part : script.statements()) {
             String sql = part.sql();
-            if (!CHANCE.matcher(sql).find()) {
+            if (!CHANCE.matcher(sql).find() && !(sharesNumbers && SHARED_NUMBER.matcher(sql).find())) {
                 String expected = alone.of(sql);
                 String found = together.of(inodes.toCluster(sql));
                 if (sql.contains("INSERT") && !expected.startsWith("! ") && !found.startsWith("! ")) {
