@@ -88,6 +88,7 @@ class PostgresUpgradeTest {
         PostgresAddress address = restore(dump);
         try (Database database = open(address)) {
             assertWhole(database);
+            assertRecentHistory(database.namespace());
         }
         // Release 0.2.0 accepts only format 1, so it cannot misread the converted rows.
         assertEquals(2, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
@@ -137,9 +138,6 @@ class PostgresUpgradeTest {
         SnapshotInfo snapshot = namespace.snapshots(MOUNT).getFirst();
         assertEquals("before", snapshot.label());
         assertEquals(new DiskUsage(2, 2, 3_000), namespace.du(MOUNT, data, snapshot.readVersion()));
-        try (Namespace.Watch watch = namespace.watchSubtree(MOUNT, data, snapshot.readVersion())) {
-            assertEquals(inode(namespace, "/data/sub/b"), watch.next(60_000).inode());
-        }
 
         long session = namespace.sessions(MOUNT).getFirst().id();
         try (NamespaceView view = namespace.view(0)) {
@@ -149,10 +147,19 @@ class PostgresUpgradeTest {
         FileLock held = namespace.getLock(MOUNT, FileLock.posix(file, session, 8, FileLock.Type.READ, 0, 1));
         assertEquals(List.of(session, 7L, 100L), List.of(held.session(), held.owner(), held.end()));
 
-        assertEquals(inode(namespace, "/data/last"),
-                namespace.apply(file(data, "last", 0, 500), new RequestId(1, 2)).entry().inode());
         assertUsers(namespace, data);
         assertConsistent(database);
+    }
+
+    /** Request ids and the change log outlast the time without a server. They expire at the next start, so this holds only at the first. */
+    private static void assertRecentHistory(Namespace namespace) {
+        long data = inode(namespace, "/data");
+        assertEquals(inode(namespace, "/data/last"),
+                namespace.apply(file(data, "last", 0, 500), new RequestId(1, 2)).entry().inode());
+        try (Namespace.Watch watch = namespace.watchSubtree(MOUNT, data,
+                namespace.snapshots(MOUNT).getFirst().readVersion())) {
+            assertEquals(inode(namespace, "/data/sub/b"), watch.next(60_000).inode());
+        }
     }
 
     private static void assertUsers(LocalNamespace namespace, long data) {
