@@ -14,7 +14,7 @@ import java.util.TimeZone;
 /**
  * A parsed URL of ours together with the caller's properties. Immutable.
  *
- * @param kind "remote", "file" or "mem"
+ * @param kind "remote", "file", "mem" or "gateway"
  * @param servers of a remote database, each of which leads to it; else empty
  * @param target directory or name of an embedded database, else empty
  * @param properties by name, checked against the known names; the caller's win over the URL's
@@ -38,7 +38,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
         if (rest.startsWith("//")) {
             return remote(url, rest.substring(2), info);
         }
-        for (String kind : new String[]{"file", "mem"}) {
+        for (String kind : new String[]{"file", "mem", "gateway"}) {
             if (rest.startsWith(kind + ":")) {
                 return embedded(url, kind, rest.substring(kind.length() + 1), info);
             }

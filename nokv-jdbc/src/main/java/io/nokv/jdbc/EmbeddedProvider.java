@@ -8,7 +8,7 @@ import java.util.Map;
  * {@link java.util.ServiceLoader}. Thread-safe.
  */
 public interface EmbeddedProvider {
-    /** @param kind "file" or "mem" */
+    /** @param kind "file", "mem" or "gateway" */
     boolean accepts(String kind);
 
     /**

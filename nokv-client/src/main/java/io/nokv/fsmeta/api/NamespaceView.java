@@ -71,6 +71,21 @@ public interface NamespaceView extends AutoCloseable {
         return List.of();
     }
 
+    /** Returns whether the rows are in the regions of a cluster. */
+    default boolean hasRegions() {
+        return false;
+    }
+
+    /**
+     * Returns a way to scan a table in the regions that store it. Returns null if the caller should scan this view itself, for example because this
+     * node has all the rows. Only a view {@link #withoutTrash} offers it.
+     *
+     * @param ranges ascending and disjoint
+     */
+    default RegionScans inRegions(String mount, RegionScans.Table table, List<RegionScans.Range> ranges) {
+        return null;
+    }
+
     /** Inodes {@code from} (inclusive) to {@code to} (exclusive; 0: no end) in inode order. */
     Rows<Attributes> scanInodes(String mount, long from, long to);
 

@@ -200,6 +200,10 @@ public final class Coordinator implements AutoCloseable {
     /** Handles a heartbeat. May wait. Throws OVERLOADED if another node may be the coordinator. */
     public HeartbeatReply heartbeat(Heartbeat beat) {
         root.lease.run();
+        if (Member.isGatewayId(beat.store())) {
+            // A gateway only follows the routes and members, and leaves no state here.
+            return new HeartbeatReply(root.route.term(), false, table.scheduling(), silentStores, List.of(), updates.after(beat.revision()));
+        }
         StoreRegistry.Order order = apply(beat);
 
         HeartbeatReply.Update update = updates.after(beat.revision());

@@ -30,7 +30,7 @@ public record Member(long id, String address, String directory, State state, Str
         SPARE,
         /** Was silent for too long. It is removed once another member votes in its place. */
         LOST,
-        /** Serves clients and never votes. */
+        /** A gateway of an earlier release. It never votes. */
         GATEWAY,
         /** Is removed once it has no replica. */
         LEAVING,
@@ -48,6 +48,9 @@ public record Member(long id, String address, String directory, State state, Str
         }
     }
 
+    /** Gateways are no members, and draw their ids from here up to twice this number. */
+    public static final long MIN_GATEWAY_ID = 1_000_000_000L;
+
     /** The states by their stored numbers. */
     private static final List<State> STORED = List.of(State.ACTIVE, State.DRAINED, State.REMOVED, State.SPARE,
             State.LOST, State.GATEWAY, State.LEAVING, State.EVACUATED);
@@ -59,6 +62,10 @@ public record Member(long id, String address, String directory, State state, Str
     /** Creates a member without a note or a zone. */
     public Member(long id, String address, String directory, State state) {
         this(id, address, directory, state, "", "");
+    }
+
+    public static boolean isGatewayId(long id) {
+        return id >= MIN_GATEWAY_ID;
     }
 
     public boolean isRemoved() {

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.OpenFile;
 import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
@@ -163,6 +164,22 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         return part(mount) == null
                 ? all.divide(mount, from, to, parts)
                 : NamespaceView.super.divide(mount, from, to, parts);
+    }
+
+    @Override
+    public boolean hasRegions() {
+        return all.hasRegions();
+    }
+
+    @Override
+    public RegionScans inRegions(String mount, RegionScans.Table table, List<RegionScans.Range> ranges) {
+        SubtreeView part = part(mount);
+        if (part == null) {
+            return all.inRegions(mount, table, ranges);
+        }
+        // Only entries are stored with the directory that decides who may see them.
+        boolean isOfEntries = table == RegionScans.Table.ENTRIES || table == RegionScans.Table.COUNTS;
+        return isOfEntries ? all.inRegions(mount, table, part.listable(ranges)) : null;
     }
 
     @Override

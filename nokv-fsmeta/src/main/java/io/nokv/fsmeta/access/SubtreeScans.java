@@ -6,7 +6,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
-import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import java.util.ArrayList;
@@ -14,6 +13,8 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
 /**
@@ -25,27 +26,56 @@ final class SubtreeScans {
 
     private final NamespaceView all;
     private final String mount;
-    /** Both in order, without repetitions. */
-    private final long[] directories;
-    private final long[] inodes;
+    private final SubtreeView part;
+    private final Collection<Long> granted;
+    /** Both ascending and without repetitions; null until they are needed. Empty directories may be missing from the first. */
+    private long[] directories;
+    private long[] inodes;
 
     SubtreeScans(SubtreeView part, NamespaceView all, String mount, Collection<Long> granted) {
         this.all = all;
         this.mount = mount;
+        this.part = part;
+        this.granted = granted;
+    }
+
+    /** Finds the directories. Their counters lead to them without reading the leaves, unless modes have to be checked. */
+    private void findDirectories() {
+        if (directories == null && part.showsWholeTrees()) {
+            LongStream.Builder found = LongStream.builder();
+            forEachGranted(directory -> all.countBelow(mount, directory, 0), count -> found.add(count.directory()));
+            directories = found.build().sorted().distinct().toArray();
+        } else if (directories == null) {
+            findInodes();
+        }
+    }
+
+    private void findInodes() {
+        if (inodes != null) {
+            return;
+        }
         LongStream.Builder seen = LongStream.builder();
         LongStream.Builder parents = LongStream.builder();
+        granted.forEach(seen::add);
+        granted.stream().filter(part::lists).forEach(parents::add);
+        forEachGranted(directory -> part.walk(directory, 0), entry -> {
+            seen.add(entry.entry().inode());
+            if (entry.entry().attributes().isDirectory() && part.lists(entry.entry().inode())) {
+                parents.add(entry.entry().inode());
+            }
+        });
+        directories = directories != null ? directories : parents.build().sorted().distinct().toArray();
+        inodes = seen.build().sorted().distinct().toArray();
+    }
+
+    private <T> void forEachGranted(LongFunction<Rows<T>> below, Consumer<T> action) {
         for (long directory : granted) {
-            seen.add(directory);
             if (!part.lists(directory)) {
                 continue;
             }
-            try (Rows<TreeEntry> below = part.walk(directory, 0)) {
-                parents.add(directory);
-                for (TreeEntry entry = below.next(); entry != null; entry = below.next()) {
-                    seen.add(entry.entry().inode());
-                    if (entry.entry().attributes().isDirectory() && part.lists(entry.entry().inode())) {
-                        parents.add(entry.entry().inode());
-                    }
+            try (Rows<T> rows = below.apply(directory)) {
+                for (T row = rows.next(); row != null; row = rows.next()) {
+                    action.accept(row);
                 }
             } catch (NamespaceException e) {
                 if (e.reason() != Reason.NOT_FOUND) {
@@ -54,8 +84,12 @@ final class SubtreeScans {
                 // Removed, or not there yet at this version.
             }
         }
-        directories = parents.build().sorted().distinct().toArray();
-        inodes = seen.build().sorted().distinct().toArray();
+    }
+
+    /** Returns the directories from {@code first} to {@code last} whose entries are visible. */
+    LongStream directories(long first, long last) {
+        findDirectories();
+        return Arrays.stream(directories, from(directories, first), directories.length).takeWhile(each -> each <= last);
     }
 
     /** The first place in {@code numbers} with at least {@code number}. */
@@ -66,6 +100,7 @@ final class SubtreeScans {
 
     /** As {@link NamespaceView#scanEntries}. */
     Rows<Entry> entries(EntryRange range, boolean attributes) {
+        findDirectories();
         return new Rows<>() {
             private int next = from(directories, range.fromParent());
             private Rows<Entry> open;
@@ -109,6 +144,7 @@ final class SubtreeScans {
 
     /** As {@link NamespaceView#scanXattrs}: a scan for each run of numbers without a gap. */
     Rows<InodeXattr> xattrs(long first, long end) {
+        findInodes();
         return new Rows<>() {
             private int next = from(inodes, first);
             private final int behind = end == 0 ? inodes.length : from(inodes, end);
@@ -145,6 +181,7 @@ final class SubtreeScans {
 
     /** As {@link NamespaceView#scanInodes}. */
     Rows<Attributes> inodes(long first, long end) {
+        findInodes();
         return new Rows<>() {
             private int next = from(inodes, first);
             private final int behind = end == 0 ? inodes.length : from(inodes, end);

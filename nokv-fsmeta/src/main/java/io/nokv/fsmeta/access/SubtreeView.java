@@ -21,6 +21,7 @@ import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
 import io.nokv.fsmeta.api.OpenFile;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
@@ -37,6 +38,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * The part of a mount that a user may see, at one version: some directories with everything below them. Membership is decided by inodes, so names
@@ -303,6 +305,18 @@ final class SubtreeView {
         return lists(range.fromParent())
                 ? all.scanEntries(mount, range, attributes)
                 : new SubtreeScans(this, all, mount, Set.of()).entries(range, attributes);
+    }
+
+    /** Returns the directories within {@code ranges} whose entries are visible, each as a range of its own. */
+    List<RegionScans.Range> listable(List<RegionScans.Range> ranges) {
+        return ranges.stream()
+                .flatMapToLong(range -> range.from() == range.to() ? LongStream.of(range.from()).filter(this::lists) : scans().directories(range.from(), range.to()))
+                .mapToObj(directory -> new RegionScans.Range(directory, directory)).toList();
+    }
+
+    /** Returns whether modes hide nothing, so that everything below a granted directory is visible. */
+    boolean showsWholeTrees() {
+        return modes == null;
     }
 
     Rows<Attributes> scanInodes(long from, long to) {

@@ -60,6 +60,11 @@ class ExecutorView implements NamespaceView {
         this.retention = retention;
     }
 
+    /** Creates a view whose subclass overrides {@link #reads}, and which supports only the calls that need nothing else. */
+    ExecutorView(View view) {
+        this(null, view, null);
+    }
+
     /** Runs {@code action} while open, with failures as the namespace reports them. */
     final <T> T call(Supplier<T> action) {
         if (isClosed()) {
@@ -89,6 +94,11 @@ class ExecutorView implements NamespaceView {
     @Override
     public final long version() {
         return view.version();
+    }
+
+    @Override
+    public final boolean hasRegions() {
+        return view.remote() != null;
     }
 
     @Override

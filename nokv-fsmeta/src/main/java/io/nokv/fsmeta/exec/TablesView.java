@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
@@ -42,6 +43,11 @@ final class TablesView extends ExecutorView {
     @Override
     public ExecutorView withoutTrash() {
         return this;
+    }
+
+    @Override
+    public RegionScans inRegions(String mount, RegionScans.Table table, List<RegionScans.Range> ranges) {
+        return call(() -> TableFragments.of(reads(mount), table, ranges));
     }
 
     /** With what a transaction changes. */

@@ -1,5 +1,8 @@
 package io.nokv.fsmeta.runtime;
 
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
@@ -7,6 +10,7 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
@@ -26,6 +30,53 @@ class BufferedTxn implements Txn {
 
     BufferedTxn(View view) {
         this.view = view;
+    }
+
+    /** Returns {@code view} with the writes that {@link #uncommitted} has encoded. */
+    static View withWrites(View view, byte[] writes) {
+        if (writes.length == 0) {
+            return view;
+        }
+        BufferedTxn txn = new BufferedTxn(view);
+        for (ByteReader in = new ByteReader(writes); in.remaining() > 0;) {
+            if (in.u8() == 0) {
+                txn.delete(in.bytes());
+            } else {
+                txn.put(in.bytes(), in.bytes());
+            }
+        }
+        return txn;
+    }
+
+    @Override
+    public byte[] uncommitted(int maxBytes) {
+        requireOpen();
+        ByteWriter out = new ByteWriter();
+        List<byte[]> counters = new ArrayList<>();
+        for (var own = buffer.up(Bytes.EMPTY, true); own != null && out.size() <= maxBytes; own = buffer.up(own.getKey(), false)) {
+            if (own.getValue().replaces()) {
+                encode(out, own.getKey(), own.getValue().value());
+            } else if (own.getValue().shows()) {
+                counters.add(own.getKey());
+            }
+        }
+        List<byte[]> values = out.size() > maxBytes ? List.of() : multiGet(counters);
+        for (int i = 0; i < values.size(); i++) {
+            encode(out, counters.get(i), values.get(i));
+        }
+        return out.size() > maxBytes ? null : out.finish();
+    }
+
+    private static void encode(ByteWriter out, byte[] key, byte[] value) {
+        out.u8(value == null ? 0 : 1).bytes(key);
+        if (value != null) {
+            out.bytes(value);
+        }
+    }
+
+    @Override
+    public RemoteReads remote() {
+        return view.remote();
     }
 
     final Topics topics() {

@@ -4,8 +4,10 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.control.route.Route;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.txn.FragmentHandler;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.cluster.ClusterExport;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.layout.VersionedKey;
@@ -20,6 +22,16 @@ public final class ClusterTxnRunner extends KvTxnRunner {
         super(kv, null);
         this.kv = kv;
         this.readOnly = readOnly;
+    }
+
+    @Override
+    View view(RowReader reader) {
+        return new ClusterView(kv, reader);
+    }
+
+    /** Makes {@code handler} run the fragments that arrive at a node. */
+    public static void serveFragments(ClusterKv kv, FragmentHandler handler) {
+        ClusterView.serve(kv, handler);
     }
 
     @Override
@@ -44,7 +56,7 @@ public final class ClusterTxnRunner extends KvTxnRunner {
 
     @Override
     public View recent(long maxStalenessMillis) {
-        return new KvView(kv::requireOpen, kv.readerAtReadVersion(kv.recentVersion(maxStalenessMillis * 1_000_000L)));
+        return view( kv.readerAtReadVersion(kv.recentVersion(maxStalenessMillis * 1_000_000L)));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.gc.SafePoint;
@@ -18,7 +19,7 @@ final class KvTxn extends BufferedTxn {
     private Annotation annotation;
     private Consumer<Timestamp> ordered;
 
-    KvTxn(TransactionalStore kv, KvView view, SafePoint.Hold hold) {
+    KvTxn(TransactionalStore kv, View view, SafePoint.Hold hold) {
         super(view);
         this.kv = kv;
         this.hold = hold;

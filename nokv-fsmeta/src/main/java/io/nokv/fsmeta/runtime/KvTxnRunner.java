@@ -63,12 +63,12 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner {
 
     @Override
     public View latest() {
-        return new KvView(kv::requireOpen, kv.readerAtReadVersion(kv.readVersion()));
+        return view(kv.readerAtReadVersion(kv.readVersion()));
     }
 
     @Override
     public View ordered() {
-        return new KvView(kv::requireOpen, kv.readerAtOrderedVersion(kv.orderedVersion()));
+        return view(kv.readerAtOrderedVersion(kv.orderedVersion()));
     }
 
     @Override
@@ -76,7 +76,11 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner {
         if (version < 0) {
             throw NokvException.invalid("negative version " + version);
         }
-        return new KvView(kv::requireOpen, kv.readerAt(new Timestamp(version)));
+        return view(kv.readerAt(new Timestamp(version)));
+    }
+
+    View view(RowReader reader) {
+        return new KvView(kv::requireOpen, reader);
     }
 
     private void endOpening() {
@@ -91,7 +95,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner {
         SafePoint.Hold hold = kv.hold(new Timestamp(version), "transaction");
         try {
             endOpening();
-            return new KvTxn(kv, new KvView(kv::requireOpen, kv.readerAt(hold.version())), hold);
+            return new KvTxn(kv, view(kv.readerAt(hold.version())), hold);
         } catch (RuntimeException e) {
             hold.close();
             throw e;
@@ -114,7 +118,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner {
             Timestamp version = present.get();
             try {
                 SafePoint.Hold hold = kv.hold(version, "transaction");
-                return new KvTxn(kv, new KvView(kv::requireOpen, reader.apply(version)), hold);
+                return new KvTxn(kv, view(reader.apply(version)), hold);
             } catch (NokvException e) {
                 // The safe point passed between the two calls, which takes a retention of next to nothing.
                 if (e.code() != FailureCode.VERSION_TOO_OLD) {

@@ -5,6 +5,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Txn;
 import java.util.List;
 
@@ -54,6 +55,11 @@ final class ReadOnlyTxn implements Txn {
     @Override
     public Rows scan(byte[] from, byte[] to, boolean reverse) {
         return view.scan(from, to, reverse);
+    }
+
+    @Override
+    public RemoteReads remote() {
+        return view.remote();
     }
 
     @Override

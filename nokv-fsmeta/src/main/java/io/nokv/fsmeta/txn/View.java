@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.txn;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.KeyValues;
 import io.nokv.base.codec.Slice;
 import java.util.ArrayList;
@@ -37,6 +38,16 @@ public interface View {
 
     /** Rows with {@code from <= key < to} ({@code to} null: no end), ascending or, when {@code reverse}, descending. */
     Rows scan(byte[] from, byte[] to, boolean reverse);
+
+    /** Returns the batched reads of this view, or null if its store has no regions on other nodes. */
+    default RemoteReads remote() {
+        return null;
+    }
+
+    /** Returns the encoded writes that this view shows and its store lacks, or null if they exceed {@code maxBytes}. */
+    default byte[] uncommitted(int maxBytes) {
+        return Bytes.EMPTY;
+    }
 
     /** A value and the version that {@link #versionOf} answers for it. */
     record Versioned(byte[] value, long version) {}

@@ -13,6 +13,7 @@ import io.nokv.kv.leader.LedRegion;
 import io.nokv.raft.region.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Hands out numbers from counters in the memory of the leaders. Each node records its own claims, and a new leader collects these records before its
@@ -93,7 +94,7 @@ final class Claims {
         Patience patience = regions.patience(COLLECT_NANOS);
         adopt(region, ownClaims(region.keys()));
         List<Promise<Void>> pending = new ArrayList<>();
-        for (long node : host.members()) {
+        for (long node : Stream.concat(host.members().stream(), host.gateways().stream()).toList()) {
             if (node != host.id()) {
                 Promise<Void> adopted = scheduler.promise();
                 pending.add(adopted);

@@ -44,6 +44,8 @@ public final class ClusterKv implements TransactionalStore {
     private final SafePoint safePoint;
     private final Claims claims;
     private final Supplier<ClusterExport> exports;
+    private final RegionFragments fragments;
+    private final RangeBatches batches;
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private volatile @Nullable Recent recent;
     private volatile boolean closed;
@@ -60,6 +62,8 @@ public final class ClusterKv implements TransactionalStore {
         this.safePoint = safePoint;
         this.claims = claims;
         this.exports = exports;
+        this.fragments = new RegionFragments(regions, reads);
+        this.batches = new RangeBatches(regions, reads);
     }
 
     @Override
@@ -219,6 +223,14 @@ public final class ClusterKv implements TransactionalStore {
     public ClusterExport export() {
         requireOpen();
         return exports.get();
+    }
+
+    public RegionFragments fragments() {
+        return fragments;
+    }
+
+    public RangeBatches batches() {
+        return batches;
     }
 
     /** Returns the cached route of a user key, or null. */

@@ -1,5 +1,6 @@
 package io.nokv.kv.cluster;
 
+import io.nokv.base.port.ReadMeter;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.Timestamp;
@@ -50,8 +51,9 @@ final class ClusterReader implements RowReader {
     }
 
     private void read(List<byte[]> keys, Patience patience, List<StoredRow> into) {
+        ReadMeter.Listener meter = ReadMeter.current();
         regions.forEach(keys, key -> key, patience, Router::isTransient,
-                (group, own) -> reads.get(group.route(), group.items(), at, own)).forEach(into::addAll);
+                (group, own) -> reads.get(group.route(), group.items(), at, own, meter)).forEach(into::addAll);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.KeyValues;
 import io.nokv.base.codec.Slice;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.ReadMeter;
 import io.nokv.control.route.Route;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.Timestamp;
@@ -83,11 +84,13 @@ final class ClusterScan implements RowReader.Rows {
         unfinished = null;
         SnapshotReader local = last == null ? reads.localReader(route, range, at) : reads.replicaAfter(route, last, at);
         if (local != null) {
+            ReadMeter.current().read(route.region().id(), 0, false);
             part = local.scan(range.from(), range.to(), reverse);
             return range;
         }
         RegionReads.Page next = reads.page(route, range, reverse, at, pageBytes, patience);
         part = new PageRows(next.rows());
+        ReadMeter.current().read(route.region().id(), next.rows().stream().mapToLong(RegionReads.KeyedRow::bytes).sum(), false);
         if (!next.more()) {
             return range;
         }

@@ -61,6 +61,11 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         /** Returns the ids of all nodes. Does not wait. */
         Collection<Long> members();
 
+        /** Returns the ids of the gateways, which are no members and have no replicas. Does not wait. */
+        default Collection<Long> gateways() {
+            return List.of();
+        }
+
         /** Whether this node is cut off from its cluster, so that calls should fail instead of waiting. Does not wait. */
         boolean isIsolated();
 

@@ -4,6 +4,7 @@ import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.port.ReadMeter;
 import io.nokv.control.route.Route;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
@@ -40,14 +41,18 @@ final class RegionReads {
      */
     private record Scan(KeyRange range, boolean reverse, Timestamp at, int maxBytes, boolean hasReplica) {}
 
-    record KeyedRow(byte[] key, StoredRow row) {}
+    record KeyedRow(byte[] key, StoredRow row) {
+        long bytes() {
+            return (long) key.length + row.value().length;
+        }
+    }
 
     /** @param position a replica that has applied its index has the scanned range up to the scan's version */
     record Page(List<KeyedRow> rows, boolean more, Position position) {}
 
     private record Changed(KeyRange range, Timestamp after, Timestamp last) {}
 
-    private static final Codec<List<KeyedRow>> KEYED_ROWS = new Codec<KeyedRow>(
+    static final Codec<List<KeyedRow>> KEYED_ROWS = new Codec<KeyedRow>(
             (out, one) -> Wire.ROW.write(out.bytes(one.key), one.row),
             in -> new KeyedRow(in.bytes(), Wire.ROW.read(in))).list();
     private static final Call<Get, Got> GET = new Call<>(20, "get",
@@ -130,7 +135,7 @@ final class RegionReads {
                 for (more = rows.next(); more && bytes < request.maxBytes; more = rows.next()) {
                     KeyedRow row = new KeyedRow(rows.key(), new StoredRow(rows.value(), rows.commitTs()));
                     page.add(row);
-                    bytes += row.key.length + row.row.value().length;
+                    bytes += row.bytes();
                 }
             }
         }
@@ -165,9 +170,15 @@ final class RegionReads {
         return reader;
     }
 
+    /** Returns whether this node has a replica of the region. */
+    boolean hasReplica(Route route) {
+        return replicas.has(route.region());
+    }
+
     /** Reads keys of one region; null where there is no row. */
-    List<StoredRow> get(Route route, List<byte[]> keys, Timestamp at, Patience patience) {
+    List<StoredRow> get(Route route, List<byte[]> keys, Timestamp at, Patience patience, ReadMeter.Listener meter) {
         SnapshotReader replica = resolvedReader(route, at);
+        meter.read(route.region().id(), 0, false);
         if (replica != null) {
             return replica.multiGet(keys);
         }
@@ -181,6 +192,7 @@ final class RegionReads {
             counters.remoteReads.increment();
             replicas.learn(route.region(), got.position);
             rows.addAll(got.rows);
+            got.rows.forEach(row -> meter.read(route.region().id(), row == null ? 0 : row.value().length, false));
         }
         return rows;
     }
@@ -192,7 +204,11 @@ final class RegionReads {
         if (replica != null || !regions.router().isLocal(route)) {
             return replica;
         }
-        LedRegion region = regions.led(route);
+        return leaderReader(regions.led(route), range, at);
+    }
+
+    /** Returns a reader for {@code range} of a region that this node leads. Waits for the commits up to {@code at}. */
+    SnapshotReader leaderReader(LedRegion region, KeyRange range, Timestamp at) {
         region.countRead(List.of(range.from()));
         return region.complete(range, at, resolver.forReader(region, at));
     }

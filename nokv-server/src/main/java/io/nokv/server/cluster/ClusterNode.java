@@ -9,8 +9,10 @@ import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.control.coordinator.CoordinatorOptions;
+import io.nokv.control.members.Member;
 import io.nokv.control.members.MemberList;
 import io.nokv.control.node.ControlNode;
+import io.nokv.control.node.GatewayLeases;
 import io.nokv.control.node.MajorityClock;
 import io.nokv.control.node.RootFollower;
 import io.nokv.control.regions.Replicas;
@@ -32,6 +34,7 @@ import io.nokv.kv.replica.WriteApplier;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.EngineStats;
+import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.raft.admin.RaftAdminService;
@@ -57,6 +60,7 @@ import io.nokv.server.database.Closer;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.ServedDatabase;
 import io.nokv.server.database.StoppedNode;
 import io.nokv.server.doctor.Doctor;
 import io.nokv.server.doctor.Finding;
@@ -69,6 +73,7 @@ import io.nokv.server.metrics.StoreMetrics;
 import io.nokv.server.posix.ThreadPriority;
 import io.nokv.server.standalone.ClientServers;
 import io.nokv.server.tls.ServerTls;
+import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.Topology;
 import java.io.File;
 import java.io.IOException;
@@ -105,6 +110,10 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     private final Ports ports;
     private final Path directory;
     private final CompletableFuture<String> ended = new CompletableFuture<>();
+    /** Whether this is a gateway inside another program, which opens no ports for clients or operators. */
+    private final boolean isEmbedded;
+    private GatewayLeases gateways;
+    private WholeDatabase whole;
     private NokvConfig config;
     private RaftNode raft;
     private VersionFilter filter;
@@ -131,12 +140,13 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     private volatile boolean isStopping;
     private volatile boolean closing;
 
-    private ClusterNode(Path directory, NokvConfig config, Clock clock) {
+    private ClusterNode(Path directory, NokvConfig config, Clock clock, boolean isEmbedded) {
+        this.isEmbedded = isEmbedded;
         this.directory = directory.toAbsolutePath().normalize();
         this.config = config;
         this.tls = config.tls().isOn() ? ServerTls.open(config.tls(), this::hosts) : null;
         this.nodes = new Nodes(tls == null ? InsecureChannelCredentials.create() : tls.toNodes());
-        this.ports = new Ports(clock, new SystemEntropy(), scheduler, new RealVfs(this.directory));
+        this.ports = new Ports(clock, new SystemEntropy(), scheduler, config.cluster().isGateway() ? new MemVfs() : new RealVfs(this.directory));
         opened.register(scheduler);
         if (tls != null) {
             opened.register(tls);
@@ -159,8 +169,17 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
     /** As {@link #start(Path, NokvConfig)}, with a clock of its own. */
     public static ClusterNode start(Path directory, NokvConfig config, Clock clock) {
+        return start(directory, config, clock, false);
+    }
+
+    /** Starts a gateway that serves only this process, through {@link #database} and {@link #sql}. */
+    public static ClusterNode startEmbedded(NokvConfig config) {
+        return start(Path.of(""), config, new SystemClock(), true);
+    }
+
+    private static ClusterNode start(Path directory, NokvConfig config, Clock clock, boolean isEmbedded) {
         Exposure.check(config);
-        ClusterNode node = new ClusterNode(directory, config, clock);
+        ClusterNode node = new ClusterNode(directory, config, clock, isEmbedded);
         try {
             node.open();
             return node;
@@ -170,7 +189,16 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         }
     }
 
-    private void open() {
+    /** A gateway runs the parts of a store that has no replica, on an empty engine in memory. */
+    private NodeIdentity openGateway() {
+        NodeIdentity identity = new GatewayStart(isEmbedded ? null : directory, config, nodes, ports).identity();
+        config = config.withCluster(config.cluster().with(identity.address(), null));
+        Exposure.check(config);
+        openEngine();
+        return identity;
+    }
+
+    private NodeIdentity openMember() {
         DataDirectory.prepare(directory);
         StoppedNode.requireNoRecovery(ports.vfs());
         ClusterFence.requireNotFenced(ports.vfs());
@@ -190,9 +218,11 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         config = config.withCluster(config.cluster().with(identity.address(), null));
         Exposure.check(config);
         ReplicaCopy.adopt(engine);
-        if (identity.node() == 0) {
-            identity = start.join(identity, nodes);
-        }
+        return identity.node() == 0 ? start.join(identity, nodes) : identity;
+    }
+
+    private void open() {
+        NodeIdentity identity = config.cluster().isGateway() ? openGateway() : openMember();
         RootFollower follower = new RootFollower(range -> ReplicaCopy.localRows(engine, range));
         membership = new Membership(identity, config.cluster(), follower, engine, nodes, ports, this::end);
         opened.register(membership);
@@ -200,8 +230,9 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         service = new ClusterService(this, membership, nodes, scheduler);
         rootEvents = new RootEventsService(this, engine, nodes, ports);
         calls = new GrpcNodeCalls(
-                id -> membership.addressOf(id) instanceof String address ? nodes.channel(address) : null, scheduler);
+                id -> (Member.isGatewayId(id) ? gateways.addressOf(id) : membership.addressOf(id)) instanceof String address ? nodes.channel(address) : null, scheduler);
         rpc = new Rpc(calls, scheduler);
+        gateways = new GatewayLeases(rpc, ports, nodes::disconnect);
         checkedClock = new MajorityClock(ports.clock());
         kv = new KvNode(engine, filter,
                 DatabaseOptions.of(config).transactions().withTimestampWindowMillis(TIMESTAMP_WINDOW_MILLIS),
@@ -212,14 +243,15 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 new NodeControl(membership, engine, directory.toFile(),
                         Objects.requireNonNullElse(config.cluster().zone(), ""), this::end)),
                 kv, engine, ports);
-        namespace = new NodeNamespace(kv, config, membership, nodes, ports);
-        regions = new NodeRegions(kv, control.node(), follower, namespace, membership::addressOf);
+        namespace = new NodeNamespace(kv, config, membership, nodes, ports, gateways);
+        regions = new NodeRegions(kv, control.node(), follower, namespace, membership::addressOf, gateways);
         topology = new ClusterTopology(service, rootEvents, membership::addresses, nodes);
         health = new NodeHealth(membership, regions, scheduler);
         opened.register(health);
         nodes.belongTo(membership::clusterId, health::isIsolated);
-        WholeDatabase whole = new WholeDatabase(namespace.forClients(), regions, topology, engine, ports);
+        whole = new WholeDatabase(namespace.forClients(), regions, topology, engine, ports);
         opened.register(whole);
+        whole.serveFragments();
         opened.register(namespace);
         AccessControl access = new AccessControl(whole.namespace(), !Exposure.needsUsers(config));
         passedCalls = PassedCalls.of(ForwardedCalls.served(namespace.executor(), access),
@@ -227,13 +259,20 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                         .maxRequestBytes(GrpcServerOptions.MOST_REQUEST_BYTES).build());
         opened.register(passedCalls);
         listenForNodes();
-        clients = ClientServers.start(whole, config, tls, this::reasonNotReady);
+        clients = ClientServers.start(whole, isEmbedded ? config.withCluster(config.cluster().as(ClusterSection.STORE)) : config, tls, this::reasonNotReady);
         if (clients.areListening()) {
             config = config.withPorts(null, portOf(clients.jdbcAddress()), portOf(clients.grpcAddress()), null);
         }
-        listenForOperators();
+        if (!isEmbedded) {
+            listenForOperators();
+        }
         health.guard(clients);
         health.start();
+        if (membership.isGateway()) {
+            opened.register(gateways.announce(id(), identity.address(), () -> membership.addresses().keySet())::run);
+            takePart();
+            return;
+        }
         if (identity.began() || identity.members().size() == 1) {
             membership.checkOthers();
             if (ended.isDone()) {
@@ -287,6 +326,9 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         filter = new VersionFilter();
         EngineOptions options = DatabaseOptions.of(config)
                 .withListener(new EngineLog(run -> scheduler.execute("log", run))).engine();
+        if (config.cluster().isGateway()) {
+            options = options.withMemtableBytes(1 << 20).withBlockCacheBytes(1 << 20).withRowCacheBytes(0);
+        }
         try {
             raft = RaftNode.open(DataDirectory.ENGINE, LocalKv.optionsOf(options, filter), ports);
             engine = raft.engine();
@@ -415,6 +457,15 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
     /** How many members the cluster has, as far as this node knows. */
     public int size() {
         return membership.size();
+    }
+
+    public ServedDatabase database() {
+        return whole;
+    }
+
+    /** Returns SQL without a check of rights. */
+    public SqlEngine sql() {
+        return whole.sql();
     }
 
     private boolean isCoordinator() {
@@ -546,6 +597,11 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         }
 
         @Override
+        public Collection<Long> gateways() {
+            return gateways.live().keySet();
+        }
+
+        @Override
         public boolean isIsolated() {
             return nodes.isIsolated() || isStopping;
         }
@@ -590,7 +646,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
 
     /** "host:port" of health and metrics. */
     public String httpAddress() {
-        return config.listen() + ":" + http.address().getPort();
+        return http == null ? "" : config.listen() + ":" + http.address().getPort();
     }
 
     @Override
@@ -610,13 +666,13 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 .setServes(isCoordinator() && !closing && namespace.executor().ifOpen() != null)
                 .setClusterId(membership.clusterId()).setDirectoryId(membership.identity().directory())
                 .setJdbcAddress(jdbcAddress()).setGrpcAddress(grpcAddress()).setPostgresAddress(postgresAddress())
-                .setHttpAddress(http == null ? "" : httpAddress())
+                .setHttpAddress(httpAddress())
                 .setReplicaJdbcAddress(reads == null ? "" : reads.jdbcAddress())
                 .setReplicaGrpcAddress(reads == null ? "" : reads.grpcAddress())
                 .setReplicaPostgresAddress(reads == null ? "" : reads.postgresAddress())
                 .setVersion(String.valueOf(ClusterNode.class.getPackage().getImplementationVersion()));
         node.setClockErrorMillis(checkedClock.errorNanos() / 1_000_000).setNotReady(health.lastReasonNotReady());
-        if (status == null && (regions == null || ended.isDone() || this.regions.replicationFactor() == 0)) {
+        if (status == null && (regions == null || ended.isDone() || (this.regions.replicationFactor() == 0 && !membership.isGateway()))) {
             return node.setProblem(ended.getNow(membership.waitsFor())).build();
         }
         String problem = status != null && status.state() != RegionStatus.State.SERVING && !isEndedByFullDisk()

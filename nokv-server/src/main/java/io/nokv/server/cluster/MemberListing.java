@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds one list of the members of a cluster, as this node sees them. */
 final class MemberListing {
+    static final String LEAVING = "is being removed";
+
     private final NodeRegions regions;
     private final @Nullable Coordinator coordinator;
     private final @Nullable RegionStatus root;
@@ -56,6 +58,8 @@ final class MemberListing {
                 all.addMembers(listing.describe(member, isItself ? answer : null).setAddress(address));
             }
         });
+        regions.gateways().live().forEach((id, address) -> all.addMembersBuilder().setId(id).setAddress(address)
+                .setRole(MemberRole.MEMBER_ROLE_GATEWAY).setEntriesBehind(0).setSilentMillis(0));
         return all.build();
     }
 
@@ -83,7 +87,7 @@ final class MemberListing {
     private String note(Member member, @Nullable Node answer) {
         String note = coordinator == null ? "" : coordinator.noteOf(member);
         if (member.state() == Member.State.LEAVING || member.state() == Member.State.EVACUATED) {
-            return (member.state() == Member.State.LEAVING ? "is being removed" : "is drained of its replicas")
+            return (member.state() == Member.State.LEAVING ? LEAVING : "is drained of its replicas")
                     + (note.isEmpty() ? "" : "; " + note);
         }
         return note.isEmpty() && answer != null && answer.getJdbcAddress().isEmpty()

@@ -110,6 +110,11 @@ final class Membership implements StoreAddresses, AutoCloseable {
         return identity.node();
     }
 
+    /** Returns whether this node is a gateway, and so no member itself. */
+    boolean isGateway() {
+        return Member.isGatewayId(id());
+    }
+
     MemberList members() {
         return follower.members();
     }
@@ -291,7 +296,7 @@ final class Membership implements StoreAddresses, AutoCloseable {
     private JoinResponse introduction(Supplier<List<String>> addresses) {
         JoinRequest request = JoinRequest.newBuilder().setProtocol(Releases.PROTOCOL)
                 .setDirectoryId(identity.directory())
-                .setAddress(identity.address()).setId(id()).setGateway(configured.isGateway()).build();
+                .setAddress(identity.address()).setId(id()).build();
         String told = "";
         while (!closed) {
             for (String address : addresses.get()) {

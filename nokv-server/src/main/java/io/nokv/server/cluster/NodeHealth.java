@@ -110,7 +110,7 @@ final class NodeHealth implements AutoCloseable {
         if (own.isWhole() && (factor == Scheduling.EVERY_NODE || membership.size() <= factor)) {
             return firstUnserved(now, own);
         }
-        if (factor == Scheduling.EVERY_NODE) {
+        if (factor == Scheduling.EVERY_NODE && !membership.isGateway()) {
             return "this node has no replica of some mounts yet";
         }
         for (Map.Entry<Long, Long> led : regions.regionByLeader().entrySet()) {

@@ -1,7 +1,9 @@
 package io.nokv.server.cluster;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import io.nokv.control.node.GatewayLeases;
 import io.nokv.control.rpc.Patience;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -13,6 +15,7 @@ import io.nokv.fsmeta.forward.ForwardingNamespace;
 import io.nokv.fsmeta.forward.Leaders;
 import io.nokv.fsmeta.runtime.ClusterTxnRunner;
 import io.nokv.kv.cluster.KvNode;
+import io.nokv.proto.cluster.v1.LookAtUsersRequest;
 import io.nokv.server.access.FirstUser;
 import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
@@ -38,8 +41,10 @@ final class NodeNamespace implements AutoCloseable {
     private final NodeExecutor executor;
     private final NodeExecutor readOnly;
     private final Leaders leaders;
+    private final GatewayLeases gateways;
 
-    NodeNamespace(KvNode kv, NokvConfig config, Membership membership, Nodes nodes, Ports ports) {
+    NodeNamespace(KvNode kv, NokvConfig config, Membership membership, Nodes nodes, Ports ports, GatewayLeases gateways) {
+        this.gateways = gateways;
         this.kv = kv;
         this.config = config;
         this.membership = membership;
@@ -127,10 +132,22 @@ final class NodeNamespace implements AutoCloseable {
         List<String> others = membership.addresses().entrySet().stream()
                 .filter(node -> node.getKey() != membership.id())
                 .map(Map.Entry::getValue).toList();
-        boolean notified = nodes.lookAtUsers(others);
+        boolean notified = nodes.lookAtUsers(others) && notifyGateways();
         if (!lookAtOwnUsers() || !notified) {
             ports.scheduler()
                     .pause(Math.max(1, begun + NamespaceExecutor.usersValidNanos() - ports.clock().monotonicNanos()));
+        }
+    }
+
+    /** Returns whether every gateway that the root's leader knows has reloaded the users. Any other gateway cannot renew its cache. */
+    private boolean notifyGateways() {
+        try {
+            long root = kv.router().locate(Bytes.EMPTY, Patience.ofClient(ports, nodes::isIsolated)).leader();
+            Map<Long, String> all = root == membership.id() ? gateways.live() : gateways.liveAt(root);
+            all.remove(membership.id());
+            return !nodes.askAll(all, gateway -> gateway.lookAtUsers(LookAtUsersRequest.getDefaultInstance())).containsValue(null);
+        } catch (NokvException _) {
+            return false;
         }
     }
 

@@ -2,6 +2,7 @@ package io.nokv.server.cluster;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.control.node.ControlNode;
+import io.nokv.control.node.GatewayLeases;
 import io.nokv.control.node.RootFollower;
 import io.nokv.control.regions.RegionMap;
 import io.nokv.control.root.RootRows;
@@ -28,12 +29,14 @@ final class NodeRegions implements ApplyObserver {
     private final RootFollower follower;
     private final NodeNamespace namespace;
     private final LongFunction<String> addressOf;
+    private final GatewayLeases gateways;
     private volatile RaftStore store;
     private volatile ReplicaLayout layout = ReplicaLayout.NONE;
 
     /** @param addressOf where the other nodes are, by id */
     NodeRegions(KvNode kv, ControlNode control, RootFollower follower, NodeNamespace namespace,
-            LongFunction<String> addressOf) {
+            LongFunction<String> addressOf, GatewayLeases gateways) {
+        this.gateways = gateways;
         this.kv = kv;
         this.control = control;
         this.follower = follower;
@@ -67,6 +70,10 @@ final class NodeRegions implements ApplyObserver {
     @Override
     public void gone(RegionDescriptor region) {
         kv.gone(region);
+    }
+
+    GatewayLeases gateways() {
+        return gateways;
     }
 
     KvNode kv() {

@@ -71,10 +71,6 @@ final class NodeStart {
                         addressOr(config.listen() + ":" + ClusterSection.USUAL_PORT))
                 : stored.at(addressOr(stored.address()));
         if (identity.node() == 0 && cluster.join().isEmpty()) {
-            if (cluster.isGateway()) {
-                throw NokvException.invalid("a gateway never votes, and so cannot begin a cluster in " + shown
-                        + ": name nodes of one in \"cluster.join\"");
-            }
             identity = identity.founding(Math.max(1, cluster.node()), founders(identity));
             if (stored == null && hasReplicas) {
                 identity = identity.begun("");
@@ -106,8 +102,7 @@ final class NodeStart {
         requireReachable(identity.address());
         JoinRequest request = JoinRequest.newBuilder().setProtocol(Releases.PROTOCOL)
                 .setDirectoryId(identity.directory())
-                .setAddress(identity.address()).setId(cluster.node()).setSpare(cluster.spare())
-                .setGateway(cluster.isGateway()).build();
+                .setAddress(identity.address()).setId(cluster.node()).setSpare(cluster.spare()).build();
         long end = ports.clock().monotonicNanos() + JOIN_PATIENCE_NANOS;
         String told = "";
         while (true) {
@@ -163,6 +158,7 @@ final class NodeStart {
         for (Member member : answer.getMembersList()) {
             members.put(member.getId(), member.getAddress());
         }
+        members.keySet().removeIf(io.nokv.control.members.Member::isGatewayId);
         return identity.joined(answer.getId(), answer.getClusterId(), members);
     }
 

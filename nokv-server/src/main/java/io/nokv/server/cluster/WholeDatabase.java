@@ -3,6 +3,8 @@ package io.nokv.server.cluster;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.exec.TableFragments;
+import io.nokv.fsmeta.runtime.ClusterTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.lsm.Engine;
 import io.nokv.server.database.Database;
@@ -50,6 +52,11 @@ final class WholeDatabase implements ServedDatabase, AutoCloseable {
     @Override
     public Ports ports() {
         return ports;
+    }
+
+    /** Runs the fragments of other nodes' statements with this database's SQL engine. */
+    void serveFragments() {
+        ClusterTxnRunner.serveFragments(regions.kv().store(), TableFragments.handler(sql.fragmentRunner()));
     }
 
     SqlEngine sql() {

@@ -28,7 +28,7 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
     /** It has the rows, votes, may lead, and answers clients. */
     public static final String FULL = "full";
 
-    /** It answers clients, from a replica that never votes. */
+    /** It answers clients, stores nothing, and is no member. */
     public static final String GATEWAY = "gateway";
 
     /** It has the rows, votes and may lead, and answers no clients. */

@@ -4,6 +4,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.jdbc.DatabaseLink;
 import io.nokv.jdbc.EmbeddedProvider;
+import io.nokv.server.config.ConfigException;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
 import io.nokv.server.database.SharedDatabases.Lease;
@@ -18,18 +19,21 @@ public final class EmbeddedDatabases implements EmbeddedProvider {
 
     @Override
     public boolean accepts(String kind) {
-        return kind.equals("file") || kind.equals("mem");
+        return kind.equals("file") || kind.equals("mem") || kind.equals("gateway");
     }
 
     @Override
     public DatabaseLink open(String kind, String target, Map<String, String> properties) throws SQLException {
         DatabaseOptions options = DatabaseOptions.defaults();
         try {
+            if (kind.equals("gateway")) {
+                return SharedGateways.link(target);
+            }
             Lease lease = kind.equals("mem")
                     ? SharedDatabases.inMemory(target, options)
                     : SharedDatabases.ofDirectory(Path.of(target), options);
-            return new EmbeddedLink(lease, options.mount());
-        } catch (NokvException | NamespaceException | InvalidPathException e) {
+            return new EmbeddedLink(lease.database().sql(), lease.database().ports(), options.mount(), lease::close);
+        } catch (NokvException | NamespaceException | InvalidPathException | ConfigException e) {
             throw new SQLException("cannot open " + target + ": " + e.getMessage(), CANNOT_OPEN, e);
         }
     }

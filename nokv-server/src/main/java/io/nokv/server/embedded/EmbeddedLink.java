@@ -1,9 +1,9 @@
 package io.nokv.server.embedded;
 
+import io.nokv.base.port.Ports;
 import io.nokv.jdbc.CallOptions;
 import io.nokv.jdbc.DatabaseLink;
-import io.nokv.server.database.Database;
-import io.nokv.server.database.SharedDatabases.Lease;
+import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.avatica.MetaOptions;
 import io.nokv.sql.avatica.NokvMeta;
 import io.nokv.sql.avatica.RequestContext;
@@ -14,20 +14,22 @@ import org.apache.calcite.avatica.remote.Service;
 
 /** One JDBC connection to a database of this process. */
 final class EmbeddedLink implements DatabaseLink {
-    private final Lease lease;
+    private final Ports ports;
+    private final Runnable release;
     private final String mount;
     private final NokvMeta meta;
     private final Service service;
     private final ReentrantLock turn = new ReentrantLock();
 
-    EmbeddedLink(Lease lease, String mount) {
-        Database database = lease.database();
-        this.lease = lease;
+    /** @param release runs when the connection closes */
+    EmbeddedLink(SqlEngine sql, Ports ports, String mount, Runnable release) {
+        this.ports = ports;
+        this.release = release;
         this.mount = mount;
         // A connection of this process ends when its owner closes it, not by idleness.
-        this.meta = new NokvMeta(database.sql(),
+        this.meta = new NokvMeta(sql,
                 MetaOptions.defaults().withDefaultMount(mount).withIdleNanos(Long.MAX_VALUE / 4),
-                database.ports().clock(), database.ports().scheduler());
+                ports.clock(), ports.scheduler());
         this.service = new LocalService(meta);
     }
 
@@ -37,7 +39,7 @@ final class EmbeddedLink implements DatabaseLink {
         try {
             RequestContext context = context(options);
             Service mine = Thread.currentThread().isVirtual()
-                    ? new FlowsOfLongWork(service, meta, lease.database().ports().scheduler(), context).asService()
+                    ? new FlowsOfLongWork(service, meta, ports.scheduler(), context).asService()
                     : service;
             return context.run(() -> request.apply(mine));
         } finally {
@@ -59,7 +61,7 @@ final class EmbeddedLink implements DatabaseLink {
         try {
             meta.close();
         } finally {
-            lease.close();
+            release.run();
         }
     }
 }

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
@@ -13,7 +14,9 @@ import io.nokv.sql.api.Topology;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.FragmentRunner;
 import io.nokv.sql.exec.SharedMemory;
+import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.plan.SqlPlanner;
@@ -50,6 +53,7 @@ public final class NokvSqlEngine implements SqlEngine {
     /** Clients take turns with the warm-up: two threads that initialize Calcite's classes gain nothing and may deadlock. */
     private final ReentrantLock coldPlanner = new ReentrantLock(true);
     private volatile boolean warmingUp;
+    private volatile boolean hasPlannedFragment;
     private volatile boolean closed;
 
     private NokvSqlEngine(LocalNamespace namespace, Ports ports, long memoryBytes, boolean plain, int longScan,
@@ -129,6 +133,19 @@ public final class NokvSqlEngine implements SqlEngine {
             @Override
             public void close() {}
         };
+    }
+
+    /** Returns the program that runs the fragments of other nodes' statements on this node. */
+    public RegionScans.Program fragmentRunner() {
+        return new FragmentRunner(text -> planForFragment(text).fragments(), ports, memory);
+    }
+
+    /** Plans alone until a plan exists. The first fragments arrive together, and a dedicated store has no warm-up. */
+    private PlannedStatement planForFragment(StatementFragments.Text text) {
+        PlannedStatement plan = hasPlannedFragment ? plan(text.sql(), text.declared(), text.dialect(), () -> closed)
+                : planAlone(text.sql(), text.declared(), text.dialect(), () -> closed);
+        hasPlannedFragment = true;
+        return plan;
     }
 
     @Override

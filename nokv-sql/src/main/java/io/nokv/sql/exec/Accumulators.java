@@ -4,7 +4,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Values;
 import java.math.BigDecimal;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Supplier;
 
@@ -36,9 +36,16 @@ public final class Accumulators {
             }
         }
 
-        /** Adds what another one of the same function gathered; only where a call says that it is mergeable. */
-        default void merge(Accumulator other, MemoryBudget budget) {
-            throw new AssertionError("not mergeable");
+        /** Returns the state as a value or as nested arrays of values. Only for a call that is mergeable. */
+        default Object partial() {
+            return result();
+        }
+
+        /** Adds the {@link #partial} of another accumulator of the same function. By default a state is one more argument. */
+        default void merge(Object partial, MemoryBudget budget) {
+            if (partial != null) {
+                addOne(partial, budget);
+            }
         }
 
         /** Returns whether rows with a NULL argument are added too. */
@@ -60,8 +67,8 @@ public final class Accumulators {
             private long count;
 
             @Override
-            public void merge(Accumulator other, MemoryBudget budget) {
-                count += (Long) other.result();
+            public void merge(Object partial, MemoryBudget budget) {
+                count += (Long) partial;
             }
 
             @Override
@@ -102,13 +109,9 @@ public final class Accumulators {
             /** The sum once values that are not whole came; null before. */
             private Number other;
 
-            /** With {@code whenEmpty} 0 nothing is added to nothing. */
             @Override
-            public void merge(Accumulator part, MemoryBudget budget) {
-                Object sum = part.result();
-                if (sum != null) {
-                    addOne(sum, budget);
-                }
+            public Object partial() {
+                return seen ? result() : null;
             }
 
             @Override
@@ -181,13 +184,6 @@ public final class Accumulators {
     public static Supplier<Accumulator> extreme(boolean greatest) {
         return () -> new Accumulator() {
             private Object best;
-
-            @Override
-            public void merge(Accumulator other, MemoryBudget budget) {
-                if (other.result() != null) {
-                    addOne(other.result(), budget);
-                }
-            }
 
             @Override
             public void add(Object[] arguments, MemoryBudget budget) {
@@ -350,7 +346,7 @@ public final class Accumulators {
     }
 
     static Accumulator distinct(Accumulator inner) {
-        return new Distinct(inner, new HashSet<>());
+        return new Distinct(inner, new LinkedHashSet<>());
     }
 
     private record Distinct(Accumulator inner, Set<RowKey> seen) implements Accumulator {
@@ -363,8 +359,15 @@ public final class Accumulators {
         }
 
         @Override
-        public void merge(Accumulator other, MemoryBudget budget) {
-            ((Distinct) other).seen.forEach(key -> add(key.values, budget));
+        public Object partial() {
+            return seen.stream().map(key -> key.values).toArray();
+        }
+
+        @Override
+        public void merge(Object partial, MemoryBudget budget) {
+            for (Object arguments : (Object[]) partial) {
+                add((Object[]) arguments, budget);
+            }
         }
 
         @Override

@@ -137,11 +137,20 @@ public final class Aggregate implements Operator {
             states[i].add(arguments, x.budget());
         }
 
-        /** Adds what a group of the same key gathered. */
-        void merge(Group other, MemoryBudget budget) {
+        /** Returns the number of the grouping set, the key, and the state of each call. */
+        Object[] partial() {
+            Object[] row = Arrays.copyOf(new Object[]{set, key.values}, 2 + states.length);
+            for (int i = 0; i < states.length; i++) {
+                row[2 + i] = states[i] == null ? null : states[i].partial();
+            }
+            return row;
+        }
+
+        /** Adds the {@link #partial} of a group with the same key. */
+        void merge(Object[] partial, MemoryBudget budget) {
             for (int i = 0; i < states.length; i++) {
                 if (states[i] != null) {
-                    states[i].merge(other.states[i], budget);
+                    states[i].merge(partial[2 + i], budget);
                 }
             }
         }
@@ -165,7 +174,35 @@ public final class Aggregate implements Operator {
 
     @Override
     public Cursor open(Execution x) {
-        return sorted ? stream(x) : hash(x);
+        return sorted ? stream(input.open(x), false, x) : results(() -> collect(x), x);
+    }
+
+    boolean isMergeable() {
+        return mergeable;
+    }
+
+    /** Reads the whole input, and returns its groups as rows for {@link #combine}. */
+    Cursor partials(Execution x) {
+        long before = x.budget().used();
+        List<Object[]> rows = collect(x).stream().map(Group::partial).toList();
+        x.budget().release(x.budget().used() - before);
+        return Cursor.of(rows);
+    }
+
+    /** Returns the result for the {@link #partials} of consecutive parts of the input. */
+    Cursor combine(Cursor partials, Execution x) {
+        return sorted ? stream(partials, true, x) : results(() -> {
+            Gathered all = new Gathered();
+            try (partials) {
+                for (Object[] row = partials.next(); row != null; row = partials.next()) {
+                    int set = (Integer) row[0];
+                    RowKey key = new RowKey((Object[]) row[1]);
+                    Group same = all.tables.get(set).find(key);
+                    (same == null ? all.add(key, set, x) : same).merge(row, x.budget());
+                }
+            }
+            return all.tables.stream().flatMap(table -> table.groups().stream()).toList();
+        }, x);
     }
 
     private boolean isIn(Object[] row, RowKey key) {
@@ -177,14 +214,14 @@ public final class Aggregate implements Operator {
         return true;
     }
 
-    private Cursor hash(Execution x) {
+    private Cursor results(Supplier<List<Group>> collect, Execution x) {
         return new Cursor() {
             private Iterator<Group> groups;
 
             @Override
             public Object[] next() {
                 if (groups == null) {
-                    groups = collect(x).iterator();
+                    groups = collect.get().iterator();
                 }
                 return groups.hasNext() ? groups.next().result(x) : null;
             }
@@ -283,7 +320,7 @@ public final class Aggregate implements Operator {
 
     private void gather(int part, Cursor cursor, Execution x, Gathered into) {
         into.place = Math.max(into.place, (long) part << PLACES_OF_PART);
-        if (groupColumns != null) {
+        if (groupColumns != null && !cursor.hasOnlyRows()) {
             addEntries(cursor, into, x);
         } else {
             addRows(cursor, into, x);
@@ -370,13 +407,12 @@ public final class Aggregate implements Operator {
                     same.place = each.place;
                 }
                 same.place = Math.min(same.place, each.place);
-                same.merge(each, x.budget());
+                same.merge(each.partial(), x.budget());
             }
         }
     }
 
-    private Cursor stream(Execution x) {
-        Cursor cursor = input.open(x);
+    private Cursor stream(Cursor cursor, boolean arePartials, Execution x) {
         return new Cursor() {
             private Group current;
             private boolean ended;
@@ -390,11 +426,16 @@ public final class Aggregate implements Operator {
                         ended = true;
                         return current == null ? null : current.result(x);
                     }
-                    Group done = current != null && !isIn(row, current.key) ? current : null;
+                    RowKey key = arePartials ? new RowKey((Object[]) row[1]) : null;
+                    Group done = current != null && !(arePartials ? key.equals(current.key) : isIn(row, current.key)) ? current : null;
                     if (current == null || done != null) {
-                        current = new Group(RowKey.of(row, group), 0, 0);
+                        current = new Group(arePartials ? key : RowKey.of(row, group), 0, 0);
                     }
-                    current.add(row, x);
+                    if (arePartials) {
+                        current.merge(row, x.budget());
+                    } else {
+                        current.add(row, x);
+                    }
                     if (done != null) {
                         return done.result(x);
                     }

@@ -23,6 +23,11 @@ public interface Cursor extends AutoCloseable {
         throw new AssertionError("these rows are no entries");
     }
 
+    /** Returns whether {@link #nextEntries} is unavailable although the operator has entry columns, because other nodes made the rows. */
+    default boolean hasOnlyRows() {
+        return false;
+    }
+
     /** Idempotent. */
     @Override
     void close();

@@ -32,6 +32,19 @@ public final class ExactMoments implements Accumulators.Accumulator {
     }
 
     @Override
+    public Object partial() {
+        return new Object[]{count, sum, squares};
+    }
+
+    @Override
+    public void merge(Object partial, MemoryBudget budget) {
+        Object[] state = (Object[]) partial;
+        count += (Long) state[0];
+        sum = sum.add((BigDecimal) state[1]);
+        squares = squares.add((BigDecimal) state[2]);
+    }
+
+    @Override
     public @Nullable Object result() {
         if (count <= (sample ? 1 : 0)) {
             return null;

@@ -61,7 +61,7 @@ public final class Execution implements Frame, AutoCloseable {
     private final boolean hasSubQueries;
     private final Map<Integer, List<Object[]>> workTables = new TreeMap<>();
     private final MemoryBudget budget;
-    private final long nowMillis;
+    private long nowMillis;
     private long deadlineNanos;
     /** When the time limit stopped running; meaningless while it runs. */
     private long pausedNanos;
@@ -74,6 +74,9 @@ public final class Execution implements Frame, AutoCloseable {
     private NamespaceView tablesOf;
     private final Map<Object, Object> states = new java.util.IdentityHashMap<>();
     private int ticks;
+    /** The scan that {@link #open} is opening, and its input; null otherwise. */
+    private TableScan slicedScan;
+    private ScanExtent.Slice slice;
     private volatile boolean cancelled;
     private volatile boolean partsCancelled;
     /** The execution that this is a part of, or null. */
@@ -121,6 +124,34 @@ public final class Execution implements Frame, AutoCloseable {
     /** The same statement for another thread, which closes it: at the same version, with memory of its own. */
     Execution part() {
         return new Execution(this);
+    }
+
+    /** Opens {@code operator} so that {@code scan}, which it must open at once, reads {@code input}. */
+    Cursor open(Operator operator, TableScan scan, ScanExtent.Slice input) {
+        TableScan outerScan = slicedScan;
+        ScanExtent.Slice outer = slice;
+        slicedScan = scan;
+        slice = input;
+        try {
+            return operator.open(this);
+        } finally {
+            slicedScan = outerScan;
+            slice = outer;
+        }
+    }
+
+    /** Returns the input that {@link #open} gives to {@code scan}, or null. */
+    ScanExtent.Slice slice(TableScan scan) {
+        return scan == slicedScan ? slice : null;
+    }
+
+    Object[] parameters() {
+        return parameters;
+    }
+
+    /** Adopts the start time of the statement whose fragment this executes. */
+    void setNowMillis(long millis) {
+        nowMillis = millis;
     }
 
     Scheduler scheduler() {

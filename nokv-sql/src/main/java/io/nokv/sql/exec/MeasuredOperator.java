@@ -1,6 +1,9 @@
 package io.nokv.sql.exec;
 
+import io.nokv.base.port.ReadMeter;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** An operator of EXPLAIN ANALYZE: counts what {@code measured} does in each execution. It divides no scan, so one thread counts. */
@@ -11,6 +14,41 @@ public final class MeasuredOperator implements Operator {
         private long rows;
         private long nanos;
         private long peakBytes;
+        /** These three count the operator's own reads, without those of its inputs. */
+        private final Set<Long> regions = new HashSet<>();
+        private long fragments;
+        private long receivedBytes;
+
+        public synchronized int regions() {
+            return regions.size();
+        }
+
+        /** Returns how many results the regions have computed. */
+        public synchronized long fragments() {
+            return fragments;
+        }
+
+        /** Returns the bytes of rows and results that came from other nodes. */
+        public synchronized long receivedBytes() {
+            return receivedBytes;
+        }
+
+        private synchronized void read(long region, long bytes, boolean isFragment) {
+            regions.add(region);
+            fragments += isFragment ? 1 : 0;
+            receivedBytes += bytes;
+        }
+
+        /** Counts an opening in the regions. */
+        void opened() {
+            loops++;
+        }
+
+        /** Adds what the operator did in a region. */
+        void add(long moreRows, long moreNanos) {
+            rows += moreRows;
+            nanos += moreNanos;
+        }
 
         public long loops() {
             return loops;
@@ -30,10 +68,32 @@ public final class MeasuredOperator implements Operator {
         }
     }
 
+    /** The counts of the innermost operator that is running. */
+    private static final class Running {
+        private volatile Counts counts = new Counts();
+    }
+
     private final Operator measured;
 
     public MeasuredOperator(Operator measured) {
         this.measured = measured;
+    }
+
+    /** Reads all rows of a measured plan. */
+    public static void run(Operator plan, Execution execution) {
+        Running running = execution.stateOf(Running.class, Running::new);
+        ReadMeter.within((region, bytes, isFragment) -> running.counts.read(region, bytes, isFragment), () -> {
+            try (Cursor rows = plan.open(execution)) {
+                while (rows.next() != null) {
+                    execution.tick();
+                }
+            }
+        });
+    }
+
+    @Override
+    public Fragment fragment() {
+        return measured.fragment();
     }
 
     public Counts counts(Execution execution) {
@@ -53,12 +113,14 @@ public final class MeasuredOperator implements Operator {
     private final class Counting implements Cursor {
         private final Execution execution;
         private final Counts counts;
+        private final Running running;
         private final Cursor input;
         private long bytes;
 
         Counting(Execution execution) {
             this.execution = execution;
             this.counts = counts(execution);
+            this.running = execution.stateOf(Running.class, Running::new);
             counts.loops++;
             this.input = step(() -> measured.open(execution));
         }
@@ -66,7 +128,10 @@ public final class MeasuredOperator implements Operator {
         private <T> T step(Supplier<T> work) {
             long begun = execution.monotonicNanos();
             long used = execution.budget().used();
+            Counts outer = running.counts;
+            running.counts = counts;
             T result = work.get();
+            running.counts = outer;
             counts.nanos += execution.monotonicNanos() - begun;
             bytes += execution.budget().used() - used;
             counts.peakBytes = Math.max(counts.peakBytes, bytes);
@@ -88,8 +153,16 @@ public final class MeasuredOperator implements Operator {
         }
 
         @Override
+        public boolean hasOnlyRows() {
+            return input.hasOnlyRows();
+        }
+
+        @Override
         public void close() {
+            Counts outer = running.counts;
+            running.counts = counts;
             input.close();
+            running.counts = outer;
         }
     }
 }

@@ -15,4 +15,9 @@ public interface Operator {
     default List<EntryColumn> entryColumns() {
         return null;
     }
+
+    /** Returns the fragment that computes the rows of this operator in the regions, or null if the operators above it cannot run there. */
+    default Fragment fragment() {
+        return null;
+    }
 }

@@ -22,6 +22,11 @@ public final class RowOperators {
         }
 
         @Override
+        public boolean hasOnlyRows() {
+            return input.hasOnlyRows();
+        }
+
+        @Override
         public void close() {
             input.close();
         }

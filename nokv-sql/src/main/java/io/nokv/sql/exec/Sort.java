@@ -80,7 +80,7 @@ public final class Sort implements Operator {
 
     private void gather(int part, Cursor cursor, Execution x, Best best) {
         best.number = Math.max(best.number, (long) part << ROWS_OF_PART);
-        if (columns != null) {
+        if (columns != null && !cursor.hasOnlyRows()) {
             addEntries(cursor, best, x);
         } else {
             for (Object[] row = cursor.next(); row != null; row = cursor.next()) {

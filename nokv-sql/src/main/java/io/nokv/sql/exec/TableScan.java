@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.exec.BlockConditions.Condition;
@@ -98,7 +99,7 @@ public final class TableScan implements Operator {
      *
      * @param bytes whether anybody looks at them
      */
-    public static Operator ofCounts(KeyBounds bounds, boolean bytes, Expr asOf) {
+    public static TableScan ofCounts(KeyBounds bounds, boolean bytes, Expr asOf) {
         return new TableScan(bounds, bytes, asOf);
     }
 
@@ -107,25 +108,76 @@ public final class TableScan implements Operator {
         return entryColumns;
     }
 
+    /** Returns the rows that this scans, or null if it looks them up or they are not spread over regions. */
+    RegionScans.Table regionTable() {
+        if (way != Way.KEY || !bounds.pairs().isEmpty()) {
+            return null;
+        }
+        return counts ? RegionScans.Table.COUNTS : switch (table) {
+            case DENTRIES, ENTRIES -> bounds.parts().size() > NAME && bounds.parts().get(NAME).isPoints() ? null : RegionScans.Table.ENTRIES;
+            case INODES -> bounds.parts().size() > 1 && bounds.parts().get(1).isPoints() ? null : RegionScans.Table.INODES;
+            case XATTRS -> RegionScans.Table.XATTRS;
+            default -> null;
+        };
+    }
+
+    boolean filters() {
+        return residual != null || !conditions.isEmpty();
+    }
+
+    /** Evaluates the view and the bounds of a scan that has a {@link #regionTable}. */
+    ScanExtent.Slice wholeSlice(Execution x) {
+        NamespaceView view = x.tables(asOf);
+        List<String> mounts = KeyRanges.texts(bounds, 0, null, x);
+        return new ScanExtent.Slice(view, (mounts != null ? mounts : mountsOf(view)).stream().map(mount -> extent(x, mount)).toList(), true);
+    }
+
+    private static List<String> mountsOf(NamespaceView view) {
+        return view.mounts().stream().map(Mount::name).sorted(TextOrder::compare).toList();
+    }
+
+    private ScanExtent extent(Execution x, String mount) {
+        List<KeyRanges.Longs> inodes = KeyRanges.longs(bounds, 1, null, x);
+        return blocks == null ? new ScanExtent(mount, inodes, List.of(KeyRanges.Names.ALL), EntryEdge.Window.ALL, KeyRanges.Names.ALL)
+                : new ScanExtent(mount, inodes, KeyRanges.names(bounds, NAME, null, x), EntryEdge.window(bounds.edges(), mount, x),
+                        KeyRanges.around(KeyRanges.names(wanted, NAME, null, x)));
+    }
+
+    private Source source(Execution x, NamespaceView view, ScanExtent extent) {
+        String mount = extent.mount();
+        if (counts) {
+            return new CountSource(x, view, mount, extent.inodes().stream()
+                    .map(range -> view.countEntries(mount, range.from(), range.to() == Long.MAX_VALUE ? 0 : range.to() + 1))
+                    .iterator(), bytes);
+        }
+        return switch (table) {
+            case INODES -> new InodeSource(view, mount, extent.inodes());
+            case XATTRS -> XattrSource.byInode(view, mount, extent.inodes());
+            default -> new EntrySource(view, mount, extent.inodes(), extent.names(), extent.window(), extent.wanted(), blocks, conditions);
+        };
+    }
+
     @Override
     public Cursor open(Execution x) {
+        ScanExtent.Slice slice = x.slice(this);
+        if (slice != null) {
+            Iterator<ScanExtent> extents = slice.extents().iterator();
+            Scan scan = new Scan(x, slice.extents().stream().map(ScanExtent::mount).iterator(), _ -> source(x, slice.view(), extents.next()));
+            scan.isDivisible = slice.isWhole();
+            return scan;
+        }
         NamespaceView view = x.tables(asOf);
         List<String> mounts = KeyRanges.texts(bounds, 0, null, x);
         if (table == NamespaceTable.MOUNTS) {
             return new Scan(x, List.of("").iterator(), _ -> SmallTables.mounts(view, mounts));
         }
-        Iterator<String> each = mounts != null
-                ? mounts.iterator()
-                : view.mounts().stream().map(Mount::name).sorted(TextOrder::compare).iterator();
+        Iterator<String> each = (mounts != null ? mounts : mountsOf(view)).iterator();
         return new Scan(x, each, mount -> source(x, view, mount));
     }
 
     private Source source(Execution x, NamespaceView view, String mount) {
         if (counts) {
-            return new CountSource(x, view, mount, KeyRanges.longs(bounds, 1, null, x).stream()
-                    .map(range -> view.countEntries(mount, range.from(),
-                            range.to() == Long.MAX_VALUE ? 0 : range.to() + 1))
-                    .iterator(), bytes);
+            return source(x, view, extent(x, mount));
         }
         return switch (way) {
             case KEY -> byKey(x, view, mount);
@@ -139,12 +191,9 @@ public final class TableScan implements Operator {
         return switch (table) {
             case MOUNTS -> throw new AssertionError(table);
             case DENTRIES, ENTRIES -> bounds.pairs().isEmpty()
-                    ? new EntrySource(view, mount, KeyRanges.longs(bounds, 1, null, x),
-                            KeyRanges.names(bounds, NAME, null, x), EntryEdge.window(bounds.edges(), mount, x),
-                            KeyRanges.around(KeyRanges.names(wanted, NAME, null, x)), blocks, conditions)
+                    ? source(x, view, extent(x, mount))
                     : new ListedEntrySource(view, mount, bounds.pairs(), x);
-            case INODES -> new InodeSource(view, mount, KeyRanges.longs(bounds, 1, null, x));
-            case XATTRS -> XattrSource.byInode(view, mount, KeyRanges.longs(bounds, 1, null, x));
+            case INODES, XATTRS -> source(x, view, extent(x, mount));
             case INDEXES -> SmallTables.indexes(view, mount);
             case QUOTAS -> SmallTables.quotas(view, mount, false);
             case OWNER_QUOTAS -> SmallTables.quotas(view, mount, true);
@@ -167,6 +216,7 @@ public final class TableScan implements Operator {
         private String mount;
         private Source source;
         private Consumer<List<Operator>> whenLong;
+        private boolean isDivisible = true;
 
         Scan(Execution x, Iterator<String> mounts, MountReader reader) {
             this.x = x;
@@ -234,7 +284,7 @@ public final class TableScan implements Operator {
 
         @Override
         public void whenLong(Consumer<List<Operator>> rest) {
-            whenLong = rest;
+            whenLong = isDivisible ? rest : null;
         }
 
         /** The directories behind the one that it is in, as scans of their own. */

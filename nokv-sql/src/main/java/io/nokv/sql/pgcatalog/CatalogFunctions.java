@@ -108,7 +108,7 @@ public final class CatalogFunctions {
     /** Adds a function that also receives NULL arguments. */
     void addNullable(String name, Column.Type result, List<Column.Type> parameters, Body body) {
         Computed operator = new Computed(name.toUpperCase(Locale.ROOT), true,
-                (_, operands) -> compile(operands.toArray(Expr[]::new), body));
+                (Computed.OfCatalog) (_, operands) -> compile(operands.toArray(Expr[]::new), body));
         table.add(name, Signature.of(result, parameters.stream().map(Coercions::baseOf).toList(),
                 Resolution.Builder.of(operator)).returning((resolver, _) -> NamedType.of(resolver.types(), result)));
     }

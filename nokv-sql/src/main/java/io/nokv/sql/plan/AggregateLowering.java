@@ -9,12 +9,15 @@ import io.nokv.sql.exec.Aggregate;
 import io.nokv.sql.exec.ExactMoments;
 import io.nokv.sql.exec.IntervalSum;
 import io.nokv.sql.exec.Percentile;
+import io.nokv.sql.exec.RegionScan;
 import io.nokv.sql.exec.RowOrder;
+import io.nokv.sql.exec.WholeAverage;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.calcite.rel.core.AggregateCall;
 import org.apache.calcite.rel.logical.LogicalAggregate;
@@ -80,7 +83,7 @@ final class AggregateLowering {
         }
         double rows = group.length == 0 ? 1 : Math.max(1, input.rows() / 10);
         return new PlanNode(sorted ? "StreamAggregate" : "HashAggregate", detail, List.of(input), type,
-                rows, ordering, new Aggregate(input.operator(), group, sets, calls, sorted));
+                rows, ordering, RegionScan.aggregate(input.operator(), new Aggregate(input.operator(), group, sets, calls, sorted), detail + sorted));
     }
 
     /** The fields of the input that it looks at. */
@@ -122,6 +125,10 @@ final class AggregateLowering {
                     false);
         }
         boolean takesNulls = call.getAggregation().getKind() == SqlKind.SINGLE_VALUE;
+        if (call.getAggregation().getKind() == SqlKind.AVG && call.getType().getSqlTypeName() == SqlTypeName.DOUBLE
+                && SqlTypeUtil.isIntType(row.getFieldList().get(arguments[0]).getType())) {
+            return new Aggregate.Call(WholeAverage::new, arguments, call.isDistinct(), call.filterArg, false, order, null, order == null);
+        }
         return new Aggregate.Call(function(call), arguments, call.isDistinct(), call.filterArg, takesNulls, order,
                 null, order == null && isMergeable(call));
     }
@@ -129,9 +136,10 @@ final class AggregateLowering {
     /** Sums of approximate numbers depend on the order in which they are added. */
     private static boolean isMergeable(AggregateCall call) {
         return switch (call.getAggregation().getKind()) {
-            case COUNT, MIN, MAX -> true;
+            case COUNT, MIN, MAX, BIT_AND, BIT_OR, BIT_XOR -> true;
+            case AVG, STDDEV_POP, STDDEV_SAMP, VAR_POP, VAR_SAMP -> call.getType().getSqlTypeName() == SqlTypeName.DECIMAL;
             case SUM, SUM0 -> SqlTypeName.EXACT_TYPES.contains(call.getType().getSqlTypeName());
-            default -> false;
+            default -> Set.of("EVERY", "BOOL_AND", "SOME", "BOOL_OR").contains(call.getAggregation().getName());
         };
     }
 

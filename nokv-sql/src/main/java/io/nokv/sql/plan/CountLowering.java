@@ -5,6 +5,7 @@ import io.nokv.sql.exec.Accumulators;
 import io.nokv.sql.exec.Aggregate;
 import io.nokv.sql.exec.FunctionScans;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.RegionScan;
 import io.nokv.sql.exec.TableScan;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
@@ -95,7 +96,7 @@ final class CountLowering {
                 ? new Aggregate.Call(
                         Accumulators.sum(kind == SqlKind.SUM ? null : (Object) 0L,
                                 call.getType().getSqlTypeName() == SqlTypeName.DECIMAL),
-                        new int[]{counts ? ENTRIES : BYTES}, false, -1, false, null, null, false)
+                        new int[]{counts ? ENTRIES : BYTES}, false, -1, false, null, null, true)
                 : null;
     }
 
@@ -129,6 +130,6 @@ final class CountLowering {
             row.add(column, types.createSqlType(column.equals("mount") ? SqlTypeName.VARCHAR : SqlTypeName.BIGINT));
         }
         return new PlanNode("DirectoryCounts", detail, List.of(), row.build(),
-                Math.max(1, entries / ENTRIES_OF_A_DIRECTORY), ordering, operator);
+                Math.max(1, entries / ENTRIES_OF_A_DIRECTORY), ordering, operator instanceof TableScan scan ? RegionScan.of(scan, detail) : operator);
     }
 }

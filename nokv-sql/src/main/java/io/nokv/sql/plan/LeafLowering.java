@@ -8,6 +8,7 @@ import io.nokv.sql.exec.FunctionScans;
 import io.nokv.sql.exec.IndexChoice;
 import io.nokv.sql.exec.KeyBounds;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.RegionScan;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.TableScan;
 import io.nokv.sql.expr.Conditions;
@@ -16,6 +17,7 @@ import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.expr.Values;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
@@ -105,22 +107,22 @@ final class LeafLowering {
                 early.add(found);
             }
         }
-        Expr residual = residual(late, columns);
+        int portable = Portability.prefix(late);
+        Expr residual = residual(late.subList(0, portable), columns);
+        Expr unportable = residual(late.subList(portable, late.size()), columns);
         Expr asOf = leaf.asOf() == null ? null : ExprCompiler.plain().compile(leaf.asOf());
         ImmutableBitSet read = read(query, access.residual(), columns);
         int[] ofRows = masked(columns, read.intersect(query.projects() == null && query.needed() == null
                 ? read
                 : columnsOfRows(query, late)));
-        Operator scan = new TableScan(table, access.way(), access.bounds(),
-                names == null ? KeyBounds.ALL : names.bounds(), ofRows, early, residual, asOf);
+        String detail = detail(table.tableName(), leaf, access, names == null ? "" : names.text(), read.toArray(), text);
+        Operator scan = RegionScan.of(new TableScan(table, access.way(), access.bounds(), names == null ? KeyBounds.ALL : names.bounds(), ofRows, early, residual, asOf), detail + Arrays.toString(ofRows) + portable);
         ImmutableBitSet constants = access.single();
         RowOrdering ordering = access.way() == TableScan.Way.KEY
                 ? new RowOrdering(IntStream.range(0, table.keyColumns()).boxed().toList(), constants).project(columns)
                 : RowOrdering.NONE;
         double rows = Math.max(1, access.rows() * (access.residual().isEmpty() ? 1 : 0.25));
-        PlanNode node = new PlanNode(accessName(table, access),
-                detail(table.tableName(), leaf, access, names == null ? "" : names.text(), read.toArray(), text),
-                List.of(), shape(leaf.rowType(), columns), rows, ordering, scan);
+        PlanNode node = new PlanNode(accessName(table, access), detail, List.of(), shape(leaf.rowType(), columns), rows, ordering, unportable == null ? scan : RowOperators.filter(scan, unportable));
         return projected(node, query, columns, text);
     }
 
@@ -360,7 +362,8 @@ final class LeafLowering {
                 ? RowOperators.fields(scan.operator(), source)
                 : RowOperators.project(scan.operator(), compiler(columns).compileAll(projects),
                         entryColumns(projects, columns, scan.operator().entryColumns()));
-        return new PlanNode("Project", text.all(projects, ", "), List.of(scan), query.type(), scan.rows(),
-                scan.ordering().project(source), operator);
+        String detail = text.all(projects, ", ");
+        return new PlanNode("Project", detail, List.of(scan), query.type(), scan.rows(), scan.ordering().project(source),
+                Portability.arePortable(projects) ? RegionScan.project(scan.operator(), operator, detail) : operator);
     }
 }

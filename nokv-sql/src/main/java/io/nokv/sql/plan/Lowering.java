@@ -9,6 +9,7 @@ import io.nokv.sql.exec.NestedJoin;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.exec.RecursiveUnion;
+import io.nokv.sql.exec.RegionScan;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.SetOperation;
@@ -245,14 +246,17 @@ final class Lowering {
                 + (sort.offset == null ? "" : " offset " + text.of(ComputedCount.unwrap(sort.offset)));
         double rows = sort.fetch == null ? input.rows() : Math.min(input.rows(), 100);
         RowOrder order = order(sort.getCollation());
+        Operator first = fetch == null || !Portability.isPortable(ComputedCount.unwrap(sort.fetch)) || (offset != null && !Portability.isPortable(ComputedCount.unwrap(sort.offset)))
+                ? input.operator()
+                : RegionScan.firstRows(input.operator(), input.ordering().satisfies(order) ? null : order, offset, fetch, shown(order, input) + limits);
         if (input.ordering().satisfies(order)) {
             return offset == null && fetch == null
                     ? input
                     : new PlanNode("Limit", limits.strip(), List.of(input), sort.getRowType(), rows, input.ordering(),
-                            RowOperators.limit(input.operator(), offset, fetch));
+                            RowOperators.limit(first, offset, fetch));
         }
         return new PlanNode(fetch == null ? "Sort" : "TopN", shown(order, input) + limits, List.of(input),
-                sort.getRowType(), rows, RowOrdering.NONE, new Sort(input.operator(), order, offset, fetch));
+                sort.getRowType(), rows, RowOrdering.NONE, new Sort(first, order, offset, fetch));
     }
 
     private static String shown(RowOrder order, PlanNode input) {

@@ -3,6 +3,7 @@ package io.nokv.sql.plan;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.OuterSlots;
+import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ControlStatement;
 import java.util.List;
@@ -19,4 +20,14 @@ import java.util.List;
  */
 public record PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
         OuterSlots outerSlots, Change change, Operator returning, ControlStatement control,
-        boolean brief) {}
+        boolean brief, StatementFragments fragments) {
+    /** Creates a statement whose fragments are added later. */
+    PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator, OuterSlots outerSlots, Change change,
+            Operator returning, ControlStatement control, boolean brief) {
+        this(sql, columns, parameters, operator, outerSlots, change, returning, control, brief, null);
+    }
+
+    PlannedStatement with(StatementFragments all) {
+        return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, returning, control, brief, all);
+    }
+}

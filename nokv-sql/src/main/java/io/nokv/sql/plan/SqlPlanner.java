@@ -5,8 +5,10 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.MeasuredOperator;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.OuterSlots;
+import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.mount.MountScope;
 import io.nokv.sql.parameter.ParameterValidator;
@@ -22,6 +24,7 @@ import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.calcite.plan.Contexts;
@@ -78,7 +81,8 @@ public final class SqlPlanner {
     public PlannedStatement plan(String sql, List<Column.Type> declared, BooleanSupplier cancelled) {
         try {
             OneStatement statement = new OneStatement(sql, declared, cancelled);
-            PlannedStatement planned = LargeStack.call(statement::plan);
+            StatementFragments fragments = new StatementFragments(new StatementFragments.Text(sql, declared, Dialect.of(grammar.types())));
+            PlannedStatement planned = LargeStack.call(() -> plain ? statement.plan() : fragments.collect(statement::plan)).with(fragments);
             if (planned.control() == null) {
                 warm = true;
             }
@@ -206,11 +210,7 @@ public final class SqlPlanner {
                             + (change.given().isEmpty() ? "" : " (" + String.join(", ", change.given()) + ")");
             Operator lines = execution -> {
                 if (options.analyze()) {
-                    try (Cursor rows = converted.plan.operator().open(execution)) {
-                        while (rows.next() != null) {
-                            execution.tick();
-                        }
-                    }
+                    MeasuredOperator.run(converted.plan.operator(), execution);
                 }
                 ShownPlan plan = converted.plan.explain(execution);
                 List<String> text = (first == null ? plan : ShownPlan.heading(first, plan))

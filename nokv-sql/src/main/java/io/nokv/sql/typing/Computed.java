@@ -27,6 +27,10 @@ public final class Computed extends SqlFunction implements SelfCompiled {
         Object apply(Object[] arguments, Frame frame);
     }
 
+    /** An implementation that reads the catalog or the session's state, and so runs only on the session's own node. */
+    @FunctionalInterface
+    public interface OfCatalog extends SelfCompiled {}
+
     private final boolean dynamic;
     private final SelfCompiled implementation;
 
@@ -66,6 +70,10 @@ public final class Computed extends SqlFunction implements SelfCompiled {
             frame.tick();
             return body.apply(values, frame);
         };
+    }
+
+    public boolean readsCatalog() {
+        return implementation instanceof OfCatalog;
     }
 
     @Override

@@ -36,6 +36,9 @@ public final class ServerOptions {
     @Option(names = "--join", paramLabel = "HOST:PORT", split = ",", description = "Takes part in the cluster of these nodes, with an empty data directory: gets all rows, then votes. A directory that has joined goes on by itself.")
     private List<String> join;
 
+    @Option(names = "--gateway", description = "With --join: it answers clients and stores nothing. Any number of gateways may come and go.")
+    private boolean gateway;
+
     @Option(names = "--spare", description = "With --join: it gets all rows and does not vote before it takes the place of a lost node.")
     private boolean spare;
 
@@ -51,6 +54,7 @@ public final class ServerOptions {
                 .flag("--store", "store.url", store)
                 .flag("--store-password-file", "store.passwordFile", storePasswordFile)
                 .flag("--join", "cluster.join", join)
+                .flag("--gateway", "cluster.role", gateway ? "gateway" : null)
                 .flag("--spare", "cluster.spare", spare ? true : null)
                 .flag("--cluster-address", "cluster.address", clusterAddress);
     }

@@ -34,7 +34,7 @@ public final class DirectoryCounts {
         byte[] end = to == 0
                 ? null
                 : Keys.kindEnd(reads.mount, Inodes.group(Math.max(to, 1) - 1), RowKind.DIRECTORY);
-        MountScan scan = new MountScan(reads.view, reads.mount, RowKind.DIRECTORY, first, end,
+        MountScan scan = new MountScan(reads.scanned(RowKind.DIRECTORY), reads.mount, RowKind.DIRECTORY, first, end,
                 reads.hidden(to == from + 1));
         return rows(() -> {
             if (!scan.next()) {

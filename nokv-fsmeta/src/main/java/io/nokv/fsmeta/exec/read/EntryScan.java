@@ -31,7 +31,7 @@ public final class EntryScan extends BatchedRows<Entry> {
         byte[] to = range.toParent() == 0 ? null : bound(reads.mount, Math.max(range.toParent(), 1), range.toName());
         boolean oneDirectory = range.fromParent() != 0
                 && (range.toParent() == range.fromParent() || range.toParent() == range.fromParent() + 1);
-        return new MountScan(reads.view, reads.mount, RowKind.DENTRY, from, to,
+        return new MountScan(reads.scanned(RowKind.DENTRY), reads.mount, RowKind.DENTRY, from, to,
                 reads.hidden(oneDirectory));
     }
 

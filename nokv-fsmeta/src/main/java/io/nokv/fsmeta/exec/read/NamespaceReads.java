@@ -22,6 +22,7 @@ import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.XattrRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
@@ -72,6 +73,11 @@ public class NamespaceReads {
         this.view = view;
         this.mount = mount;
         this.mountName = mountName;
+    }
+
+    /** Returns the view in which a table scans the rows of a kind. */
+    public View scanned(RowKind kind) {
+        return view;
     }
 
     /** Decodes a stored value; damage is reported with the key it was found under. */
@@ -176,7 +182,7 @@ public class NamespaceReads {
     }
 
     /** The directories in the trash, which scans of the whole mount pass over. */
-    InodeSet trashed() {
+    public InodeSet trashed() {
         if (trashed == null || view instanceof Txn) {
             trashed = TrashedDirectories.of(this);
         }

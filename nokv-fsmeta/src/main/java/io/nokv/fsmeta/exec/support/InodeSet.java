@@ -1,5 +1,7 @@
 package io.nokv.fsmeta.exec.support;
 
+import java.util.Arrays;
+
 /** A set of inode numbers that has 8 to 32 bytes for each. They are never 0. Not thread-safe. */
 public final class InodeSet {
     private static final int FIRST_PLACES = 64;
@@ -24,6 +26,10 @@ public final class InodeSet {
 
     public boolean contains(long inode) {
         return places[place(places, inode)] != 0;
+    }
+
+    public long[] toSortedArray() {
+        return Arrays.stream(places).filter(inode -> inode != 0).sorted().toArray();
     }
 
     /** Whether it was not there. */

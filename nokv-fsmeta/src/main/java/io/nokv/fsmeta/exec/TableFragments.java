@@ -1,0 +1,189 @@
+package io.nokv.fsmeta.exec;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.RegionScans;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.SpanView;
+import io.nokv.fsmeta.exec.read.WaysUp;
+import io.nokv.fsmeta.exec.support.InodeSet;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.FragmentHandler;
+import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.Span;
+import io.nokv.lsm.Range;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Both ends of a scan that runs in the regions. The caller sends what a region cannot find out cheaply: the mount's number, and which of the region's
+ * directories are in the trash.
+ *
+ * <pre>
+ * request = varint:mount bytes:name u8:table u8:trash [varint:first varint:end varint:count varint:delta*] program
+ * </pre>
+ */
+public final class TableFragments implements RegionScans {
+    /** A transaction with more uncommitted data reads the rows itself, because each call would carry all of it. */
+    private static final int MAX_WRITE_BYTES = 1 << 20;
+    /** For so few directories, following their ancestors is cheaper than listing the trash. */
+    private static final int FEW_DIRECTORIES = 16;
+    private static final int NO_TRASH = 0;
+    private static final int TRASH_UNLISTED = 1;
+    private static final int TRASH_LISTED = 2;
+
+    private final NamespaceReads reads;
+    private final RemoteReads remote;
+    private final Table table;
+    private final List<Span> spans;
+    private final byte[] writes;
+    private final boolean listsTrash;
+
+    private TableFragments(NamespaceReads reads, RemoteReads remote, Table table, List<Span> spans, byte[] writes, boolean listsTrash) {
+        this.reads = reads;
+        this.remote = remote;
+        this.table = table;
+        this.spans = spans;
+        this.writes = writes;
+        this.listsTrash = listsTrash;
+    }
+
+    /** Implements {@link NamespaceView#inRegions} for the reads of tables. */
+    static @Nullable RegionScans of(NamespaceReads reads, Table table, List<Range> ranges) {
+        RemoteReads remote = reads.view.remote();
+        List<Span> spans = spans(reads.mount, ranges);
+        byte[] writes = remote != null && remote.isRemote(spans) ? reads.view.uncommitted(MAX_WRITE_BYTES) : null;
+        return remote == null || writes == null ? null : new TableFragments(reads, remote, table, spans, writes,
+                ranges.size() > FEW_DIRECTORIES || ranges.stream().anyMatch(range -> range.from() != range.to()));
+    }
+
+    /** Returns the keys of the groups that have these inodes. */
+    private static List<Span> spans(long mount, List<Range> ranges) {
+        List<Span> spans = new ArrayList<>();
+        long end = 0;
+        for (Range range : ranges) {
+            long first = Math.max(Inodes.group(range.from()), Inodes.ROOT_GROUP);
+            byte[] from = first <= end ? spans.removeLast().from() : Keys.groupPrefix(mount, first);
+            end = Math.max(Inodes.group(range.to()), first) + 1;
+            spans.add(new Span(from, Keys.groupPrefix(mount, end)));
+        }
+        return spans;
+    }
+
+    @Override
+    public Rows<Part> run(Supplier<byte[]> request, boolean eager, Runnable tick) {
+        boolean hasTrash = !reads.hidden(true).equals(NamespaceReads.NONE);
+        long[] trashed = hasTrash && listsTrash ? translated(() -> reads.trashed().toSortedArray()) : null;
+        RemoteReads.Results results = remote.fragments(spans, writes, span -> {
+            ByteWriter out = new ByteWriter().varint(reads.mount).bytes(reads.mountName.getBytes(StandardCharsets.UTF_8))
+                    .u8(List.of(Table.values()).indexOf(table)).u8(!hasTrash ? NO_TRASH : trashed == null ? TRASH_UNLISTED : TRASH_LISTED);
+            if (trashed != null) {
+                writeTrashed(out, trashed, span);
+            }
+            return out.raw(request.get()).finish();
+        }, eager);
+        return new Rows<>() {
+            @Override
+            public @Nullable Part next() {
+                RemoteReads.Result result = translated(() -> results.next(tick));
+                if (result == null) {
+                    return null;
+                }
+                return result.bytes() != null ? new Computed(result.bytes()) : new Declined(new TableSlice(reads.view, reads.mount, reads.mountName, table,
+                        new SpanView(reads.view, result.spans()), reads::hidden));
+            }
+
+            @Override
+            public void close() {
+                results.close();
+            }
+        };
+    }
+
+    private static <T extends @Nullable Object> T translated(Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (NokvException e) {
+            throw NamespaceException.of(e);
+        }
+    }
+
+    /** Writes the range of groups that overlap {@code span}, and the trashed directories in it. */
+    private void writeTrashed(ByteWriter out, long[] trashed, Span span) {
+        long first = firstGroup(group -> Bytes.ORDER.compare(Keys.groupPrefix(reads.mount, group + 1), span.from()) > 0);
+        long end = firstGroup(group -> Bytes.ORDER.compare(Keys.groupPrefix(reads.mount, group), span.to()) >= 0);
+        int from = indexOf(trashed, first);
+        int to = indexOf(trashed, end);
+        out.varint(first).varint(end).varint(to - from);
+        long previous = first;
+        for (int i = from; i < to; i++) {
+            out.varint(Inodes.group(trashed[i]) - previous);
+            previous = Inodes.group(trashed[i]);
+        }
+    }
+
+    /** Returns the least group for which a monotonic condition holds. A region's boundary need not be a key that can be parsed. */
+    private static long firstGroup(LongPredicate holds) {
+        long low = 0;
+        long high = Inodes.GROUP_LIMIT;
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            if (holds.test(middle)) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return low;
+    }
+
+    private static int indexOf(long[] directories, long group) {
+        int found = group >= Inodes.GROUP_LIMIT ? directories.length : Arrays.binarySearch(directories, Inodes.directory(group));
+        return found < 0 ? -found - 1 : found;
+    }
+
+    /** Returns the handler with which a node runs {@code program} for the scans of other nodes. */
+    public static FragmentHandler handler(Program program) {
+        return (view, spans, request) -> {
+            ByteReader in = new ByteReader(request);
+            long mount = in.varint();
+            String name = new String(in.bytes(), StandardCharsets.UTF_8);
+            Table table = Table.values()[in.varint(Table.values().length - 1)];
+            LongPredicate hidden = readTrashed(in, new NamespaceReads(view, mount, name));
+            SpanView rows = new SpanView(view, spans);
+            try (TableSlice slice = new TableSlice(view, mount, name, table, rows, _ -> hidden)) {
+                byte[] bytes = program.run(slice, in.rest(), rows::stopWhen);
+                return bytes == null ? null : new FragmentHandler.Output(bytes, rows.resume());
+            }
+        };
+    }
+
+    private static LongPredicate readTrashed(ByteReader in, NamespaceReads reads) {
+        int trash = in.u8();
+        LongPredicate byAncestors = new WaysUp(reads, Inodes::isTrash)::isBelow;
+        if (trash != TRASH_LISTED) {
+            return trash == NO_TRASH ? NamespaceReads.NONE : byAncestors;
+        }
+        long first = in.varint();
+        long end = in.varint();
+        InodeSet listed = new InodeSet();
+        long group = first;
+        for (int left = in.varint(in.remaining()); left > 0; left--) {
+            group += in.varint();
+            listed.add(Inodes.directory(group));
+        }
+        // The name of an inode can be in a directory of any region.
+        return directory -> Inodes.group(directory) >= first && Inodes.group(directory) < end ? listed.contains(directory) : byAncestors.test(directory);
+    }
+}

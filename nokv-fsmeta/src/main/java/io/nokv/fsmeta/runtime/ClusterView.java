@@ -1,0 +1,248 @@
+package io.nokv.fsmeta.runtime;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.codec.Bytes;
+import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.runtime.RowCache.Known;
+import io.nokv.fsmeta.runtime.RowCache.Segment;
+import io.nokv.fsmeta.txn.ChainedRows;
+import io.nokv.fsmeta.txn.ForwardingView;
+import io.nokv.fsmeta.txn.FragmentHandler;
+import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.Span;
+import io.nokv.fsmeta.txn.View;
+import io.nokv.kv.client.RowReader;
+import io.nokv.kv.cluster.ClusterKv;
+import io.nokv.kv.cluster.FragmentCursor;
+import io.nokv.kv.cluster.RangeBatches;
+import io.nokv.kv.cluster.RegionFragments;
+import io.nokv.raft.region.KeyRange;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A view of a cluster at one version, with batched reads. It has no cache until the first prefetch, so single reads pay nothing. Thread-safe. */
+final class ClusterView extends ForwardingView implements RemoteReads {
+    /** The kind of fragment that a {@link FragmentHandler} runs. */
+    private static final int FRAGMENT_KIND = 1;
+
+    private final ClusterKv kv;
+    private final View stored;
+    private volatile @Nullable RowCache cache;
+
+    ClusterView(ClusterKv kv, RowReader reader) {
+        this.kv = kv;
+        this.stored = new KvView(kv::requireOpen, reader);
+    }
+
+    /** Makes {@code handler} run the fragments that arrive at this node. */
+    static void serve(ClusterKv kv, FragmentHandler handler) {
+        kv.fragments().serve(FRAGMENT_KIND, (reader, ranges, request) -> {
+            ByteReader in = new ByteReader(request);
+            View view = BufferedTxn.withWrites(new ClusterView(kv, reader), in.bytes());
+            FragmentHandler.Output output = handler.run(view, spans(ranges), in.rest());
+            return output == null ? RegionFragments.Output.DECLINED : new RegionFragments.Output(output.bytes(), output.resume());
+        });
+    }
+
+    @Override
+    protected View delegate() {
+        return stored;
+    }
+
+    @Override
+    public RemoteReads remote() {
+        return this;
+    }
+
+    private synchronized RowCache cache() {
+        RowCache existing = cache;
+        if (existing == null) {
+            existing = new RowCache();
+            cache = existing;
+        }
+        return existing;
+    }
+
+    @Override
+    public @Nullable Versioned getVersioned(byte[] key) {
+        return cache == null ? stored.getVersioned(key) : multiGetVersioned(List.of(key)).getFirst();
+    }
+
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+        Versioned row = getVersioned(key);
+        return row == null ? null : row.value();
+    }
+
+    @Override
+    public long versionOf(byte[] key) {
+        Versioned row = getVersioned(key);
+        return row == null ? 0 : row.version();
+    }
+
+    @Override
+    public List<byte[]> multiGet(List<byte[]> keys) {
+        return cache == null ? stored.multiGet(keys) : multiGetVersioned(keys).stream().map(row -> row == null ? null : row.value()).toList();
+    }
+
+    @Override
+    public List<Versioned> multiGetVersioned(List<byte[]> keys) {
+        RowCache rows = cache;
+        if (rows == null) {
+            return stored.multiGetVersioned(keys);
+        }
+        kv.requireOpen();
+        Versioned[] found = new Versioned[keys.size()];
+        List<Integer> missing = new ArrayList<>();
+        for (int i = 0; i < found.length; i++) {
+            Known known = rows.get(keys.get(i));
+            if (known == null) {
+                missing.add(i);
+            } else {
+                found[i] = copy(known.row());
+            }
+        }
+        List<Versioned> read = missing.isEmpty() ? List.of() : stored.multiGetVersioned(missing.stream().map(keys::get).toList());
+        for (int i = 0; i < missing.size(); i++) {
+            found[missing.get(i)] = read.get(i);
+            rows.put(keys.get(missing.get(i)).clone(), copy(read.get(i)));
+        }
+        return Arrays.asList(found);
+    }
+
+    private static @Nullable Versioned copy(@Nullable Versioned row) {
+        return row == null ? null : new Versioned(row.value().clone(), row.version());
+    }
+
+    @Override
+    public View.Rows scan(byte[] from, byte[] to, boolean reverse) {
+        RowCache rows = cache;
+        if (rows == null || reverse || to == null || rows.segmentAt(from) == null) {
+            return stored.scan(from, to, reverse);
+        }
+        kv.requireOpen();
+        byte[] end = to.clone();
+        return new ChainedRows() {
+            private byte[] next = from.clone();
+
+            @Override
+            protected View.@Nullable Rows open() {
+                byte[] start = next;
+                if (Bytes.ORDER.compare(start, end) >= 0) {
+                    return null;
+                }
+                Segment segment = rows.segmentAt(start);
+                next = segment == null ? end : segment.to();
+                return segment == null ? stored.scan(start, end, false) : new SegmentRows(segment, start, end);
+            }
+        };
+    }
+
+    @Override
+    public boolean isRemote(List<Span> spans) {
+        return kv.fragments().isRemote(ranges(spans));
+    }
+
+    @Override
+    public void prefetch(List<byte[]> keys) {
+        cache();
+        multiGetVersioned(keys);
+    }
+
+    @Override
+    public void prefetch(List<Span> spans, int maxBytes) {
+        kv.requireOpen();
+        List<Span> missing = spans.stream().map(span -> new Span(cachedUpTo(span.from()), span.to())).filter(span -> !span.isEmpty()).toList();
+        if (missing.isEmpty()) {
+            return;
+        }
+        List<RangeBatches.Prefix> prefixes = kv.batches().read(ranges(missing), new Timestamp(version()), maxBytes);
+        // Backwards, so that the most urgent rows are the last to be evicted.
+        for (int i = missing.size() - 1; i >= 0; i--) {
+            RangeBatches.Prefix prefix = prefixes.get(i);
+            if (!Arrays.equals(prefix.end(), missing.get(i).from())) {
+                cache().put(new Segment(missing.get(i).from(), prefix.end(), prefix.keys(),
+                        prefix.rows().stream().map(row -> new Versioned(row.value(), row.commitTs().value())).toList()));
+            }
+        }
+    }
+
+    @Override
+    public byte[] cachedUpTo(byte[] from) {
+        RowCache rows = cache;
+        return rows == null ? from : rows.coveredUpTo(from);
+    }
+
+    @Override
+    public void assumeEmpty(Span span) {
+        cache().put(new Segment(span.from(), span.to(), List.of(), List.of()));
+    }
+
+    @Override
+    public Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, boolean eager) {
+        FragmentCursor cursor = kv.fragments().open(new RegionFragments.Fragment(FRAGMENT_KIND, new Timestamp(version()), ranges(spans),
+                range -> new ByteWriter().bytes(writes).raw(request.apply(new Span(range.from(), range.to()))).finish(), eager));
+        return new Results() {
+            @Override
+            public @Nullable Result next(Runnable tick) {
+                kv.requireOpen();
+                FragmentCursor.Part part = cursor.next(tick);
+                return part == null ? null : new Result(spans(part.ranges()), part.bytes());
+            }
+
+            @Override
+            public void close() {
+                cursor.close();
+            }
+        };
+    }
+
+    private static List<KeyRange> ranges(List<Span> spans) {
+        return spans.stream().map(span -> new KeyRange(span.from(), span.to())).toList();
+    }
+
+    private static List<Span> spans(List<KeyRange> ranges) {
+        return ranges.stream().map(range -> new Span(range.from(), range.to())).toList();
+    }
+
+    /** The rows of a segment within a range. */
+    private static final class SegmentRows implements View.Rows {
+        private final Segment segment;
+        private final int end;
+        private int index;
+
+        SegmentRows(Segment segment, byte[] from, byte[] to) {
+            this.segment = segment;
+            this.index = segment.indexOf(from) - 1;
+            this.end = segment.indexOf(to);
+        }
+
+        @Override
+        public boolean next() {
+            return ++index < end;
+        }
+
+        @Override
+        public byte[] key() {
+            return segment.keys().get(index).clone();
+        }
+
+        @Override
+        public byte[] value() {
+            return segment.rows().get(index).value().clone();
+        }
+
+        @Override
+        public long version() {
+            return segment.rows().get(index).version();
+        }
+
+        @Override
+        public void close() {}
+    }
+}

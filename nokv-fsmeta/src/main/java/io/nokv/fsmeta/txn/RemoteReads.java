@@ -1,0 +1,57 @@
+package io.nokv.fsmeta.txn;
+
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The batched reads of a view whose rows may be on other nodes. Prefetched rows go into a bounded cache, from which the view serves its ordinary reads.
+ * So prefetching never changes a result, only the number of calls between nodes.
+ */
+public interface RemoteReads {
+    /** Returns whether this node lacks a replica of some of these keys. Does not wait. */
+    boolean isRemote(List<Span> spans);
+
+    /** Caches the rows of these keys, or their absence, with one call per region. */
+    void prefetch(List<byte[]> keys);
+
+    /** Caches the first rows of these spans, about {@code maxBytes} in all, with one call per region. The first span always advances. */
+    void prefetch(List<Span> spans, int maxBytes);
+
+    /** Returns the end of the cached keys that start at {@code from}, or {@code from} itself if there are none. */
+    byte[] cachedUpTo(byte[] from);
+
+    /** Caches that the store has no rows in {@code span}. */
+    void assumeEmpty(Span span);
+
+    /**
+     * Runs the {@link FragmentHandler} of each region on its part of {@code spans}, which are ascending and disjoint.
+     *
+     * @param writes the result of {@link View#uncommitted}
+     * @param request returns the request for keys within the given span; any thread may call it
+     * @param eager whether the caller will read all results
+     */
+    Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, boolean eager);
+
+    /** The results of a fragment in key order. Not thread-safe. */
+    interface Results extends AutoCloseable {
+        /**
+         * Returns the next result, or null at the end.
+         *
+         * @param tick runs periodically during a wait, and may throw to end it
+         */
+        @Nullable
+        Result next(Runnable tick);
+
+        @Override
+        void close();
+    }
+
+    /**
+     * The result for some keys.
+     *
+     * @param bytes null if the region has declined, so that the caller must read {@code spans} itself
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    record Result(List<Span> spans, byte @Nullable [] bytes) {}
+}

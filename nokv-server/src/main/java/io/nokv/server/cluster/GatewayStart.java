@@ -1,0 +1,118 @@
+package io.nokv.server.cluster;
+
+import io.grpc.StatusRuntimeException;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Ports;
+import io.nokv.control.members.Member;
+import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.proto.cluster.v1.ListMembersRequest;
+import io.nokv.proto.cluster.v1.ListMembersResponse;
+import io.nokv.proto.cluster.v1.MemberRole;
+import io.nokv.proto.cluster.v1.RemoveMemberRequest;
+import io.nokv.server.config.ClusterSection;
+import io.nokv.server.config.NokvConfig;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the cluster of a gateway. A gateway stores nothing, so it gets a new id at every start. */
+final class GatewayStart {
+    private static final System.Logger LOG = System.getLogger(GatewayStart.class.getName());
+    private static final long TIMEOUT_NANOS = 30_000_000_000L;
+    private static final long RETRY_NANOS = 200_000_000L;
+    private static final long CALL_MILLIS = 10_000;
+
+    private final Path directory;
+    private final NokvConfig config;
+    private final Nodes nodes;
+    private final Ports ports;
+    /** The member that has used the data directory; null if there is none. Gateways of earlier releases were members. */
+    private final @Nullable NodeIdentity former;
+
+    /** @param directory null for a gateway that is embedded in a program */
+    GatewayStart(@Nullable Path directory, NokvConfig config, Nodes nodes, Ports ports) {
+        this.directory = directory == null ? Path.of("") : directory;
+        this.config = config;
+        this.nodes = nodes;
+        this.ports = ports;
+        this.former = directory != null && Files.isDirectory(directory) ? NodeIdentity.read(new RealVfs(directory)) : null;
+    }
+
+    /**
+     * Returns the identity of this gateway. Waits for a node of the cluster.
+     *
+     * @throws NokvException TIMEOUT if none responds; INVALID_ARGUMENT if none is named, or the data directory belongs to a store
+     */
+    NodeIdentity identity() {
+        List<String> seeds = Stream.concat(config.cluster().join().stream(), former == null ? Stream.empty()
+                : former.members().entrySet().stream().filter(member -> member.getKey() != former.node()).map(Map.Entry::getValue)).distinct().toList();
+        if (seeds.isEmpty()) {
+            throw NokvException.invalid("a gateway never votes, and so cannot begin a cluster; name nodes of one in \"cluster.join\"");
+        }
+        Releases.requireNoOlder(nodes, seeds);
+        ListMembersResponse cluster = await(seeds);
+        Map<Long, String> members = new TreeMap<>();
+        cluster.getMembersList().forEach(member -> members.put(member.getId(), member.getAddress()));
+        long id;
+        do {
+            id = Member.MIN_GATEWAY_ID + Math.floorMod(ports.entropy().nextLong(), Member.MIN_GATEWAY_ID);
+        } while (members.containsKey(id));
+        members.keySet().removeIf(Member::isGatewayId);
+        if (former != null && former.cluster().equals(cluster.getClusterId())) {
+            retire(former, cluster);
+            members.remove(former.node());
+        }
+        String address = config.cluster().address() != null ? config.cluster().address()
+                : former != null ? former.address() : config.listen() + ":" + ClusterSection.USUAL_PORT;
+        return NodeIdentity.drawn(ports.entropy().nextLong(), address).joined(id, cluster.getClusterId(), members);
+    }
+
+    private ListMembersResponse await(List<String> seeds) {
+        long end = ports.clock().monotonicNanos() + TIMEOUT_NANOS;
+        String problem = "";
+        while (ports.clock().monotonicNanos() - end < 0) {
+            for (String seed : seeds) {
+                try {
+                    ListMembersResponse cluster = nodes.at(seed, CALL_MILLIS).listMembers(ListMembersRequest.getDefaultInstance());
+                    if (!cluster.getClusterId().isEmpty()) {
+                        return cluster;
+                    }
+                    problem = seed + " belongs to no cluster yet";
+                } catch (StatusRuntimeException e) {
+                    problem = seed + ": " + e.getStatus().getDescription();
+                }
+            }
+            ports.scheduler().pause(RETRY_NANOS);
+        }
+        throw new NokvException(FailureCode.TIMEOUT, "the gateway cannot reach a cluster at " + seeds + " (" + problem + "); check \"cluster.join\"");
+    }
+
+    /** Removes the member that this gateway was, in the background. The next start repeats a removal that has failed. */
+    private void retire(NodeIdentity old, ListMembersResponse cluster) {
+        var member = cluster.getMembersList().stream().filter(each -> each.getId() == old.node()).findFirst().orElse(null);
+        if (member != null && member.getRole() != MemberRole.MEMBER_ROLE_GATEWAY && !member.getNote().startsWith(MemberListing.LEAVING)) {
+            throw NokvException.invalid("the data directory " + directory + " belongs to node " + old.node() + ", which is a store; take it out first"
+                    + " (nokv cluster remove " + old.node() + "), or remove \"cluster.role\"");
+        }
+        LOG.log(System.Logger.Level.INFO, "a gateway keeps no data; the directory {0} is not used any more and can be deleted", directory);
+        if (member == null) {
+            return;
+        }
+        ports.scheduler().execute("retire-member", () -> {
+            for (var other : cluster.getMembersList()) {
+                try {
+                    nodes.at(other.getAddress(), ClusterService.CALL_MILLIS).removeMember(RemoveMemberRequest.newBuilder().setId(old.node()).setAgain(true).build());
+                    return;
+                } catch (StatusRuntimeException e) {
+                    LOG.log(System.Logger.Level.DEBUG, "cannot remove the former member at " + other.getAddress(), e);
+                }
+            }
+            LOG.log(System.Logger.Level.WARNING, "cannot remove the former member; run: nokv cluster remove " + old.node());
+        });
+    }
+}

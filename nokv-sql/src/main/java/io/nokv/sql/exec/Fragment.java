@@ -1,0 +1,37 @@
+package io.nokv.sql.exec;
+
+import com.google.common.hash.Hashing;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A scan and the operators above it that can run in a region.
+ *
+ * @param digest of the operators' descriptions
+ * @param rows computes the result for the {@link ScanExtent.Slice} that {@code scan} has while it is opened
+ * @param measured the operators within {@code rows} that EXPLAIN ANALYZE counts
+ * @param reduces whether it can return much less than the scan reads
+ * @param eager whether its consumer reads all of it
+ */
+public record Fragment(StatementFragments statement, int number, long digest, TableScan scan, Operator rows, List<MeasuredOperator> measured,
+        boolean reduces, boolean eager) {
+    static Fragment of(StatementFragments statement, TableScan scan, String description) {
+        return statement.add(number -> new Fragment(statement, number, digest(0, description), scan, scan, List.of(), scan.filters(), false));
+    }
+
+    /**
+     * Returns this fragment with one more operator.
+     *
+     * @param input the operator that this fragment belongs to
+     * @param step reads {@code input}
+     * @param isBlocking whether {@code step} reads all of its input and returns less
+     */
+    Fragment then(Operator input, Operator step, String description, boolean isBlocking) {
+        List<MeasuredOperator> below = input instanceof MeasuredOperator counted ? Stream.concat(measured.stream(), Stream.of(counted)).toList() : measured;
+        return statement.add(next -> new Fragment(statement, next, digest(digest, description), scan, step, below, reduces || isBlocking, isBlocking));
+    }
+
+    private static long digest(long below, String description) {
+        return Hashing.farmHashFingerprint64().newHasher().putLong(below).putUnencodedChars(description).hash().asLong();
+    }
+}

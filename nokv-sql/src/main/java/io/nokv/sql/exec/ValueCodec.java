@@ -1,0 +1,150 @@
+package io.nokv.sql.exec;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.sql.api.Column;
+import io.nokv.sql.array.ArrayValue;
+import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.json.JsonValue;
+import io.nokv.sql.type.DataType;
+import io.nokv.sql.type.Interval;
+import io.nokv.sql.type.ObjectNameType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The encoding of SQL values between nodes. It is self-describing and lossless, down to the Java class of a number. */
+final class ValueCodec {
+    /** Signals a value that has no encoding. Its fragment then runs on the gateway. */
+    static final class UnsupportedValueException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        UnsupportedValueException(Object value) {
+            super("cannot send a value of " + value.getClass());
+        }
+    }
+
+    private static final int NULL = 0;
+    private static final int FALSE = 1;
+    private static final int TRUE = 2;
+    private static final int INTEGER = 3;
+    private static final int BIGINT = 4;
+    private static final int DOUBLE = 5;
+    private static final int DECIMAL = 6;
+    private static final int UTF8 = 7;
+    private static final int UTF16 = 8;
+    private static final int BYTES = 9;
+    private static final int ROW = 10;
+    private static final int INTERVAL = 11;
+    private static final int ARRAY = 12;
+    private static final int JSON = 13;
+    private static final int OBJECT_NAME = 14;
+
+    private ValueCodec() {}
+
+    static void writeRow(ByteWriter out, @Nullable Object[] row) {
+        out.varint(row.length);
+        for (Object value : row) {
+            write(out, value);
+        }
+    }
+
+    static Object[] readRow(ByteReader in) {
+        Object[] row = new Object[in.varint(in.remaining())];
+        for (int i = 0; i < row.length; i++) {
+            row[i] = read(in);
+        }
+        return row;
+    }
+
+    static void write(ByteWriter out, @Nullable Object value) {
+        switch (value) {
+            case null -> out.u8(NULL);
+            case Long number -> out.u8(BIGINT).signedVarint(number);
+            case String text -> writeText(out, text);
+            case Integer number -> out.u8(INTEGER).signedVarint(number);
+            case Boolean truth -> out.u8(truth ? TRUE : FALSE);
+            case Double number -> out.u8(DOUBLE).u64(Double.doubleToRawLongBits(number));
+            case BigDecimal number -> out.u8(DECIMAL).bytes(number.unscaledValue().toByteArray()).signedVarint(number.scale());
+            case byte[] bytes -> out.u8(BYTES).bytes(bytes);
+            case Object[] row -> writeRow(out.u8(ROW), row);
+            case Interval interval -> out.u8(INTERVAL).signedVarint(interval.months()).signedVarint(interval.days()).signedVarint(interval.micros());
+            case ArrayValue array -> {
+                writeText(out.u8(ARRAY), array.elementType().id().name());
+                out.varint(array.dimensions().size());
+                array.dimensions().forEach(dimension -> out.signedVarint(dimension.lower()).varint(dimension.length()));
+                writeRow(out, array.elements().toArray());
+            }
+            case JsonValue json -> {
+                writeText(out.u8(JSON), json.type().id().name());
+                writeText(out, json.toString());
+            }
+            case ObjectNameType.Named named -> {
+                writeText(out.u8(OBJECT_NAME), named.type().id().name());
+                writeText(out.signedVarint(named.oid()), named.name());
+            }
+            default -> throw new UnsupportedValueException(value);
+        }
+    }
+
+    /** Uses UTF-16 for a text with surrogates, because UTF-8 would lose an unpaired one. */
+    static void writeText(ByteWriter out, String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                ByteBuffer chars = ByteBuffer.allocate(2 * text.length());
+                chars.asCharBuffer().put(text);
+                out.u8(UTF16).bytes(chars.array());
+                return;
+            }
+        }
+        out.u8(UTF8).bytes(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    static String readText(ByteReader in) {
+        return (String) Objects.requireNonNull(read(in));
+    }
+
+    static @Nullable Object read(ByteReader in) {
+        int tag = in.u8();
+        return switch (tag) {
+            case NULL -> null;
+            case FALSE -> Boolean.FALSE;
+            case TRUE -> Boolean.TRUE;
+            case INTEGER -> Integer.valueOf((int) in.signedVarint());
+            case BIGINT -> Long.valueOf(in.signedVarint());
+            case DOUBLE -> Double.valueOf(Double.longBitsToDouble(in.u64()));
+            case DECIMAL -> new BigDecimal(new BigInteger(in.bytes()), (int) in.signedVarint());
+            case UTF8 -> new String(in.bytes(), StandardCharsets.UTF_8);
+            case UTF16 -> ByteBuffer.wrap(in.bytes()).asCharBuffer().toString();
+            case BYTES -> in.bytes();
+            case ROW -> readRow(in);
+            case INTERVAL -> new Interval((int) in.signedVarint(), (int) in.signedVarint(), in.signedVarint());
+            case ARRAY -> readArray(in);
+            case JSON -> readType(in).parse(readText(in), ZoneOffset.UTC);
+            case OBJECT_NAME -> new ObjectNameType.Named(readType(in), in.signedVarint(), readText(in));
+            default -> throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "another node sent a value of unknown kind " + tag);
+        };
+    }
+
+    private static DataType readType(ByteReader in) {
+        return DataTypes.of(Column.Type.valueOf(readText(in)));
+    }
+
+    private static ArrayValue readArray(ByteReader in) {
+        DataType element = readType(in);
+        List<ArrayValue.Dimension> dimensions = new ArrayList<>();
+        for (int left = in.varint(ArrayValue.MAX_DIMENSIONS); left > 0; left--) {
+            dimensions.add(new ArrayValue.Dimension((int) in.signedVarint(), in.varint(Integer.MAX_VALUE)));
+        }
+        return new ArrayValue(element, dimensions, Arrays.asList(readRow(in)));
+    }
+}
