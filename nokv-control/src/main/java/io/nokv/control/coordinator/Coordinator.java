@@ -202,7 +202,8 @@ public final class Coordinator implements AutoCloseable {
         root.lease.run();
         if (Member.isGatewayId(beat.store())) {
             // A gateway only follows the routes and members, and leaves no state here.
-            return new HeartbeatReply(root.route.term(), false, table.scheduling(), silentStores, List.of(), updates.after(beat.revision()));
+            return new HeartbeatReply(root.route.term(), false, table.scheduling(), silentStores, List.of(),
+                    updates.after(beat.revision()));
         }
         StoreRegistry.Order order = apply(beat);
 

@@ -30,10 +30,13 @@ public final class GatewayLeases {
 
     private record Lease(String address, long renewedNanos) {}
 
-    private static final Codec<Announcement> CODEC = new Codec<>((out, one) -> Codec.TEXT.write(out.varint(one.id), one.address),
+    private static final Codec<Announcement> CODEC = new Codec<>(
+            (out, one) -> Codec.TEXT.write(out.varint(one.id), one.address),
             in -> new Announcement(in.varint(), Codec.TEXT.read(in)));
-    private static final Call<Announcement, Boolean> ANNOUNCE = new Call<>(90, "announce gateway", CODEC, Codec.BOOLEAN);
-    private static final Call<Boolean, List<Announcement>> LIST = new Call<>(91, "list gateways", Codec.BOOLEAN, CODEC.list());
+    private static final Call<Announcement, Boolean> ANNOUNCE = new Call<>(90, "announce gateway", CODEC,
+            Codec.BOOLEAN);
+    private static final Call<Boolean, List<Announcement>> LIST = new Call<>(91, "list gateways", Codec.BOOLEAN,
+            CODEC.list());
 
     private final Rpc rpc;
     private final Ports ports;
@@ -46,11 +49,13 @@ public final class GatewayLeases {
         this.ports = ports;
         this.gone = gone;
         rpc.serve(ANNOUNCE, this::renew);
-        rpc.serve(LIST, _ -> live().entrySet().stream().map(one -> new Announcement(one.getKey(), one.getValue())).toList());
+        rpc.serve(LIST,
+                _ -> live().entrySet().stream().map(one -> new Announcement(one.getKey(), one.getValue())).toList());
     }
 
     private boolean renew(Announcement announced) {
-        Lease before = announced.address.isEmpty() ? leases.remove(announced.id)
+        Lease before = announced.address.isEmpty()
+                ? leases.remove(announced.id)
                 : leases.put(announced.id, new Lease(announced.address, ports.clock().monotonicNanos()));
         if (before == null) {
             expire();
@@ -59,7 +64,8 @@ public final class GatewayLeases {
         }
         if (before == null && !announced.address.isEmpty()) {
             // A restarted gateway has a new id.
-            leases.entrySet().removeIf(other -> other.getKey() != announced.id && other.getValue().address.equals(announced.address));
+            leases.entrySet().removeIf(
+                    other -> other.getKey() != announced.id && other.getValue().address.equals(announced.address));
         }
         return true;
     }
@@ -121,7 +127,8 @@ public final class GatewayLeases {
     }
 
     private void send(Announcement announcement, Collection<Long> members) {
-        List<Promise<Boolean>> sent = members.stream().map(member -> rpc.send(member, ANNOUNCE, announcement, ANNOUNCE_NANOS)).toList();
+        List<Promise<Boolean>> sent = members.stream()
+                .map(member -> rpc.send(member, ANNOUNCE, announcement, ANNOUNCE_NANOS)).toList();
         sent.forEach(one -> Patience.await(ports.scheduler(), one, ANNOUNCE_NANOS));
     }
 }

@@ -310,7 +310,9 @@ final class SubtreeView {
     /** Returns the directories within {@code ranges} whose entries are visible, each as a range of its own. */
     List<RegionScans.Range> listable(List<RegionScans.Range> ranges) {
         return ranges.stream()
-                .flatMapToLong(range -> range.from() == range.to() ? LongStream.of(range.from()).filter(this::lists) : scans().directories(range.from(), range.to()))
+                .flatMapToLong(range -> range.from() == range.to()
+                        ? LongStream.of(range.from()).filter(this::lists)
+                        : scans().directories(range.from(), range.to()))
                 .mapToObj(directory -> new RegionScans.Range(directory, directory)).toList();
     }
 

@@ -39,6 +39,8 @@ public final class TableFragments implements RegionScans {
     private static final int MAX_WRITE_BYTES = 1 << 20;
     /** For so few directories, following their ancestors is cheaper than listing the trash. */
     private static final int FEW_DIRECTORIES = 16;
+    /** By their numbers in a request. */
+    private static final List<Table> TABLES = List.of(Table.ENTRIES, Table.COUNTS, Table.INODES, Table.XATTRS);
     private static final int NO_TRASH = 0;
     private static final int TRASH_UNLISTED = 1;
     private static final int TRASH_LISTED = 2;
@@ -50,7 +52,8 @@ public final class TableFragments implements RegionScans {
     private final byte[] writes;
     private final boolean listsTrash;
 
-    private TableFragments(NamespaceReads reads, RemoteReads remote, Table table, List<Span> spans, byte[] writes, boolean listsTrash) {
+    private TableFragments(NamespaceReads reads, RemoteReads remote, Table table, List<Span> spans, byte[] writes,
+            boolean listsTrash) {
         this.reads = reads;
         this.remote = remote;
         this.table = table;
@@ -64,8 +67,11 @@ public final class TableFragments implements RegionScans {
         RemoteReads remote = reads.view.remote();
         List<Span> spans = spans(reads.mount, ranges);
         byte[] writes = remote != null && remote.isRemote(spans) ? reads.view.uncommitted(MAX_WRITE_BYTES) : null;
-        return remote == null || writes == null ? null : new TableFragments(reads, remote, table, spans, writes,
-                ranges.size() > FEW_DIRECTORIES || ranges.stream().anyMatch(range -> range.from() != range.to()));
+        return remote == null || writes == null
+                ? null
+                : new TableFragments(reads, remote, table, spans, writes,
+                        ranges.size() > FEW_DIRECTORIES
+                                || ranges.stream().anyMatch(range -> range.from() != range.to()));
     }
 
     /** Returns the keys of the groups that have these inodes. */
@@ -86,8 +92,10 @@ public final class TableFragments implements RegionScans {
         boolean hasTrash = !reads.hidden(true).equals(NamespaceReads.NONE);
         long[] trashed = hasTrash && listsTrash ? translated(() -> reads.trashed().toSortedArray()) : null;
         RemoteReads.Results results = remote.fragments(spans, writes, span -> {
-            ByteWriter out = new ByteWriter().varint(reads.mount).bytes(reads.mountName.getBytes(StandardCharsets.UTF_8))
-                    .u8(List.of(Table.values()).indexOf(table)).u8(!hasTrash ? NO_TRASH : trashed == null ? TRASH_UNLISTED : TRASH_LISTED);
+            ByteWriter out = new ByteWriter().varint(reads.mount)
+                    .bytes(reads.mountName.getBytes(StandardCharsets.UTF_8))
+                    .u8(TABLES.indexOf(table))
+                    .u8(!hasTrash ? NO_TRASH : trashed == null ? TRASH_UNLISTED : TRASH_LISTED);
             if (trashed != null) {
                 writeTrashed(out, trashed, span);
             }
@@ -100,8 +108,10 @@ public final class TableFragments implements RegionScans {
                 if (result == null) {
                     return null;
                 }
-                return result.bytes() != null ? new Computed(result.bytes()) : new Declined(new TableSlice(reads.view, reads.mount, reads.mountName, table,
-                        new SpanView(reads.view, result.spans()), reads::hidden));
+                return result.bytes() != null
+                        ? new Computed(result.bytes())
+                        : new Declined(new TableSlice(reads.view, reads.mount, reads.mountName, table,
+                                new SpanView(reads.view, result.spans()), reads::hidden));
             }
 
             @Override
@@ -121,7 +131,8 @@ public final class TableFragments implements RegionScans {
 
     /** Writes the range of groups that overlap {@code span}, and the trashed directories in it. */
     private void writeTrashed(ByteWriter out, long[] trashed, Span span) {
-        long first = firstGroup(group -> Bytes.ORDER.compare(Keys.groupPrefix(reads.mount, group + 1), span.from()) > 0);
+        long first = firstGroup(
+                group -> Bytes.ORDER.compare(Keys.groupPrefix(reads.mount, group + 1), span.from()) > 0);
         long end = firstGroup(group -> Bytes.ORDER.compare(Keys.groupPrefix(reads.mount, group), span.to()) >= 0);
         int from = indexOf(trashed, first);
         int to = indexOf(trashed, end);
@@ -149,7 +160,9 @@ public final class TableFragments implements RegionScans {
     }
 
     private static int indexOf(long[] directories, long group) {
-        int found = group >= Inodes.GROUP_LIMIT ? directories.length : Arrays.binarySearch(directories, Inodes.directory(group));
+        int found = group >= Inodes.GROUP_LIMIT
+                ? directories.length
+                : Arrays.binarySearch(directories, Inodes.directory(group));
         return found < 0 ? -found - 1 : found;
     }
 
@@ -159,7 +172,7 @@ public final class TableFragments implements RegionScans {
             ByteReader in = new ByteReader(request);
             long mount = in.varint();
             String name = new String(in.bytes(), StandardCharsets.UTF_8);
-            Table table = Table.values()[in.varint(Table.values().length - 1)];
+            Table table = TABLES.get(in.varint(TABLES.size() - 1));
             LongPredicate hidden = readTrashed(in, new NamespaceReads(view, mount, name));
             SpanView rows = new SpanView(view, spans);
             try (TableSlice slice = new TableSlice(view, mount, name, table, rows, _ -> hidden)) {
@@ -184,6 +197,8 @@ public final class TableFragments implements RegionScans {
             listed.add(Inodes.directory(group));
         }
         // The name of an inode can be in a directory of any region.
-        return directory -> Inodes.group(directory) >= first && Inodes.group(directory) < end ? listed.contains(directory) : byAncestors.test(directory);
+        return directory -> (Inodes.group(directory) >= first && Inodes.group(directory) < end)
+                ? listed.contains(directory)
+                : byAncestors.test(directory);
     }
 }

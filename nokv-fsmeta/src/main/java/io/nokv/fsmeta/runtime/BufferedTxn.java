@@ -53,7 +53,8 @@ class BufferedTxn implements Txn {
         requireOpen();
         ByteWriter out = new ByteWriter();
         List<byte[]> counters = new ArrayList<>();
-        for (var own = buffer.up(Bytes.EMPTY, true); own != null && out.size() <= maxBytes; own = buffer.up(own.getKey(), false)) {
+        for (var own = buffer.up(Bytes.EMPTY, true); own != null
+                && out.size() <= maxBytes; own = buffer.up(own.getKey(), false)) {
             if (own.getValue().replaces()) {
                 encode(out, own.getKey(), own.getValue().value());
             } else if (own.getValue().shows()) {

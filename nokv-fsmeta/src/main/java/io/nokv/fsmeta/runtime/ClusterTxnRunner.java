@@ -56,7 +56,7 @@ public final class ClusterTxnRunner extends KvTxnRunner {
 
     @Override
     public View recent(long maxStalenessMillis) {
-        return view( kv.readerAtReadVersion(kv.recentVersion(maxStalenessMillis * 1_000_000L)));
+        return view(kv.readerAtReadVersion(kv.recentVersion(maxStalenessMillis * 1_000_000L)));
     }
 
     @Override

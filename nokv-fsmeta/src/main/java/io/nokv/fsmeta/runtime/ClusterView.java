@@ -45,7 +45,9 @@ final class ClusterView extends ForwardingView implements RemoteReads {
             ByteReader in = new ByteReader(request);
             View view = BufferedTxn.withWrites(new ClusterView(kv, reader), in.bytes());
             FragmentHandler.Output output = handler.run(view, spans(ranges), in.rest());
-            return output == null ? RegionFragments.Output.DECLINED : new RegionFragments.Output(output.bytes(), output.resume());
+            return output == null
+                    ? RegionFragments.Output.DECLINED
+                    : new RegionFragments.Output(output.bytes(), output.resume());
         });
     }
 
@@ -87,7 +89,9 @@ final class ClusterView extends ForwardingView implements RemoteReads {
 
     @Override
     public List<byte[]> multiGet(List<byte[]> keys) {
-        return cache == null ? stored.multiGet(keys) : multiGetVersioned(keys).stream().map(row -> row == null ? null : row.value()).toList();
+        return cache == null
+                ? stored.multiGet(keys)
+                : multiGetVersioned(keys).stream().map(row -> row == null ? null : row.value()).toList();
     }
 
     @Override
@@ -107,7 +111,9 @@ final class ClusterView extends ForwardingView implements RemoteReads {
                 found[i] = copy(known.row());
             }
         }
-        List<Versioned> read = missing.isEmpty() ? List.of() : stored.multiGetVersioned(missing.stream().map(keys::get).toList());
+        List<Versioned> read = missing.isEmpty()
+                ? List.of()
+                : stored.multiGetVersioned(missing.stream().map(keys::get).toList());
         for (int i = 0; i < missing.size(); i++) {
             found[missing.get(i)] = read.get(i);
             rows.put(keys.get(missing.get(i)).clone(), copy(read.get(i)));
@@ -157,7 +163,8 @@ final class ClusterView extends ForwardingView implements RemoteReads {
     @Override
     public void prefetch(List<Span> spans, int maxBytes) {
         kv.requireOpen();
-        List<Span> missing = spans.stream().map(span -> new Span(cachedUpTo(span.from()), span.to())).filter(span -> !span.isEmpty()).toList();
+        List<Span> missing = spans.stream().map(span -> new Span(cachedUpTo(span.from()), span.to()))
+                .filter(span -> !span.isEmpty()).toList();
         if (missing.isEmpty()) {
             return;
         }
@@ -167,7 +174,8 @@ final class ClusterView extends ForwardingView implements RemoteReads {
             RangeBatches.Prefix prefix = prefixes.get(i);
             if (!Arrays.equals(prefix.end(), missing.get(i).from())) {
                 cache().put(new Segment(missing.get(i).from(), prefix.end(), prefix.keys(),
-                        prefix.rows().stream().map(row -> new Versioned(row.value(), row.commitTs().value())).toList()));
+                        prefix.rows().stream().map(row -> new Versioned(row.value(), row.commitTs().value()))
+                                .toList()));
             }
         }
     }
@@ -185,8 +193,10 @@ final class ClusterView extends ForwardingView implements RemoteReads {
 
     @Override
     public Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, boolean eager) {
-        FragmentCursor cursor = kv.fragments().open(new RegionFragments.Fragment(FRAGMENT_KIND, new Timestamp(version()), ranges(spans),
-                range -> new ByteWriter().bytes(writes).raw(request.apply(new Span(range.from(), range.to()))).finish(), eager));
+        FragmentCursor cursor = kv.fragments().open(new RegionFragments.Fragment(FRAGMENT_KIND,
+                new Timestamp(version()), ranges(spans),
+                range -> new ByteWriter().bytes(writes).raw(request.apply(new Span(range.from(), range.to()))).finish(),
+                eager));
         return new Results() {
             @Override
             public @Nullable Result next(Runnable tick) {

@@ -90,7 +90,8 @@ final class ClusterScan implements RowReader.Rows {
         }
         RegionReads.Page next = reads.page(route, range, reverse, at, pageBytes, patience);
         part = new PageRows(next.rows());
-        ReadMeter.current().read(route.region().id(), next.rows().stream().mapToLong(RegionReads.KeyedRow::bytes).sum(), false);
+        ReadMeter.current().read(route.region().id(), next.rows().stream().mapToLong(RegionReads.KeyedRow::bytes).sum(),
+                false);
         if (!next.more()) {
             return range;
         }

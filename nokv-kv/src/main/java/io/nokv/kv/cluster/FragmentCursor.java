@@ -106,8 +106,11 @@ public final class FragmentCursor implements AutoCloseable {
     private void assign() {
         while (!unassigned.isEmpty() && tasks.size() < maxTasks && totalBytes.get() < TOTAL_BUFFER_BYTES) {
             byte[] place = Regions.place(unassigned.getFirst().from());
-            Route route = tasks.isEmpty() ? regions.router().locate(place, regions.clientPatience()) : regions.router().routes().get(place);
-            if (route == null || tasks.stream().filter(task -> task.node == route.leader() && task.isRunning()).count() >= MAX_TASKS_PER_NODE) {
+            Route route = tasks.isEmpty()
+                    ? regions.router().locate(place, regions.clientPatience())
+                    : regions.router().routes().get(place);
+            if (route == null || tasks.stream().filter(task -> task.node == route.leader() && task.isRunning())
+                    .count() >= MAX_TASKS_PER_NODE) {
                 return;
             }
             byte[] end = endOf(route);
@@ -124,12 +127,15 @@ public final class FragmentCursor implements AutoCloseable {
 
     /** Returns the parts of {@code ranges} below {@code key}; null is the end of all keys. */
     private static List<KeyRange> before(List<KeyRange> ranges, byte @Nullable [] key) {
-        return ranges.stream().map(new KeyRange(Bytes.EMPTY, key)::intersect).takeWhile(range -> !range.isEmpty()).toList();
+        return ranges.stream().map(new KeyRange(Bytes.EMPTY, key)::intersect).takeWhile(range -> !range.isEmpty())
+                .toList();
     }
 
     /** Returns the parts of {@code ranges} at or above {@code key}. */
     private static List<KeyRange> from(List<KeyRange> ranges, byte @Nullable [] key) {
-        return key == null ? List.of() : ranges.stream().map(new KeyRange(key, null)::intersect).filter(range -> !range.isEmpty()).toList();
+        return key == null
+                ? List.of()
+                : ranges.stream().map(new KeyRange(key, null)::intersect).filter(range -> !range.isEmpty()).toList();
     }
 
     /** Stops further calls. Those in flight end by themselves. */
@@ -208,7 +214,8 @@ public final class FragmentCursor implements AutoCloseable {
         }
 
         private synchronized boolean mayRun() {
-            return !closed && failure == null && !rest.isEmpty() && (fragment.eager() ? bytes < TASK_BUFFER_BYTES : buffer.isEmpty());
+            return !closed && failure == null && !rest.isEmpty()
+                    && (fragment.eager() ? bytes < TASK_BUFFER_BYTES : buffer.isEmpty());
         }
 
         private void work() {
@@ -245,8 +252,10 @@ public final class FragmentCursor implements AutoCloseable {
             boolean isLocal = fragments.isLocal(route);
             Output output = fragments.call(route, isLocal, fragment, asked);
             byte[] resume = output.resume() == null ? end : output.resume();
-            Received received = new Received(new Part(before(asked, resume), output.bytes()), route.region().id(), isLocal);
-            Invariant.check(!received.part.ranges.isEmpty(), "a fragment makes progress in region", route.region().id());
+            Received received = new Received(new Part(before(asked, resume), output.bytes()), route.region().id(),
+                    isLocal);
+            Invariant.check(!received.part.ranges.isEmpty(), "a fragment makes progress in region",
+                    route.region().id());
             return publish(() -> {
                 buffer.add(received);
                 bytes += received.size();

@@ -166,7 +166,8 @@ final class GarbageCollection {
         }
         long nanos = clock.monotonicNanos();
         now.leases.values().removeIf(lease -> nanos - lease.sinceNanos > LEASE_NANOS);
-        if (nanos - now.sinceNanos <= LEASE_NANOS && !(now.leases.keySet().containsAll(host.members()) && now.leases.keySet().containsAll(host.gateways()))) {
+        if (nanos - now.sinceNanos <= LEASE_NANOS && !(now.leases.keySet().containsAll(host.members())
+                && now.leases.keySet().containsAll(host.gateways()))) {
             return;
         }
         Patience patience = regions.clientPatience();

@@ -54,7 +54,8 @@ public final class RangeBatches {
     RangeBatches(Regions regions, RegionReads reads) {
         this.regions = regions;
         this.reads = reads;
-        this.read = regions.endpoint(READ, (region, request) -> read(request, range -> reads.leaderReader(region, range, request.at)));
+        this.read = regions.endpoint(READ,
+                (region, request) -> read(request, range -> reads.leaderReader(region, range, request.at)));
     }
 
     private static Response read(Request request, Function<KeyRange, SnapshotReader> readers) {
@@ -89,20 +90,30 @@ public final class RangeBatches {
                 .sorted(Comparator.comparing(each -> each.range.from(), Bytes.ORDER)).toList();
         Prefix[] prefixes = new Prefix[ranges.size()];
         ReadMeter.Listener meter = ReadMeter.current();
-        regions.forEach(sorted, each -> each.range.from(), regions.clientPatience(), Router::isTransient, (group, patience) -> {
-            KeyRange keys = VersionedKey.userRange(group.route().region().range());
-            List<Numbered> wanted = group.items().stream().sorted(Comparator.comparingInt(Numbered::index)).toList();
-            long share = (long) maxBytes / 2 * wanted.size() / ranges.size() + (wanted.getFirst().index == 0 ? maxBytes / 2 : 0);
-            Request request = new Request(wanted.stream().map(each -> each.range.intersect(keys)).toList(), at, (int) Math.max(share, MIN_REGION_BYTES));
-            SnapshotReader replica = reads.resolvedReader(group.route(), at);
-            Response response = replica != null ? read(request, _ -> replica) : read.once(group.route(), request, patience);
-            boolean isLocal = replica != null || regions.router().isLocal(group.route());
-            meter.read(group.route().region().id(), isLocal ? 0 : response.ranges.stream().flatMap(List::stream).mapToLong(KeyedRow::bytes).sum(), false);
-            for (int i = 0; i < wanted.size(); i++) {
-                prefixes[wanted.get(i).index] = prefix(request.ranges.get(i), response, i);
-            }
-            return true;
-        });
+        regions.forEach(sorted, each -> each.range.from(), regions.clientPatience(), Router::isTransient,
+                (group, patience) -> {
+                    KeyRange keys = VersionedKey.userRange(group.route().region().range());
+                    List<Numbered> wanted = group.items().stream().sorted(Comparator.comparingInt(Numbered::index))
+                            .toList();
+                    long share = (long) maxBytes / 2 * wanted.size() / ranges.size()
+                            + (wanted.getFirst().index == 0 ? maxBytes / 2 : 0);
+                    Request request = new Request(wanted.stream().map(each -> each.range.intersect(keys)).toList(), at,
+                            (int) Math.max(share, MIN_REGION_BYTES));
+                    SnapshotReader replica = reads.resolvedReader(group.route(), at);
+                    Response response = replica != null
+                            ? read(request, _ -> replica)
+                            : read.once(group.route(), request, patience);
+                    boolean isLocal = replica != null || regions.router().isLocal(group.route());
+                    meter.read(group.route().region().id(),
+                            isLocal
+                                    ? 0
+                                    : response.ranges.stream().flatMap(List::stream).mapToLong(KeyedRow::bytes).sum(),
+                            false);
+                    for (int i = 0; i < wanted.size(); i++) {
+                        prefixes[wanted.get(i).index] = prefix(request.ranges.get(i), response, i);
+                    }
+                    return true;
+                });
         return List.of(prefixes);
     }
 

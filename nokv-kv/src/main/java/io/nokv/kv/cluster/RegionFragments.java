@@ -126,7 +126,8 @@ public final class RegionFragments {
         Promise<Output> output = scheduler.promise();
         scheduler.executeLong("fragment", () -> {
             try {
-                output.complete(handler.run(new ClusterReader(regions, reads, request.at), request.ranges, request.body));
+                output.complete(
+                        handler.run(new ClusterReader(regions, reads, request.at), request.ranges, request.body));
             } catch (RuntimeException | Error e) {
                 output.fail(e);
             }

@@ -146,7 +146,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         this.config = config;
         this.tls = config.tls().isOn() ? ServerTls.open(config.tls(), this::hosts) : null;
         this.nodes = new Nodes(tls == null ? InsecureChannelCredentials.create() : tls.toNodes());
-        this.ports = new Ports(clock, new SystemEntropy(), scheduler, config.cluster().isGateway() ? new MemVfs() : new RealVfs(this.directory));
+        this.ports = new Ports(clock, new SystemEntropy(), scheduler,
+                config.cluster().isGateway() ? new MemVfs() : new RealVfs(this.directory));
         opened.register(scheduler);
         if (tls != null) {
             opened.register(tls);
@@ -230,7 +231,10 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         service = new ClusterService(this, membership, nodes, scheduler);
         rootEvents = new RootEventsService(this, engine, nodes, ports);
         calls = new GrpcNodeCalls(
-                id -> (Member.isGatewayId(id) ? gateways.addressOf(id) : membership.addressOf(id)) instanceof String address ? nodes.channel(address) : null, scheduler);
+                id -> (Member.isGatewayId(id)
+                        ? gateways.addressOf(id)
+                        : membership.addressOf(id)) instanceof String address ? nodes.channel(address) : null,
+                scheduler);
         rpc = new Rpc(calls, scheduler);
         gateways = new GatewayLeases(rpc, ports, nodes::disconnect);
         checkedClock = new MajorityClock(ports.clock());
@@ -259,7 +263,9 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                         .maxRequestBytes(GrpcServerOptions.MOST_REQUEST_BYTES).build());
         opened.register(passedCalls);
         listenForNodes();
-        clients = ClientServers.start(whole, isEmbedded ? config.withCluster(config.cluster().as(ClusterSection.STORE)) : config, tls, this::reasonNotReady);
+        clients = ClientServers.start(whole,
+                isEmbedded ? config.withCluster(config.cluster().as(ClusterSection.STORE)) : config, tls,
+                this::reasonNotReady);
         if (clients.areListening()) {
             config = config.withPorts(null, portOf(clients.jdbcAddress()), portOf(clients.grpcAddress()), null);
         }
@@ -672,7 +678,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 .setReplicaPostgresAddress(reads == null ? "" : reads.postgresAddress())
                 .setVersion(String.valueOf(ClusterNode.class.getPackage().getImplementationVersion()));
         node.setClockErrorMillis(checkedClock.errorNanos() / 1_000_000).setNotReady(health.lastReasonNotReady());
-        if (status == null && (regions == null || ended.isDone() || (this.regions.replicationFactor() == 0 && !membership.isGateway()))) {
+        if (status == null && (regions == null || ended.isDone()
+                || (this.regions.replicationFactor() == 0 && !membership.isGateway()))) {
             return node.setProblem(ended.getNow(membership.waitsFor())).build();
         }
         String problem = status != null && status.state() != RegionStatus.State.SERVING && !isEndedByFullDisk()

@@ -40,7 +40,9 @@ final class GatewayStart {
         this.config = config;
         this.nodes = nodes;
         this.ports = ports;
-        this.former = directory != null && Files.isDirectory(directory) ? NodeIdentity.read(new RealVfs(directory)) : null;
+        this.former = directory != null && Files.isDirectory(directory)
+                ? NodeIdentity.read(new RealVfs(directory))
+                : null;
     }
 
     /**
@@ -49,10 +51,14 @@ final class GatewayStart {
      * @throws NokvException TIMEOUT if none responds; INVALID_ARGUMENT if none is named, or the data directory belongs to a store
      */
     NodeIdentity identity() {
-        List<String> seeds = Stream.concat(config.cluster().join().stream(), former == null ? Stream.empty()
-                : former.members().entrySet().stream().filter(member -> member.getKey() != former.node()).map(Map.Entry::getValue)).distinct().toList();
+        List<String> seeds = Stream.concat(config.cluster().join().stream(), former == null
+                ? Stream.empty()
+                : former.members().entrySet().stream().filter(member -> member.getKey() != former.node())
+                        .map(Map.Entry::getValue))
+                .distinct().toList();
         if (seeds.isEmpty()) {
-            throw NokvException.invalid("a gateway never votes, and so cannot begin a cluster; name nodes of one in \"cluster.join\"");
+            throw NokvException.invalid(
+                    "a gateway never votes, and so cannot begin a cluster; name nodes of one in \"cluster.join\"");
         }
         Releases.requireNoOlder(nodes, seeds);
         ListMembersResponse cluster = await(seeds);
@@ -67,7 +73,8 @@ final class GatewayStart {
             retire(former, cluster);
             members.remove(former.node());
         }
-        String address = config.cluster().address() != null ? config.cluster().address()
+        String address = config.cluster().address() != null
+                ? config.cluster().address()
                 : former != null ? former.address() : config.listen() + ":" + ClusterSection.USUAL_PORT;
         return NodeIdentity.drawn(ports.entropy().nextLong(), address).joined(id, cluster.getClusterId(), members);
     }
@@ -78,7 +85,8 @@ final class GatewayStart {
         while (ports.clock().monotonicNanos() - end < 0) {
             for (String seed : seeds) {
                 try {
-                    ListMembersResponse cluster = nodes.at(seed, CALL_MILLIS).listMembers(ListMembersRequest.getDefaultInstance());
+                    ListMembersResponse cluster = nodes.at(seed, CALL_MILLIS)
+                            .listMembers(ListMembersRequest.getDefaultInstance());
                     if (!cluster.getClusterId().isEmpty()) {
                         return cluster;
                     }
@@ -89,30 +97,37 @@ final class GatewayStart {
             }
             ports.scheduler().pause(RETRY_NANOS);
         }
-        throw new NokvException(FailureCode.TIMEOUT, "the gateway cannot reach a cluster at " + seeds + " (" + problem + "); check \"cluster.join\"");
+        throw new NokvException(FailureCode.TIMEOUT,
+                "the gateway cannot reach a cluster at " + seeds + " (" + problem + "); check \"cluster.join\"");
     }
 
     /** Removes the member that this gateway was, in the background. The next start repeats a removal that has failed. */
     private void retire(NodeIdentity old, ListMembersResponse cluster) {
-        var member = cluster.getMembersList().stream().filter(each -> each.getId() == old.node()).findFirst().orElse(null);
-        if (member != null && member.getRole() != MemberRole.MEMBER_ROLE_GATEWAY && !member.getNote().startsWith(MemberListing.LEAVING)) {
-            throw NokvException.invalid("the data directory " + directory + " belongs to node " + old.node() + ", which is a store; take it out first"
+        var member = cluster.getMembersList().stream().filter(each -> each.getId() == old.node()).findFirst()
+                .orElse(null);
+        if (member != null && member.getRole() != MemberRole.MEMBER_ROLE_GATEWAY
+                && !member.getNote().startsWith(MemberListing.LEAVING)) {
+            throw NokvException.invalid("the data directory " + directory + " belongs to node " + old.node()
+                    + ", which is a store; take it out first"
                     + " (nokv cluster remove " + old.node() + "), or remove \"cluster.role\"");
         }
-        LOG.log(System.Logger.Level.INFO, "a gateway keeps no data; the directory {0} is not used any more and can be deleted", directory);
+        LOG.log(System.Logger.Level.INFO,
+                "a gateway keeps no data; the directory {0} is not used any more and can be deleted", directory);
         if (member == null) {
             return;
         }
         ports.scheduler().execute("retire-member", () -> {
             for (var other : cluster.getMembersList()) {
                 try {
-                    nodes.at(other.getAddress(), ClusterService.CALL_MILLIS).removeMember(RemoveMemberRequest.newBuilder().setId(old.node()).setAgain(true).build());
+                    nodes.at(other.getAddress(), ClusterService.CALL_MILLIS)
+                            .removeMember(RemoveMemberRequest.newBuilder().setId(old.node()).setAgain(true).build());
                     return;
                 } catch (StatusRuntimeException e) {
                     LOG.log(System.Logger.Level.DEBUG, "cannot remove the former member at " + other.getAddress(), e);
                 }
             }
-            LOG.log(System.Logger.Level.WARNING, "cannot remove the former member; run: nokv cluster remove " + old.node());
+            LOG.log(System.Logger.Level.WARNING,
+                    "cannot remove the former member; run: nokv cluster remove " + old.node());
         });
     }
 }

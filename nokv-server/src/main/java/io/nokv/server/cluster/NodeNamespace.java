@@ -43,7 +43,8 @@ final class NodeNamespace implements AutoCloseable {
     private final Leaders leaders;
     private final GatewayLeases gateways;
 
-    NodeNamespace(KvNode kv, NokvConfig config, Membership membership, Nodes nodes, Ports ports, GatewayLeases gateways) {
+    NodeNamespace(KvNode kv, NokvConfig config, Membership membership, Nodes nodes, Ports ports,
+            GatewayLeases gateways) {
         this.gateways = gateways;
         this.kv = kv;
         this.config = config;
@@ -145,7 +146,8 @@ final class NodeNamespace implements AutoCloseable {
             long root = kv.router().locate(Bytes.EMPTY, Patience.ofClient(ports, nodes::isIsolated)).leader();
             Map<Long, String> all = root == membership.id() ? gateways.live() : gateways.liveAt(root);
             all.remove(membership.id());
-            return !nodes.askAll(all, gateway -> gateway.lookAtUsers(LookAtUsersRequest.getDefaultInstance())).containsValue(null);
+            return !nodes.askAll(all, gateway -> gateway.lookAtUsers(LookAtUsersRequest.getDefaultInstance()))
+                    .containsValue(null);
         } catch (NokvException _) {
             return false;
         }

@@ -38,7 +38,8 @@ public final class Gateway implements AutoCloseable {
 
     /** Connects without TLS to the cluster of these nodes, each given as HOST:PORT of its cluster port. See {@link #connect(NokvConfig)}. */
     public static Gateway connect(String... nodes) {
-        return connect(NokvConfig.defaults().withInsecure(true).withCluster(new ClusterSection(null, null, null, List.of(nodes))));
+        return connect(NokvConfig.defaults().withInsecure(true)
+                .withCluster(new ClusterSection(null, null, null, List.of(nodes))));
     }
 
     /**
@@ -53,7 +54,10 @@ public final class Gateway implements AutoCloseable {
             throw NokvException.invalid("a gateway needs the address of at least one node, as HOST:PORT");
         }
         String address = config.cluster().address() != null ? config.cluster().address() : freeAddress(seeds);
-        return new Gateway(ClusterNode.startEmbedded(config.withCluster(new ClusterSection(null, null, address, seeds).as(ClusterSection.GATEWAY))), config.mount());
+        return new Gateway(
+                ClusterNode.startEmbedded(
+                        config.withCluster(new ClusterSection(null, null, address, seeds).as(ClusterSection.GATEWAY))),
+                config.mount());
     }
 
     private static String freeAddress(List<String> seeds) {

@@ -20,7 +20,8 @@ final class SharedGateways {
     static EmbeddedLink link(String target) {
         synchronized (OPEN) {
             Shared shared = OPEN.computeIfAbsent(target, _ -> new Shared(target.endsWith(".json")
-                    ? Gateway.connect(ConfigFile.find(Path.of(target), Path.of(""))) : Gateway.connect(target.split(",", -1)), new AtomicInteger()));
+                    ? Gateway.connect(ConfigFile.find(Path.of(target), Path.of("")))
+                    : Gateway.connect(target.split(",", -1)), new AtomicInteger()));
             shared.links.incrementAndGet();
             AtomicBoolean released = new AtomicBoolean();
             return new EmbeddedLink(shared.gateway.sql(), shared.gateway.ports(), shared.gateway.mount(), () -> {

@@ -142,7 +142,8 @@ public final class NokvSqlEngine implements SqlEngine {
 
     /** Plans alone until a plan exists. The first fragments arrive together, and a dedicated store has no warm-up. */
     private PlannedStatement planForFragment(StatementFragments.Text text) {
-        PlannedStatement plan = hasPlannedFragment ? plan(text.sql(), text.declared(), text.dialect(), () -> closed)
+        PlannedStatement plan = hasPlannedFragment
+                ? plan(text.sql(), text.declared(), text.dialect(), () -> closed)
                 : planAlone(text.sql(), text.declared(), text.dialect(), () -> closed);
         hasPlannedFragment = true;
         return plan;

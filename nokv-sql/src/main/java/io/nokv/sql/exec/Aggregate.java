@@ -427,7 +427,9 @@ public final class Aggregate implements Operator {
                         return current == null ? null : current.result(x);
                     }
                     RowKey key = arePartials ? new RowKey((Object[]) row[1]) : null;
-                    Group done = current != null && !(arePartials ? key.equals(current.key) : isIn(row, current.key)) ? current : null;
+                    Group done = current != null && !(arePartials ? key.equals(current.key) : isIn(row, current.key))
+                            ? current
+                            : null;
                     if (current == null || done != null) {
                         current = new Group(arePartials ? key : RowKey.of(row, group), 0, 0);
                     }

@@ -13,10 +13,12 @@ import java.util.stream.Stream;
  * @param reduces whether it can return much less than the scan reads
  * @param eager whether its consumer reads all of it
  */
-public record Fragment(StatementFragments statement, int number, long digest, TableScan scan, Operator rows, List<MeasuredOperator> measured,
+public record Fragment(StatementFragments statement, int number, long digest, TableScan scan, Operator rows,
+        List<MeasuredOperator> measured,
         boolean reduces, boolean eager) {
     static Fragment of(StatementFragments statement, TableScan scan, String description) {
-        return statement.add(number -> new Fragment(statement, number, digest(0, description), scan, scan, List.of(), scan.filters(), false));
+        return statement.add(number -> new Fragment(statement, number, digest(0, description), scan, scan, List.of(),
+                scan.filters(), false));
     }
 
     /**
@@ -27,11 +29,15 @@ public record Fragment(StatementFragments statement, int number, long digest, Ta
      * @param isBlocking whether {@code step} reads all of its input and returns less
      */
     Fragment then(Operator input, Operator step, String description, boolean isBlocking) {
-        List<MeasuredOperator> below = input instanceof MeasuredOperator counted ? Stream.concat(measured.stream(), Stream.of(counted)).toList() : measured;
-        return statement.add(next -> new Fragment(statement, next, digest(digest, description), scan, step, below, reduces || isBlocking, isBlocking));
+        List<MeasuredOperator> below = input instanceof MeasuredOperator counted
+                ? Stream.concat(measured.stream(), Stream.of(counted)).toList()
+                : measured;
+        return statement.add(next -> new Fragment(statement, next, digest(digest, description), scan, step, below,
+                reduces || isBlocking, isBlocking));
     }
 
     private static long digest(long below, String description) {
-        return Hashing.farmHashFingerprint64().newHasher().putLong(below).putUnencodedChars(description).hash().asLong();
+        return Hashing.farmHashFingerprint64().newHasher().putLong(below).putUnencodedChars(description).hash()
+                .asLong();
     }
 }

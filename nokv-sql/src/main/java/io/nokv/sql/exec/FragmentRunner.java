@@ -48,14 +48,16 @@ public final class FragmentRunner implements RegionScans.Program {
     private final Ports ports;
     private final SharedMemory memory;
 
-    public FragmentRunner(Function<StatementFragments.Text, StatementFragments> planner, Ports ports, SharedMemory memory) {
+    public FragmentRunner(Function<StatementFragments.Text, StatementFragments> planner, Ports ports,
+            SharedMemory memory) {
         this.planner = planner;
         this.ports = ports;
         this.memory = memory;
     }
 
     private static <T> T unavailable(Class<T> type) {
-        return type.cast(Proxy.newProxyInstance(FragmentRunner.class.getClassLoader(), new Class<?>[]{type}, (_, _, _) -> needsSession()));
+        return type.cast(Proxy.newProxyInstance(FragmentRunner.class.getClassLoader(), new Class<?>[]{type},
+                (_, _, _) -> needsSession()));
     }
 
     @SuppressWarnings("TypeParameterUnusedInFormals") // It never returns.
@@ -103,10 +105,12 @@ public final class FragmentRunner implements RegionScans.Program {
     public byte @Nullable [] run(NamespaceView view, byte[] request, Consumer<BooleanSupplier> stopWhen) {
         try {
             ByteReader in = new ByteReader(request);
-            Fragment fragment = planner.apply(StatementFragments.Text.read(in)).find(in.varint(Integer.MAX_VALUE), in.u64());
+            Fragment fragment = planner.apply(StatementFragments.Text.read(in)).find(in.varint(Integer.MAX_VALUE),
+                    in.u64());
             return fragment == null ? null : run(fragment, view, in, stopWhen);
         } catch (RuntimeException | StackOverflowError e) {
-            if (e instanceof NamespaceException && e.getCause() instanceof NokvException below && below.code().retryable()) {
+            if (e instanceof NamespaceException && e.getCause() instanceof NokvException below
+                    && below.code().retryable()) {
                 // The region has moved or lost its leader. The gateway sends the call again.
                 throw below;
             }
@@ -115,11 +119,15 @@ public final class FragmentRunner implements RegionScans.Program {
         }
     }
 
-    private byte @Nullable [] run(Fragment fragment, NamespaceView view, ByteReader in, Consumer<BooleanSupplier> stopWhen) {
+    private byte @Nullable [] run(Fragment fragment, NamespaceView view, ByteReader in,
+            Consumer<BooleanSupplier> stopWhen) {
         Object[] session = ValueCodec.readRow(in);
-        Execution.Terms terms = new Execution.Terms((String) session[0], (String) session[1], ZoneId.of((String) session[2]), (Boolean) session[3],
-                TIMEOUT_NANOS, memory, null, Integer.MAX_VALUE, FragmentRunner::needsSession, NO_SETTINGS, FragmentRunner::needsSession, null, NO_NAMES);
-        try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, ValueCodec.readRow(in), OuterSlots.NONE)) {
+        Execution.Terms terms = new Execution.Terms((String) session[0], (String) session[1],
+                ZoneId.of((String) session[2]), (Boolean) session[3],
+                TIMEOUT_NANOS, memory, null, Integer.MAX_VALUE, FragmentRunner::needsSession, NO_SETTINGS,
+                FragmentRunner::needsSession, null, NO_NAMES);
+        try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, ValueCodec.readRow(in),
+                OuterSlots.NONE)) {
             x.setNowMillis((Long) session[4]);
             ScanExtent.Slice slice = new ScanExtent.Slice(view, List.of(ScanExtent.read(in)), false);
             ByteWriter rows = new ByteWriter();
@@ -133,7 +141,8 @@ public final class FragmentRunner implements RegionScans.Program {
                 }
             }
             ByteWriter result = new ByteWriter(rows.size() + 16);
-            fragment.measured().forEach(operator -> result.varint(operator.counts(x).rows()).varint(operator.counts(x).nanos()));
+            fragment.measured()
+                    .forEach(operator -> result.varint(operator.counts(x).rows()).varint(operator.counts(x).nanos()));
             return result.raw(rows.array(), 0, rows.size()).finish();
         }
     }

@@ -30,7 +30,8 @@ public final class RegionScan implements Operator {
     private final @Nullable BiFunction<Cursor, Execution, Cursor> merge;
     private final boolean isExtensible;
 
-    private RegionScan(Fragment fragment, Operator local, @Nullable BiFunction<Cursor, Execution, Cursor> merge, boolean isExtensible) {
+    private RegionScan(Fragment fragment, Operator local, @Nullable BiFunction<Cursor, Execution, Cursor> merge,
+            boolean isExtensible) {
         this.fragment = fragment;
         this.local = local;
         this.merge = merge;
@@ -40,20 +41,26 @@ public final class RegionScan implements Operator {
     /** Returns {@code scan} as an operator that may run in the regions. Its residual condition must need nothing but the row and the parameters. */
     public static Operator of(TableScan scan, String description) {
         StatementFragments statement = StatementFragments.planned();
-        return statement == null || scan.regionTable() == null ? scan : new RegionScan(Fragment.of(statement, scan, description), scan, null, true);
+        return statement == null || scan.regionTable() == null
+                ? scan
+                : new RegionScan(Fragment.of(statement, scan, description), scan, null, true);
     }
 
     /** Returns a projection of {@code input} that runs wherever the input does. */
     public static Operator project(Operator input, Operator projection, String description) {
         Fragment below = input.fragment();
-        return below == null ? projection : new RegionScan(below.then(input, projection, description, false), projection, null, true);
+        return below == null
+                ? projection
+                : new RegionScan(below.then(input, projection, description, false), projection, null, true);
     }
 
     /** Returns an aggregate of {@code input} for which each region computes partial groups, if they can be merged. */
     public static Operator aggregate(Operator input, Aggregate aggregate, String description) {
         Fragment below = input.fragment();
-        return below == null || !aggregate.isMergeable() ? aggregate
-                : new RegionScan(below.then(input, aggregate::partials, description, true), aggregate, aggregate::combine, false);
+        return below == null || !aggregate.isMergeable()
+                ? aggregate
+                : new RegionScan(below.then(input, aggregate::partials, description, true), aggregate,
+                        aggregate::combine, false);
     }
 
     /**
@@ -61,21 +68,27 @@ public final class RegionScan implements Operator {
      *
      * @param order null for the order of the input
      */
-    public static Operator firstRows(Operator input, @Nullable RowOrder order, @Nullable Expr offset, Expr fetch, String description) {
+    public static Operator firstRows(Operator input, @Nullable RowOrder order, @Nullable Expr offset, Expr fetch,
+            String description) {
         Fragment below = input.fragment();
         if (below == null) {
             return input;
         }
         Expr count = (row, frame) -> {
-            long sum = RowOperators.count(fetch.eval(row, frame), "FETCH") + (offset == null ? 0 : RowOperators.count(offset.eval(row, frame), "OFFSET"));
+            long sum = RowOperators.count(fetch.eval(row, frame), "FETCH")
+                    + (offset == null ? 0 : RowOperators.count(offset.eval(row, frame), "OFFSET"));
             return sum < 0 ? Long.MAX_VALUE : sum;
         };
-        Operator first = order == null ? RowOperators.limit(input, null, count) : topN(input, new Sort(input, order, null, count), count);
+        Operator first = order == null
+                ? RowOperators.limit(input, null, count)
+                : topN(input, new Sort(input, order, null, count), count);
         return new RegionScan(below.then(input, first, description, order != null), input, null, false);
     }
 
     private static Operator topN(Operator input, Sort sort, Expr count) {
-        return x -> (Long) count.eval(null, x) > MAX_TOP_ROWS ? input.open(x) : Cursor.of(AllRows.of(sort, x, (_, _) -> {}));
+        return x -> (Long) count.eval(null, x) > MAX_TOP_ROWS
+                ? input.open(x)
+                : Cursor.of(AllRows.of(sort, x, (_, _) -> {}));
     }
 
     @Override
@@ -95,8 +108,11 @@ public final class RegionScan implements Operator {
             return local.open(x);
         }
         Slice whole = scan.wholeSlice(x);
-        List<Mount> mounts = whole.extents().stream().map(extent -> new Mount(extent, inRegions(whole.view(), extent))).toList();
-        byte[] request = mounts.stream().allMatch(mount -> mount.regions == null) ? null : FragmentRunner.request(fragment, x);
+        List<Mount> mounts = whole.extents().stream().map(extent -> new Mount(extent, inRegions(whole.view(), extent)))
+                .toList();
+        byte[] request = mounts.stream().allMatch(mount -> mount.regions == null)
+                ? null
+                : FragmentRunner.request(fragment, x);
         if (request == null) {
             return x.open(local, scan, whole);
         }
@@ -113,7 +129,8 @@ public final class RegionScan implements Operator {
         List<RegionScans.Range> ranges = extent.ranges();
         long points = ranges.stream().filter(range -> range.from() == range.to()).count();
         // Single inodes are looked up, not scanned. A plain listing needs no planner on the store.
-        boolean isLookup = table == RegionScans.Table.INODES ? points > 0
+        boolean isLookup = table == RegionScans.Table.INODES
+                ? points > 0
                 : ranges.size() == 1 && points == 1 && (table != RegionScans.Table.ENTRIES || !fragment.reduces());
         try {
             return isLookup || extent.names().isEmpty() ? null : view.inRegions(extent.mount(), table, ranges);
@@ -178,13 +195,16 @@ public final class RegionScan implements Operator {
             if (mount.regions == null) {
                 rows = runHere(view);
             } else {
-                parts = mount.regions.run(() -> FragmentRunner.forCall(request, mount.extent, FIRST_PAGE_BYTES << Math.min(calls.getAndIncrement(), MAX_PAGE_DOUBLINGS)),
+                parts = mount.regions.run(
+                        () -> FragmentRunner.forCall(request, mount.extent,
+                                FIRST_PAGE_BYTES << Math.min(calls.getAndIncrement(), MAX_PAGE_DOUBLINGS)),
                         fragment.eager(), x::tickOfWait);
             }
         }
 
         private Cursor runHere(NamespaceView part) {
-            return x.open(fragment.rows(), fragment.scan(), new Slice(part, List.of(Objects.requireNonNull(extent)), false));
+            return x.open(fragment.rows(), fragment.scan(),
+                    new Slice(part, List.of(Objects.requireNonNull(extent)), false));
         }
 
         @Override

@@ -49,7 +49,8 @@ record ScanExtent(String mount, List<Longs> inodes, List<Names> names, EntryEdge
         for (int left = in.varint(in.remaining()); left > 0; left--) {
             names.add(readNames(in));
         }
-        return new ScanExtent(mount, inodes, names, new EntryEdge.Window(in.signedVarint(), readName(in), in.signedVarint(), readName(in)), readNames(in));
+        return new ScanExtent(mount, inodes, names,
+                new EntryEdge.Window(in.signedVarint(), readName(in), in.signedVarint(), readName(in)), readNames(in));
     }
 
     private static void write(ByteWriter out, Names range) {

@@ -25,7 +25,8 @@ public final class StatementFragments {
         }
 
         static Text read(ByteReader in) {
-            return new Text(ValueCodec.readText(in), Stream.of(ValueCodec.readRow(in)).map(name -> Column.Type.valueOf((String) name)).toList(),
+            return new Text(ValueCodec.readText(in),
+                    Stream.of(ValueCodec.readRow(in)).map(name -> Column.Type.valueOf((String) name)).toList(),
                     Dialect.valueOf(ValueCodec.readText(in)));
         }
     }

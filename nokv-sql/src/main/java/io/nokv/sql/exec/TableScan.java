@@ -114,8 +114,10 @@ public final class TableScan implements Operator {
             return null;
         }
         return counts ? RegionScans.Table.COUNTS : switch (table) {
-            case DENTRIES, ENTRIES -> bounds.parts().size() > NAME && bounds.parts().get(NAME).isPoints() ? null : RegionScans.Table.ENTRIES;
-            case INODES -> bounds.parts().size() > 1 && bounds.parts().get(1).isPoints() ? null : RegionScans.Table.INODES;
+            case DENTRIES, ENTRIES ->
+                bounds.parts().size() > NAME && bounds.parts().get(NAME).isPoints() ? null : RegionScans.Table.ENTRIES;
+            case INODES ->
+                bounds.parts().size() > 1 && bounds.parts().get(1).isPoints() ? null : RegionScans.Table.INODES;
             case XATTRS -> RegionScans.Table.XATTRS;
             default -> null;
         };
@@ -129,7 +131,8 @@ public final class TableScan implements Operator {
     ScanExtent.Slice wholeSlice(Execution x) {
         NamespaceView view = x.tables(asOf);
         List<String> mounts = KeyRanges.texts(bounds, 0, null, x);
-        return new ScanExtent.Slice(view, (mounts != null ? mounts : mountsOf(view)).stream().map(mount -> extent(x, mount)).toList(), true);
+        return new ScanExtent.Slice(view,
+                (mounts != null ? mounts : mountsOf(view)).stream().map(mount -> extent(x, mount)).toList(), true);
     }
 
     private static List<String> mountsOf(NamespaceView view) {
@@ -138,8 +141,10 @@ public final class TableScan implements Operator {
 
     private ScanExtent extent(Execution x, String mount) {
         List<KeyRanges.Longs> inodes = KeyRanges.longs(bounds, 1, null, x);
-        return blocks == null ? new ScanExtent(mount, inodes, List.of(KeyRanges.Names.ALL), EntryEdge.Window.ALL, KeyRanges.Names.ALL)
-                : new ScanExtent(mount, inodes, KeyRanges.names(bounds, NAME, null, x), EntryEdge.window(bounds.edges(), mount, x),
+        return blocks == null
+                ? new ScanExtent(mount, inodes, List.of(KeyRanges.Names.ALL), EntryEdge.Window.ALL, KeyRanges.Names.ALL)
+                : new ScanExtent(mount, inodes, KeyRanges.names(bounds, NAME, null, x),
+                        EntryEdge.window(bounds.edges(), mount, x),
                         KeyRanges.around(KeyRanges.names(wanted, NAME, null, x)));
     }
 
@@ -147,13 +152,15 @@ public final class TableScan implements Operator {
         String mount = extent.mount();
         if (counts) {
             return new CountSource(x, view, mount, extent.inodes().stream()
-                    .map(range -> view.countEntries(mount, range.from(), range.to() == Long.MAX_VALUE ? 0 : range.to() + 1))
+                    .map(range -> view.countEntries(mount, range.from(),
+                            range.to() == Long.MAX_VALUE ? 0 : range.to() + 1))
                     .iterator(), bytes);
         }
         return switch (table) {
             case INODES -> new InodeSource(view, mount, extent.inodes());
             case XATTRS -> XattrSource.byInode(view, mount, extent.inodes());
-            default -> new EntrySource(view, mount, extent.inodes(), extent.names(), extent.window(), extent.wanted(), blocks, conditions);
+            default -> new EntrySource(view, mount, extent.inodes(), extent.names(), extent.window(), extent.wanted(),
+                    blocks, conditions);
         };
     }
 
@@ -162,7 +169,8 @@ public final class TableScan implements Operator {
         ScanExtent.Slice slice = x.slice(this);
         if (slice != null) {
             Iterator<ScanExtent> extents = slice.extents().iterator();
-            Scan scan = new Scan(x, slice.extents().stream().map(ScanExtent::mount).iterator(), _ -> source(x, slice.view(), extents.next()));
+            Scan scan = new Scan(x, slice.extents().stream().map(ScanExtent::mount).iterator(),
+                    _ -> source(x, slice.view(), extents.next()));
             scan.isDivisible = slice.isWhole();
             return scan;
         }

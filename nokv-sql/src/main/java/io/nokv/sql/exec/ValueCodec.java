@@ -74,10 +74,12 @@ final class ValueCodec {
             case Integer number -> out.u8(INTEGER).signedVarint(number);
             case Boolean truth -> out.u8(truth ? TRUE : FALSE);
             case Double number -> out.u8(DOUBLE).u64(Double.doubleToRawLongBits(number));
-            case BigDecimal number -> out.u8(DECIMAL).bytes(number.unscaledValue().toByteArray()).signedVarint(number.scale());
+            case BigDecimal number ->
+                out.u8(DECIMAL).bytes(number.unscaledValue().toByteArray()).signedVarint(number.scale());
             case byte[] bytes -> out.u8(BYTES).bytes(bytes);
             case Object[] row -> writeRow(out.u8(ROW), row);
-            case Interval interval -> out.u8(INTERVAL).signedVarint(interval.months()).signedVarint(interval.days()).signedVarint(interval.micros());
+            case Interval interval -> out.u8(INTERVAL).signedVarint(interval.months()).signedVarint(interval.days())
+                    .signedVarint(interval.micros());
             case ArrayValue array -> {
                 writeText(out.u8(ARRAY), array.elementType().id().name());
                 out.varint(array.dimensions().size());
@@ -117,8 +119,8 @@ final class ValueCodec {
         int tag = in.u8();
         return switch (tag) {
             case NULL -> null;
-            case FALSE -> Boolean.FALSE;
-            case TRUE -> Boolean.TRUE;
+            case FALSE -> false;
+            case TRUE -> true;
             case INTEGER -> Integer.valueOf((int) in.signedVarint());
             case BIGINT -> Long.valueOf(in.signedVarint());
             case DOUBLE -> Double.valueOf(Double.longBitsToDouble(in.u64()));
@@ -131,7 +133,8 @@ final class ValueCodec {
             case ARRAY -> readArray(in);
             case JSON -> readType(in).parse(readText(in), ZoneOffset.UTC);
             case OBJECT_NAME -> new ObjectNameType.Named(readType(in), in.signedVarint(), readText(in));
-            default -> throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "another node sent a value of unknown kind " + tag);
+            default -> throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                    "another node sent a value of unknown kind " + tag);
         };
     }
 

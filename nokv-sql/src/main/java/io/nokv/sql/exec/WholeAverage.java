@@ -36,7 +36,8 @@ public final class WholeAverage implements Accumulators.Accumulator {
     public @Nullable Object result() {
         return switch (sum.result()) {
             case null -> null;
-            case BigDecimal large when large.toBigInteger().bitLength() >= Long.SIZE -> large.divide(BigDecimal.valueOf(count), MathContext.DECIMAL128).doubleValue();
+            case BigDecimal large when large.toBigInteger().bitLength() >= Long.SIZE ->
+                large.divide(BigDecimal.valueOf(count), MathContext.DECIMAL128).doubleValue();
             case Object number -> ((Number) number).doubleValue() / count;
         };
     }

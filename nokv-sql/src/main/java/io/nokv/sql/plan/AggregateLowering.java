@@ -83,7 +83,8 @@ final class AggregateLowering {
         }
         double rows = group.length == 0 ? 1 : Math.max(1, input.rows() / 10);
         return new PlanNode(sorted ? "StreamAggregate" : "HashAggregate", detail, List.of(input), type,
-                rows, ordering, RegionScan.aggregate(input.operator(), new Aggregate(input.operator(), group, sets, calls, sorted), detail + sorted));
+                rows, ordering, RegionScan.aggregate(input.operator(),
+                        new Aggregate(input.operator(), group, sets, calls, sorted), detail + sorted));
     }
 
     /** The fields of the input that it looks at. */
@@ -127,7 +128,8 @@ final class AggregateLowering {
         boolean takesNulls = call.getAggregation().getKind() == SqlKind.SINGLE_VALUE;
         if (call.getAggregation().getKind() == SqlKind.AVG && call.getType().getSqlTypeName() == SqlTypeName.DOUBLE
                 && SqlTypeUtil.isIntType(row.getFieldList().get(arguments[0]).getType())) {
-            return new Aggregate.Call(WholeAverage::new, arguments, call.isDistinct(), call.filterArg, false, order, null, order == null);
+            return new Aggregate.Call(WholeAverage::new, arguments, call.isDistinct(), call.filterArg, false, order,
+                    null, order == null);
         }
         return new Aggregate.Call(function(call), arguments, call.isDistinct(), call.filterArg, takesNulls, order,
                 null, order == null && isMergeable(call));
@@ -137,7 +139,8 @@ final class AggregateLowering {
     private static boolean isMergeable(AggregateCall call) {
         return switch (call.getAggregation().getKind()) {
             case COUNT, MIN, MAX, BIT_AND, BIT_OR, BIT_XOR -> true;
-            case AVG, STDDEV_POP, STDDEV_SAMP, VAR_POP, VAR_SAMP -> call.getType().getSqlTypeName() == SqlTypeName.DECIMAL;
+            case AVG, STDDEV_POP, STDDEV_SAMP, VAR_POP, VAR_SAMP ->
+                call.getType().getSqlTypeName() == SqlTypeName.DECIMAL;
             case SUM, SUM0 -> SqlTypeName.EXACT_TYPES.contains(call.getType().getSqlTypeName());
             default -> Set.of("EVERY", "BOOL_AND", "SOME", "BOOL_OR").contains(call.getAggregation().getName());
         };

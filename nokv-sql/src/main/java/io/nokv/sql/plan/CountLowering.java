@@ -130,6 +130,7 @@ final class CountLowering {
             row.add(column, types.createSqlType(column.equals("mount") ? SqlTypeName.VARCHAR : SqlTypeName.BIGINT));
         }
         return new PlanNode("DirectoryCounts", detail, List.of(), row.build(),
-                Math.max(1, entries / ENTRIES_OF_A_DIRECTORY), ordering, operator instanceof TableScan scan ? RegionScan.of(scan, detail) : operator);
+                Math.max(1, entries / ENTRIES_OF_A_DIRECTORY), ordering,
+                operator instanceof TableScan scan ? RegionScan.of(scan, detail) : operator);
     }
 }

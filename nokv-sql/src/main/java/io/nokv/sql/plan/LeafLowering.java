@@ -115,14 +115,18 @@ final class LeafLowering {
         int[] ofRows = masked(columns, read.intersect(query.projects() == null && query.needed() == null
                 ? read
                 : columnsOfRows(query, late)));
-        String detail = detail(table.tableName(), leaf, access, names == null ? "" : names.text(), read.toArray(), text);
-        Operator scan = RegionScan.of(new TableScan(table, access.way(), access.bounds(), names == null ? KeyBounds.ALL : names.bounds(), ofRows, early, residual, asOf), detail + Arrays.toString(ofRows) + portable);
+        String detail = detail(table.tableName(), leaf, access, names == null ? "" : names.text(), read.toArray(),
+                text);
+        Operator scan = RegionScan.of(new TableScan(table, access.way(), access.bounds(),
+                names == null ? KeyBounds.ALL : names.bounds(), ofRows, early, residual, asOf),
+                detail + Arrays.toString(ofRows) + portable);
         ImmutableBitSet constants = access.single();
         RowOrdering ordering = access.way() == TableScan.Way.KEY
                 ? new RowOrdering(IntStream.range(0, table.keyColumns()).boxed().toList(), constants).project(columns)
                 : RowOrdering.NONE;
         double rows = Math.max(1, access.rows() * (access.residual().isEmpty() ? 1 : 0.25));
-        PlanNode node = new PlanNode(accessName(table, access), detail, List.of(), shape(leaf.rowType(), columns), rows, ordering, unportable == null ? scan : RowOperators.filter(scan, unportable));
+        PlanNode node = new PlanNode(accessName(table, access), detail, List.of(), shape(leaf.rowType(), columns), rows,
+                ordering, unportable == null ? scan : RowOperators.filter(scan, unportable));
         return projected(node, query, columns, text);
     }
 
@@ -363,7 +367,8 @@ final class LeafLowering {
                 : RowOperators.project(scan.operator(), compiler(columns).compileAll(projects),
                         entryColumns(projects, columns, scan.operator().entryColumns()));
         String detail = text.all(projects, ", ");
-        return new PlanNode("Project", detail, List.of(scan), query.type(), scan.rows(), scan.ordering().project(source),
+        return new PlanNode("Project", detail, List.of(scan), query.type(), scan.rows(),
+                scan.ordering().project(source),
                 Portability.arePortable(projects) ? RegionScan.project(scan.operator(), operator, detail) : operator);
     }
 }

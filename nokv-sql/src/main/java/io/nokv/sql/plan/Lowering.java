@@ -246,9 +246,11 @@ final class Lowering {
                 + (sort.offset == null ? "" : " offset " + text.of(ComputedCount.unwrap(sort.offset)));
         double rows = sort.fetch == null ? input.rows() : Math.min(input.rows(), 100);
         RowOrder order = order(sort.getCollation());
-        Operator first = fetch == null || !Portability.isPortable(ComputedCount.unwrap(sort.fetch)) || (offset != null && !Portability.isPortable(ComputedCount.unwrap(sort.offset)))
-                ? input.operator()
-                : RegionScan.firstRows(input.operator(), input.ordering().satisfies(order) ? null : order, offset, fetch, shown(order, input) + limits);
+        Operator first = fetch == null || !Portability.isPortable(ComputedCount.unwrap(sort.fetch))
+                || (offset != null && !Portability.isPortable(ComputedCount.unwrap(sort.offset)))
+                        ? input.operator()
+                        : RegionScan.firstRows(input.operator(), input.ordering().satisfies(order) ? null : order,
+                                offset, fetch, shown(order, input) + limits);
         if (input.ordering().satisfies(order)) {
             return offset == null && fetch == null
                     ? input

@@ -22,12 +22,14 @@ public record PlannedStatement(String sql, List<Column> columns, List<Column.Typ
         OuterSlots outerSlots, Change change, Operator returning, ControlStatement control,
         boolean brief, StatementFragments fragments) {
     /** Creates a statement whose fragments are added later. */
-    PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator, OuterSlots outerSlots, Change change,
+    PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
+            OuterSlots outerSlots, Change change,
             Operator returning, ControlStatement control, boolean brief) {
         this(sql, columns, parameters, operator, outerSlots, change, returning, control, brief, null);
     }
 
     PlannedStatement with(StatementFragments all) {
-        return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, returning, control, brief, all);
+        return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, returning, control, brief,
+                all);
     }
 }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** Decides which expressions a store can evaluate: those that need only their row, the parameters, and the session's mount, user, zone and time. */
 final class Portability {
     /** The functions that read the namespace with the user's rights. */
-    private static final Set<String> READING = Set.of("PATH_OF", "INODE_OF", "NOKV_INODE_IN", "NOKV_INODE_BESIDE", "NOKV_INODE_FOR", "NOKV_VERSION_AT",
+    private static final Set<String> READING = Set.of("PATH_OF", "INODE_OF", "NOKV_INODE_IN", "NOKV_INODE_BESIDE",
+            "NOKV_INODE_FOR", "NOKV_VERSION_AT",
             "NOKV_ONLY_MOUNT");
 
     private Portability() {}
@@ -22,9 +23,10 @@ final class Portability {
     static boolean isPortable(@Nullable RexNode node) {
         return switch (node) {
             case null -> true;
-            case RexInputRef _, RexLiteral _ -> true;
+            case RexInputRef _,RexLiteral _ -> true;
             case RexDynamicParam parameter -> !(parameter instanceof OuterValue);
-            case RexCall call -> !(call.getOperator() instanceof SubPlan) && !(call.getOperator() instanceof Computed computed && computed.readsCatalog())
+            case RexCall call -> !(call.getOperator() instanceof SubPlan)
+                    && !(call.getOperator() instanceof Computed computed && computed.readsCatalog())
                     && !READING.contains(call.getOperator().getName()) && arePortable(call.getOperands());
             default -> false;
         };

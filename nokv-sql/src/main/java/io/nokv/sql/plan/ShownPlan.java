@@ -47,7 +47,11 @@ record ShownPlan(String name, String detail, MeasuredOperator.Counts counts, Lis
         return " (rows=" + counts.rows() + " loops=" + counts.loops()
                 + (options.timing() ? " time=" + millis(counts.nanos()) + "ms" : "")
                 + " bytes=" + counts.peakBytes()
- + (counts.regions() == 0 ? "" : " regions=" + counts.regions() + " fragments=" + counts.fragments() + " received=" + counts.receivedBytes()) + ")";
+                + (counts.regions() == 0
+                        ? ""
+                        : " regions=" + counts.regions() + " fragments=" + counts.fragments() + " received="
+                                + counts.receivedBytes())
+                + ")";
     }
 
     private void json(ObjectNode into, ExplainOptions options) {
@@ -58,7 +62,8 @@ record ShownPlan(String name, String detail, MeasuredOperator.Counts counts, Lis
             into.put("Actual Rows", (double) counts.rows() / loops).put("Actual Loops", counts.loops())
                     .put("Peak Memory Bytes", counts.peakBytes());
             if (counts.regions() > 0) {
-                into.put("Regions", counts.regions()).put("Fragments", counts.fragments()).put("Bytes Received", counts.receivedBytes());
+                into.put("Regions", counts.regions()).put("Fragments", counts.fragments()).put("Bytes Received",
+                        counts.receivedBytes());
             }
             if (options.timing()) {
                 into.put("Actual Total Time", millis(counts.nanos() / loops));

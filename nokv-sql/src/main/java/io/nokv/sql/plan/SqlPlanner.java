@@ -81,8 +81,10 @@ public final class SqlPlanner {
     public PlannedStatement plan(String sql, List<Column.Type> declared, BooleanSupplier cancelled) {
         try {
             OneStatement statement = new OneStatement(sql, declared, cancelled);
-            StatementFragments fragments = new StatementFragments(new StatementFragments.Text(sql, declared, Dialect.of(grammar.types())));
-            PlannedStatement planned = LargeStack.call(() -> plain ? statement.plan() : fragments.collect(statement::plan)).with(fragments);
+            StatementFragments fragments = new StatementFragments(
+                    new StatementFragments.Text(sql, declared, Dialect.of(grammar.types())));
+            PlannedStatement planned = LargeStack
+                    .call(() -> plain ? statement.plan() : fragments.collect(statement::plan)).with(fragments);
             if (planned.control() == null) {
                 warm = true;
             }

@@ -23,7 +23,8 @@ public final class InodeScan extends BatchedRows<Attributes> {
         this.hidden = reads.hidden(to == from + 1);
         long first = Math.max(from, Inodes.directory(Inodes.ROOT_GROUP));
         byte[] end = to == 0 ? null : Keys.inode(reads.mount, Math.max(to, 1));
-        this.scan = new MountScan(reads.scanned(RowKind.INODE), reads.mount, RowKind.INODE, Keys.inode(reads.mount, first), end);
+        this.scan = new MountScan(reads.scanned(RowKind.INODE), reads.mount, RowKind.INODE,
+                Keys.inode(reads.mount, first), end);
     }
 
     @Override

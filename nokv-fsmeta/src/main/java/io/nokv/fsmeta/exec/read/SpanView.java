@@ -63,13 +63,15 @@ public final class SpanView extends ForwardingView {
 
         @Override
         protected View.@Nullable Rows open() {
-            int found = Collections.binarySearch(spans, new Span(next, next), Comparator.comparing(Span::to, Bytes.ORDER));
+            int found = Collections.binarySearch(spans, new Span(next, next),
+                    Comparator.comparing(Span::to, Bytes.ORDER));
             int index = found < 0 ? -found - 1 : found + 1;
             if (resume != null || index == spans.size()) {
                 return null;
             }
             Span span = spans.get(index);
-            Span part = new Span(Bytes.ORDER.compare(span.from(), next) > 0 ? span.from() : next, Bytes.ORDER.compare(span.to(), to) < 0 ? span.to() : to);
+            Span part = new Span(Bytes.ORDER.compare(span.from(), next) > 0 ? span.from() : next,
+                    Bytes.ORDER.compare(span.to(), to) < 0 ? span.to() : to);
             next = part.to();
             return part.isEmpty() ? null : view.scan(part.from(), part.to(), false);
         }

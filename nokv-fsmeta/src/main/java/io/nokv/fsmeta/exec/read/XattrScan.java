@@ -28,7 +28,8 @@ public final class XattrScan extends BatchedRows<InodeXattr> {
         this.hidden = reads.hidden(to == from + 1);
         long first = Math.max(from, Inodes.directory(Inodes.ROOT_GROUP));
         byte[] end = to == 0 ? null : Keys.xattrs(reads.mount, Math.max(to, 1));
-        this.scan = new MountScan(reads.scanned(RowKind.XATTR), reads.mount, RowKind.XATTR, Keys.xattrs(reads.mount, first), end);
+        this.scan = new MountScan(reads.scanned(RowKind.XATTR), reads.mount, RowKind.XATTR,
+                Keys.xattrs(reads.mount, first), end);
     }
 
     @Override

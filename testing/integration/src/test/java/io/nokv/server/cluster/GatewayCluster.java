@@ -47,17 +47,21 @@ public final class GatewayCluster implements AutoCloseable {
 
     /** Makes a region start at a directory, and returns its id. */
     public long split(String mount, String path) {
-        return retry(node -> node.splitMount(SplitMountRequest.newBuilder().setMount(mount).setPath(ByteString.copyFromUtf8(path)).build())).getRegionId();
+        return retry(node -> node.splitMount(
+                SplitMountRequest.newBuilder().setMount(mount).setPath(ByteString.copyFromUtf8(path)).build()))
+                .getRegionId();
     }
 
     public List<Region> regions() {
-        return retry(node -> node.listRegions(ListRegionsRequest.newBuilder().setWithoutPaths(true).build())).getRegionsList();
+        return retry(node -> node.listRegions(ListRegionsRequest.newBuilder().setWithoutPaths(true).build()))
+                .getRegionsList();
     }
 
     /** Waits until every store has a region, and none has all. */
     public void awaitSpread() {
         Await.value("every store to have some regions, and none all", this::regions, all -> stores.stream()
-                .mapToLong(store -> all.stream().filter(region -> region.getMembersList().contains((long) store)).count())
+                .mapToLong(
+                        store -> all.stream().filter(region -> region.getMembersList().contains((long) store)).count())
                 .allMatch(count -> count > 0 && count < all.size()));
     }
 

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Users;
@@ -21,6 +22,8 @@ import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.engine.NokvSqlEngine;
 import io.nokv.testing.Tier;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Statements on a gateway run in the regions. The reference is an engine on the same gateway that runs every statement as it is written, over raw rows.
+ * Statements on a gateway run in the regions. The reference is an engine on the same gateway that reads raw rows, as a single server does.
  */
 @Tag(Tier.INTEGRATION)
 class RegionScansTest {
@@ -58,27 +61,32 @@ class RegionScansTest {
     static void start(@TempDir Path directory) {
         cluster = new GatewayCluster(directory, Tier.size(3, 5));
         namespace = cluster.gateway().database().namespace();
-        plain = NokvSqlEngine.openPlain(namespace, cluster.gateway().database().ports());
+        plain = NokvSqlEngine.open(withoutRegions(LocalNamespace.class, namespace),
+                cluster.gateway().database().ports());
         Random sizes = new Random(1);
         for (int d = 0; d < DIRECTORIES; d++) {
             long parent = mkdir(MOUNT, Namespace.ROOT_INODE, "d" + d);
             TOP.add(parent);
             long inner = mkdir(MOUNT, parent, "inner");
-            namespace.transact(IntStream.range(0, 16).mapToObj(f -> new Mutation.Create(MOUNT, f % 4 == 0 ? inner : parent, FileName.of("f" + f + "é"),
-                    file(sizes.nextInt(2_000), f % 3))).toList(), null);
+            namespace.transact(IntStream.range(0, 16)
+                    .mapToObj(f -> new Mutation.Create(MOUNT, f % 4 == 0 ? inner : parent, FileName.of("f" + f + "é"),
+                            file(sizes.nextInt(2_000), f % 3)))
+                    .toList(), null);
         }
         for (int d = 0; d < 4; d++) {
             cluster.split(MOUNT, "/d" + d);
         }
         try (SqlSession session = open(cluster.gateway().sql(), MOUNT)) {
-            run(session, "INSERT INTO xattrs (inode, name, value) SELECT inode, 'user.k', name_bytes FROM entries WHERE size < 300");
+            run(session,
+                    "INSERT INTO xattrs (inode, name, value) SELECT inode, 'user.k', name_bytes FROM entries WHERE size < 300");
             snapshot = namespace.snapshotSubtree(MOUNT, Namespace.ROOT_INODE, "").readVersion();
         }
         // Inodes whose names are in other regions, and trees in the trash.
         for (int d = 0; d < 6; d++) {
             long inode = namespace.lookup(MOUNT, TOP.get(d), FileName.of("f1é"), 0).inode();
             namespace.apply(new Mutation.Link(MOUNT, inode, TOP.get(d + 7), FileName.of("link")), null);
-            namespace.apply(new Mutation.Rename(MOUNT, TOP.get(d), FileName.of("f2é"), MOUNT, TOP.get(d + 5), FileName.of("moved"), Mutation.RenameMode.NO_REPLACE), null);
+            namespace.apply(new Mutation.Rename(MOUNT, TOP.get(d), FileName.of("f2é"), MOUNT, TOP.get(d + 5),
+                    FileName.of("moved"), Mutation.RenameMode.NO_REPLACE), null);
         }
         for (String name : List.of("d2", "d8", "d9")) {
             namespace.apply(new Mutation.RemoveSubtree(MOUNT, Namespace.ROOT_INODE, FileName.of(name)), null);
@@ -90,8 +98,23 @@ class RegionScansTest {
         cluster.close();
     }
 
+    /** Returns {@code target} with views that do not offer to run scans in the regions. */
+    private static <T> T withoutRegions(Class<T> type, Object target) {
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[]{type}, (_, method, arguments) -> {
+            try {
+                Object result = method.getName().equals("hasRegions")
+                        ? false
+                        : method.invoke(target, arguments);
+                return result instanceof NamespaceView ? withoutRegions(method.getReturnType(), result) : result;
+            } catch (InvocationTargetException e) {
+                throw e.getCause();
+            }
+        }));
+    }
+
     private static long mkdir(String mount, long parent, String name) {
-        return namespace.apply(new Mutation.Create(mount, parent, FileName.of(name), NewInode.directory(0755)), null).entry().inode();
+        return namespace.apply(new Mutation.Create(mount, parent, FileName.of(name), NewInode.directory(0755)), null)
+                .entry().inode();
     }
 
     private static NewInode file(long size, int uid) {
@@ -111,7 +134,8 @@ class RegionScansTest {
         List<String> lines = new ArrayList<>();
         try (SqlResult result = execute(session, sql, parameters)) {
             for (Object[] row = result.next(); row != null; row = result.next()) {
-                lines.add(Arrays.deepToString(row) + Stream.of(row).map(value -> value == null ? "" : value.getClass().getSimpleName()).toList());
+                lines.add(Arrays.deepToString(row)
+                        + Stream.of(row).map(value -> value == null ? "" : value.getClass().getSimpleName()).toList());
             }
         } catch (SqlFailure e) {
             assertTrue(e.sqlState().startsWith("22"), () -> sql + ": " + e.sqlState() + " " + e.getMessage());
@@ -131,21 +155,35 @@ class RegionScansTest {
     }
 
     private String statement() {
-        String parents = TOP.get(random.nextInt(DIRECTORIES)) + ", " + TOP.get(random.nextInt(DIRECTORIES)) + ", " + TOP.get(2);
-        String from = " FROM entries" + pick("", "", " WHERE size > 500", " WHERE name LIKE '%1é'", " WHERE type = 'DIRECTORY'", " WHERE parent > " + TOP.get(1),
-                " WHERE link_count > 1", " WHERE name >= 'f3' AND name < 'f7'", " WHERE parent IN (" + parents + ")", " WHERE parent = INODE_OF('/d3') AND size > 9",
-                " WHERE upper(name) LIKE 'F1%' AND PATH_OF(mount, inode) LIKE '/d1%'", " WHERE size > (SELECT avg(size) FROM entries)",
-                " WHERE (parent, name) > (" + TOP.get(3) + ", 'f3')", " WHERE mtime < CURRENT_TIMESTAMP AND uid = ANY(ARRAY[0, 2])");
+        String parents = TOP.get(random.nextInt(DIRECTORIES)) + ", " + TOP.get(random.nextInt(DIRECTORIES)) + ", "
+                + TOP.get(2);
+        String from = " FROM entries" + pick("", "", " WHERE size > 500", " WHERE name LIKE '%1é'",
+                " WHERE type = 'DIRECTORY'", " WHERE parent > " + TOP.get(1),
+                " WHERE link_count > 1", " WHERE name >= 'f3' AND name < 'f7'", " WHERE parent IN (" + parents + ")",
+                " WHERE parent = INODE_OF('/d3') AND size > 9",
+                " WHERE upper(name) LIKE 'F1%' AND PATH_OF(mount, inode) LIKE '/d1%'",
+                " WHERE size > (SELECT avg(size) FROM entries)",
+                " WHERE (parent, name) > (" + TOP.get(3) + ", 'f3')",
+                " WHERE mtime < CURRENT_TIMESTAMP AND uid = ANY(ARRAY[0, 2])");
         String group = pick("", "", "type", "parent", "uid, type", "size / 100", "split_part(name, '1', 1)");
         return switch (random.nextInt(10)) {
-            case 0 -> "SELECT parent, name, " + pick("size * 1.5", "mtime, name_bytes", "ARRAY[size, uid], to_jsonb(name)", "mtime - ctime") + from;
-            case 1 -> "SELECT name, size" + from + " ORDER BY " + pick("size", "size DESC", "type, name DESC", "parent, name") + " LIMIT " + random.nextInt(30) + pick("", " OFFSET 7");
-            case 2 -> "SELECT " + pick("inode, size", "count(*), sum(size)", "max(link_count)") + " FROM inodes" + pick("", " WHERE size > 1500", " WHERE inode > " + TOP.get(2));
-            case 3 -> "SELECT " + pick("inode, value", "count(*), min(inode)") + " FROM xattrs" + pick("", " WHERE length(value) > 4");
-            case 4 -> "SELECT " + pick("count(*)", "count(*), sum(size)", "path, size") + " FROM TABLE(SUBTREE('" + pick("/", "/d3") + "'))" + pick("", " WHERE size > 1000");
+            case 0 -> "SELECT parent, name, "
+                    + pick("size * 1.5", "mtime, name_bytes", "ARRAY[size, uid], to_jsonb(name)", "mtime - ctime")
+                    + from;
+            case 1 ->
+                "SELECT name, size" + from + " ORDER BY " + pick("size", "size DESC", "type, name DESC", "parent, name")
+                        + " LIMIT " + random.nextInt(30) + pick("", " OFFSET 7");
+            case 2 -> "SELECT " + pick("inode, size", "count(*), sum(size)", "max(link_count)") + " FROM inodes"
+                    + pick("", " WHERE size > 1500", " WHERE inode > " + TOP.get(2));
+            case 3 -> "SELECT " + pick("inode, value", "count(*), min(inode)") + " FROM xattrs"
+                    + pick("", " WHERE length(value) > 4");
+            case 4 -> "SELECT " + pick("count(*)", "count(*), sum(size)", "path, size") + " FROM TABLE(SUBTREE('"
+                    + pick("/", "/d3") + "'))" + pick("", " WHERE size > 1000");
             default -> "SELECT " + (group.isEmpty() ? "" : group + ", ")
-                    + pick("count(*)", "sum(size), count(*)", "min(name), max(size)", "avg(size), avg(mtime_ns)", "count(DISTINCT size), sum(DISTINCT uid)",
-                            "bool_or(size > 1990), bit_xor(size)", "string_agg(name, ',')", "count(*) FILTER (WHERE uid = 1), stddev(size * 1.0)")
+                    + pick("count(*)", "sum(size), count(*)", "min(name), max(size)", "avg(size), avg(mtime_ns)",
+                            "count(DISTINCT size), sum(DISTINCT uid)",
+                            "bool_or(size > 1990), bit_xor(size)", "string_agg(name, ',')",
+                            "count(*) FILTER (WHERE uid = 1), stddev(size * 1.0)")
                     + from + (group.isEmpty() ? "" : " GROUP BY " + pick(group, group, "ROLLUP(" + group + ")"));
         };
     }
@@ -170,8 +208,10 @@ class RegionScansTest {
     @Test
     void everyKindOfScanRunsInTheRegions() {
         try (SqlSession expected = open(plain, MOUNT); SqlSession found = open(cluster.gateway().sql(), MOUNT)) {
-            for (String sql : List.of("SELECT count(*), sum(size) FROM entries", "SELECT uid, avg(size) FROM entries WHERE name LIKE '%1%' GROUP BY uid",
-                    "SELECT name FROM entries ORDER BY size DESC LIMIT 3", "SELECT count(*) FROM inodes WHERE size > 9", "SELECT max(inode) FROM xattrs",
+            for (String sql : List.of("SELECT count(*), sum(size) FROM entries",
+                    "SELECT uid, avg(size) FROM entries WHERE name LIKE '%1%' GROUP BY uid",
+                    "SELECT name FROM entries ORDER BY size DESC LIMIT 3", "SELECT count(*) FROM inodes WHERE size > 9",
+                    "SELECT max(inode) FROM xattrs",
                     "SELECT PATH_OF(mount, inode) FROM entries WHERE size > 1980")) {
                 assertEquals(run(expected, sql), run(found, sql), sql);
                 List<String> plan = run(found, "EXPLAIN ANALYZE " + sql);
@@ -198,12 +238,15 @@ class RegionScansTest {
     void regionsSeeTheWritesOfTheTransaction() {
         try (SqlSession expected = open(plain, MOUNT); SqlSession found = open(cluster.gateway().sql(), MOUNT)) {
             for (SqlSession session : List.of(expected, found)) {
-                for (String change : List.of("BEGIN", "UPDATE entries SET size = size + 5000 WHERE name IN ('f3é', 'link')", "DELETE FROM entries WHERE name = 'f6é'",
+                for (String change : List.of("BEGIN",
+                        "UPDATE entries SET size = size + 5000 WHERE name IN ('f3é', 'link')",
+                        "DELETE FROM entries WHERE name = 'f6é'",
                         "UPDATE entries SET parent = INODE_OF('/d4') , name = 'again' WHERE parent = INODE_OF('/d3') AND name = 'inner'")) {
                     execute(session, change).close();
                 }
             }
-            for (String sql : List.of("SELECT count(*), sum(size) FROM entries", "SELECT parent, name, size, link_count FROM entries WHERE size > 5000 OR type = 'DIRECTORY'",
+            for (String sql : List.of("SELECT count(*), sum(size) FROM entries",
+                    "SELECT parent, name, size, link_count FROM entries WHERE size > 5000 OR type = 'DIRECTORY'",
                     "SELECT count(*), sum(size) FROM inodes")) {
                 assertEquals(run(expected, sql), run(found, sql), sql);
                 assertTrue(measured(run(found, "EXPLAIN ANALYZE " + sql), "fragments") >= 4, sql);
@@ -222,7 +265,8 @@ class RegionScansTest {
             }
             LocalNamespace seen = new AccessControl(namespace, false).as("tenant");
             Ports ports = cluster.gateway().database().ports();
-            try (SqlSession expected = open(NokvSqlEngine.openPlain(seen, ports), MOUNT); SqlSession found = open(NokvSqlEngine.open(seen, ports), MOUNT)) {
+            try (SqlSession expected = open(NokvSqlEngine.open(withoutRegions(LocalNamespace.class, seen), ports),
+                    MOUNT); SqlSession found = open(NokvSqlEngine.open(seen, ports), MOUNT)) {
                 String sql = "SELECT parent, count(*), max(size) FROM entries GROUP BY parent";
                 assertEquals(6, run(found, sql).size());
                 assertEquals(run(expected, sql), run(found, sql));
@@ -241,20 +285,26 @@ class RegionScansTest {
         String mount = "large";
         int entries = Tier.size(8_000, 1_000_000);
         namespace.registerMount(mount);
-        List<Long> directories = IntStream.range(0, 8).mapToObj(d -> mkdir(mount, Namespace.ROOT_INODE, "d" + d)).toList();
+        List<Long> directories = IntStream.range(0, 8).mapToObj(d -> mkdir(mount, Namespace.ROOT_INODE, "d" + d))
+                .toList();
         cluster.split(mount, "/d1");
         String count = "EXPLAIN ANALYZE SELECT count(*) FROM entries WHERE size > 500 AND name LIKE '%7%'";
         try (SqlSession session = open(cluster.gateway().sql(), mount)) {
             List<String> empty = run(session, count);
             IntStream.range(0, entries / FILES_PER_TRANSACTION).parallel().forEach(batch -> namespace.transact(
                     IntStream.range(batch * FILES_PER_TRANSACTION, (batch + 1) * FILES_PER_TRANSACTION)
-                            .mapToObj(f -> new Mutation.Create(mount, directories.get(batch % 8), FileName.of("file-" + f), file(f % 1_000, 0))).toList(), null));
+                            .mapToObj(f -> new Mutation.Create(mount, directories.get(batch % 8),
+                                    FileName.of("file-" + f), file(f % 1_000, 0)))
+                            .toList(),
+                    null));
             List<String> full = run(session, count);
             cluster.split(mount, "/d2");
             long last = cluster.split(mount, "/d3");
             List<String> spread = run(session, count);
-            System.out.printf("a filtered count received %d bytes for 8 entries in %d regions, %d for %d in %d regions, and %d in %d regions%n",
-                    measured(empty, "received"), measured(empty, "regions"), measured(full, "received"), entries, measured(full, "regions"),
+            System.out.printf(
+                    "a filtered count received %d bytes for 8 entries in %d regions, %d for %d in %d regions, and %d in %d regions%n",
+                    measured(empty, "received"), measured(empty, "regions"), measured(full, "received"), entries,
+                    measured(full, "regions"),
                     measured(spread, "received"), measured(spread, "regions"));
             assertEquals(measured(full, "regions") + 2, measured(spread, "regions"));
             for (List<String> plan : List.of(empty, full, spread)) {
@@ -262,8 +312,10 @@ class RegionScansTest {
                 assertTrue(measured(plan, "received") <= 200 + 32 * measured(plan, "fragments"), plan::toString);
                 assertTrue(measured(plan, "fragments") <= 20 * measured(plan, "regions"), plan::toString);
             }
-            long matches = IntStream.range(0, entries).filter(f -> f % 1_000 > 500 && Integer.toString(f).contains("7")).count();
-            assertEquals(List.of("[" + matches + "][Long]"), run(session, count.substring("EXPLAIN ANALYZE ".length())));
+            long matches = IntStream.range(0, entries).filter(f -> f % 1_000 > 500 && Integer.toString(f).contains("7"))
+                    .count();
+            assertEquals(List.of("[" + matches + "][Long]"),
+                    run(session, count.substring("EXPLAIN ANALYZE ".length())));
             aScanResumesByKey(session, mount, entries + directories.size(), last);
         }
     }
@@ -275,7 +327,8 @@ class RegionScansTest {
                 assertTrue(seen.add((Long) row[0]), "an entry came twice");
                 if (seen.size() == 100) {
                     cluster.split(mount, "/d4");
-                    cluster.retry(node -> node.mergeRegion(MergeRegionRequest.newBuilder().setRegionId(region).build()));
+                    cluster.retry(
+                            node -> node.mergeRegion(MergeRegionRequest.newBuilder().setRegionId(region).build()));
                 } else if (seen.size() == 1_000 && Tier.size(0, 1) == 1) {
                     int leader = cluster.nodes().leader();
                     cluster.nodes().stop(leader);

@@ -430,11 +430,11 @@ class RegionsTest {
     @Test
     void aNodeWithoutALeaderAnswersWhoAcceptsStaleness() throws SQLException {
         split("b");
-        ClusterNode last = cluster.node(cluster.join("gateway"));
+        ClusterNode last = cluster.node(cluster.join(true));
         TestCluster.awaitReads(last);
         String url = "jdbc:nokv://" + last.jdbcAddress() + "/b?statementTimeoutMillis=500&maxStalenessMillis=";
         try (NamespaceClient there = NamespaceClient.connect(NamespaceClientOptions.of(last.grpcAddress(), 1))) {
-            Await.until("the gateway to open all regions", () -> last.regions().all().size() >= 3);
+            Await.until("the spare node to open all regions", () -> last.regions().all().size() >= 3);
             assertEquals(List.of("before"), names(there, "b"));
             try (Connection strict = DriverManager.getConnection(url + 1)) {
                 List.of(1, 2, 3).forEach(cluster::stop);

@@ -1,23 +1,34 @@
 package io.nokv.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.embedded.Gateway;
+import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +68,44 @@ class RolesTest {
                         ask(statement, "SELECT note FROM nodes WHERE node = " + store));
                 assertEquals("LEADER", ask(statement, "SELECT role FROM nodes WHERE node = " + store));
             }
+            aGatewayStoresNothing(cluster, gateway);
+            aProgramEmbedsAGateway(cluster, cluster.node(gateway));
+            cluster.stop(gateway);
+            cluster.awaitSize(4);
+        }
+    }
+
+    private void aGatewayStoresNothing(TestCluster cluster, int id) throws SQLException {
+        ClusterNode gateway = cluster.node(id);
+        assertFalse(Files.exists(directory.resolve("joined1")));
+        assertEquals(List.of(), gateway.regions().all());
+        assertTrue(gateway.regions().routes().stream().allMatch(route -> route.region().peerOn(id) == null));
+        Await.value("the gateway to be ready", gateway::describe,
+                node -> (node.getProblem() + node.getNotReady()).isEmpty());
+        assertTrue(CapturedRun.of("cluster", "status", "--addr", cluster.address(1)).expect(ExitCode.OK).out()
+                .contains(gateway.jdbcAddress()));
+        try (Connection postgres = DriverManager
+                .getConnection("jdbc:postgresql://" + gateway.postgresAddress() + "/default?user=anybody");
+                Statement statement = postgres.createStatement();
+                NamespaceClient client = NamespaceClient.connect(gateway.grpcAddress(), 1)) {
+            assertEquals("a", ask(statement, "SELECT name FROM entries"));
+            assertEquals(1, client.readDir("default", Namespace.ROOT_INODE, null, 10, 0).items().size());
+        }
+    }
+
+    private void aProgramEmbedsAGateway(TestCluster cluster, ClusterNode other) throws SQLException {
+        try (Gateway embedded = Gateway.connect(cluster.address(1), cluster.address(2));
+                Connection connection = DriverManager.getConnection("jdbc:nokv:gateway:" + cluster.address(3));
+                Statement statement = connection.createStatement()) {
+            embedded.namespace().apply(
+                    new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of("b"), NewInode.file(0644)), null);
+            assertEquals("2", ask(statement, "SELECT count(*) FROM entries"));
+            assertEquals("3", ask(statement, "SELECT count(*) FROM nodes WHERE role = 'GATEWAY'"));
+            // A change of the users has reached every gateway when it returns.
+            embedded.namespace().users().create("admin", null, true, true);
+            assertNotNull(other.database().namespace().users().find("admin"));
+            cluster.node(1).database().namespace().users().drop("admin");
+            assertTrue(embedded.namespace().users().isEmpty());
         }
     }
 

@@ -21,7 +21,6 @@ import io.nokv.proto.cluster.v1.WatchRootEventsResponse;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
-import io.nokv.server.config.ClusterSection;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.net.URI;
@@ -43,7 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The history of a cluster with a gateway, as a subscriber, SQL, the command and the metrics show it. */
+/** The history of a cluster with a spare node, as a subscriber, SQL, the command and the metrics show it. */
 @Tag(Tier.INTEGRATION)
 class RootEventsTest {
     @TempDir
@@ -51,7 +50,7 @@ class RootEventsTest {
 
     private TestCluster cluster;
     private Nodes nodes;
-    private int gateway;
+    private int spare;
     private Iterator<WatchRootEventsResponse> stream;
     /** Every event from the first on. */
     private final List<String> heard = new ArrayList<>();
@@ -62,12 +61,12 @@ class RootEventsTest {
                 Nodes connections = new Nodes(InsecureChannelCredentials.create())) {
             cluster = started;
             nodes = connections;
-            gateway = cluster.join(ClusterSection.GATEWAY);
-            cluster.awaitRole(gateway, MemberRole.MEMBER_ROLE_GATEWAY);
+            spare = cluster.join(true);
+            cluster.awaitRole(spare, MemberRole.MEMBER_ROLE_SPARE);
             stream = nodes.rootEvents(cluster.address(1))
                     .watchRootEvents(WatchRootEventsRequest.newBuilder().setAfterRevision(0).build());
             await("REGION \\w+ 1 .*learners=4, .*voters=1,2,3}");
-            stream = nodes.rootEvents(cluster.address(gateway))
+            stream = nodes.rootEvents(cluster.address(spare))
                     .watchRootEvents(WatchRootEventsRequest.newBuilder().setAfterRevision(heard.size()).build());
             membersAreRecordedWithEachWrite();
             settingsOfMountsAreRecordedInEveryRegion();
@@ -104,7 +103,7 @@ class RootEventsTest {
     private CapturedRun run(String... arguments) {
         List<String> all = new ArrayList<>(List.of("cluster"));
         all.addAll(List.of(arguments));
-        all.addAll(List.of("--addr", cluster.address(gateway)));
+        all.addAll(List.of("--addr", cluster.address(spare)));
         return CapturedRun.of(all.toArray(String[]::new));
     }
 
@@ -118,12 +117,12 @@ class RootEventsTest {
         int drained = await("NODE CHANGED " + follower + " .*state=DRAINED}");
         assertTrue(heard.subList(drained, paused).stream()
                 .anyMatch(event -> event.matches("NODE CHANGED " + follower + " .*state=ACTIVE}")), heard::toString);
-        await("NODE CREATED 4 .*state=GATEWAY}");
+        await("NODE CREATED 4 .*state=SPARE}");
     }
 
     private void settingsOfMountsAreRecordedInEveryRegion() throws SQLException {
         try (NamespaceClient client = NamespaceClient
-                .connect(NamespaceClientOptions.of(cluster.node(gateway).grpcAddress(), 1))) {
+                .connect(NamespaceClientOptions.of(cluster.node(spare).grpcAddress(), 1))) {
             client.registerMount("a");
             await("MOUNT CREATED a \\{state=ACTIVE}");
             String region = run("split", "a").expect(0).out().strip().replaceAll(".* ", "");
@@ -137,8 +136,8 @@ class RootEventsTest {
             await("SNAPSHOT REMOVED a:.*");
             aPrewriteIsALock(region);
 
-            // The gateway does not vote.
-            for (RegionDescriptor further : cluster.node(gateway).regions().all().reversed().subList(0, 2)) {
+            // The spare node does not vote.
+            for (RegionDescriptor further : cluster.node(spare).regions().all().reversed().subList(0, 2)) {
                 run("merge", "" + further.id()).expect(0);
             }
             await("REGION REMOVED " + region + " .*");
@@ -206,7 +205,7 @@ class RootEventsTest {
 
     private Connection connect(String properties) throws SQLException {
         return DriverManager
-                .getConnection("jdbc:nokv://" + cluster.node(gateway).jdbcAddress() + "/default" + properties);
+                .getConnection("jdbc:nokv://" + cluster.node(spare).jdbcAddress() + "/default" + properties);
     }
 
     private static List<String> column(Connection connection, String query) {
@@ -251,8 +250,8 @@ class RootEventsTest {
             insert.execute("INSERT INTO entries (parent, name, type) VALUES (INODE_OF('/'), 'd', 'DIRECTORY')");
             insert.execute("INSERT INTO entries (parent, name, size) VALUES (INODE_OF('/d'), 'f', 5)");
             String count = "SELECT count(*) FROM entries";
-            Await.until("the gateway to apply both rows", () -> column(connection, count).equals(List.of("2")));
-            cluster.running().stream().filter(node -> node.id() != gateway)
+            Await.until("the spare node to apply both rows", () -> column(connection, count).equals(List.of("2")));
+            cluster.running().stream().filter(node -> node.id() != spare)
                     .forEach(node -> cluster.stop((int) node.id()));
             assertEquals(List.of("2"), column(connection, count));
             assertEquals(List.of("/d", "/d/f"), column(connection, "SELECT path FROM TABLE(SUBTREE('/'))"));
@@ -260,7 +259,7 @@ class RootEventsTest {
         CapturedRun events = run("events").expect(0);
         assertTrue(events.out().lines().count() > heard.size(), events::out);
         assertTrue(events.err().startsWith("No leader confirms"), events::err);
-        // A gateway holds no election, and still notices.
-        Await.until("the gateway to lose its leader", () -> cluster.node(gateway).describe().getLeaderId() == 0);
+        // A spare node holds no election, and still notices.
+        Await.until("the spare node to lose its leader", () -> cluster.node(spare).describe().getLeaderId() == 0);
     }
 }

@@ -17,7 +17,6 @@ import io.nokv.proto.cluster.v1.Region;
 import io.nokv.proto.cluster.v1.RegionHealth;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
-import io.nokv.server.config.ClusterSection;
 import io.nokv.testing.Await;
 import io.nokv.testing.Delays;
 import io.nokv.testing.Tier;
@@ -157,14 +156,14 @@ class SchedulingTest {
 
     private void aNodeWithoutReplicasServesClients() throws SQLException {
         run("operators --replicas 3").expect(0);
-        ClusterNode gateway = cluster.node(cluster.join(ClusterSection.GATEWAY));
-        assertEquals(List.of("9"), query(gateway, "SELECT count(*) FROM entries"));
-        assertEquals(List.of("4"), query(gateway, "SELECT subject FROM root_events WHERE detail LIKE '%GATEWAY%'"));
-        assertTrue(run("events").expect(0).out().contains("state=GATEWAY"));
-        Await.value("the gateway to be ready", gateway::describe,
+        ClusterNode spare = cluster.node(cluster.join(true));
+        assertEquals(List.of("9"), query(spare, "SELECT count(*) FROM entries"));
+        assertEquals(List.of("4"), query(spare, "SELECT subject FROM root_events WHERE detail LIKE '%SPARE%'"));
+        assertTrue(run("events").expect(0).out().contains("state=SPARE"));
+        Await.value("the spare node to be ready", spare::describe,
                 node -> node.getLeaderId() != 0 && (node.getProblem() + node.getNotReady()).isEmpty());
-        assertEquals(List.of(), gateway.regions().all());
-        assertTrue(cluster.remove((int) gateway.id()).contains("was removed"));
+        assertEquals(List.of(), spare.regions().all());
+        assertTrue(cluster.remove((int) spare.id()).contains("was removed"));
         assertTrue(CapturedRun.of("fsck", "--data", directory.resolve("joined1").toString()).err()
                 .contains("this node lacks a region of its cluster"));
     }
