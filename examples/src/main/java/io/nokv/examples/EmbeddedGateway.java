@@ -34,7 +34,8 @@ public final class EmbeddedGateway {
     private static void explainCount(String nodes, PrintStream out) throws SQLException {
         try (Connection connection = DriverManager.getConnection("jdbc:nokv:gateway:" + nodes);
                 Statement statement = connection.createStatement();
-                ResultSet plan = statement.executeQuery("EXPLAIN ANALYZE SELECT count(*) FROM entries WHERE name LIKE '%example%'")) {
+                ResultSet plan = statement
+                        .executeQuery("EXPLAIN ANALYZE SELECT count(*) FROM entries WHERE name LIKE '%example%'")) {
             while (plan.next()) {
                 out.println(plan.getString(1));
             }
