@@ -10,12 +10,10 @@ import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.control.coordinator.CoordinatorOptions;
 import io.nokv.control.members.Member;
-import io.nokv.control.members.MemberList;
 import io.nokv.control.node.ControlNode;
 import io.nokv.control.node.GatewayLeases;
 import io.nokv.control.node.MajorityClock;
 import io.nokv.control.node.RootFollower;
-import io.nokv.control.regions.Replicas;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.rpc.Rpc;
 import io.nokv.control.time.Timestamp;
@@ -82,12 +80,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -212,7 +206,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         StoppedNode.requireNoRecovery(ports.vfs());
         NodeStart start = new NodeStart(directory.toString(), config, ports);
         NodeIdentity identity = start.identity(kind, !RaftStore.regionsIn(engine).isEmpty());
-        Releases.requireNoOlder(nodes, knownAddresses(identity));
+        Releases.requireNoOlder(nodes, start.knownAddresses(identity, engine));
         if (!engine.isEndedByFullDevice() || kind == DataDirectory.Kind.ONE_MACHINE) {
             DataDirectory.turnIntoNode(ports.vfs());
         }
@@ -304,16 +298,6 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 }
             }
         });
-    }
-
-    /** Where other members may be, before this node has heard from any. */
-    private List<String> knownAddresses(NodeIdentity identity) {
-        Map<Long, String> members = new TreeMap<>(identity.members());
-        MemberList.read(range -> ReplicaCopy.localRows(engine, range)).present()
-                .forEach(member -> members.put(member.id(), member.address()));
-        config.cluster().members().forEach((id, address) -> members.put((long) id, address));
-        members.remove(identity.node());
-        return Stream.concat(members.values().stream(), config.cluster().join().stream()).toList();
     }
 
     private synchronized void listenForNodes() {
@@ -706,25 +690,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         opened.close();
     }
 
-    private boolean canLead(Node node) {
-        return node != null && !ClusterIds.differ(node.getClusterId(), membership.clusterId())
-                && node.getProblem().isEmpty();
-    }
-
-    /** So that the others need not wait until they miss this one. */
     private void handOver() {
-        Map<Long, Boolean> canLead = new HashMap<>();
-        Map<Long, Integer> given = new HashMap<>();
-        for (RegionStatus status : store.regions()) {
-            if (status.isLeader() && status.region() != null) {
-                Replicas.voters(status.region()).stream().filter(id -> id != membership.id())
-                        .sorted(Comparator.comparing(id -> given.getOrDefault(id, 0)))
-                        .filter(id -> canLead.computeIfAbsent(id, _ -> canLead(nodes.ask(membership.addressOf(id)))))
-                        .findFirst().ifPresent(id -> {
-                            given.merge(id, 1, Integer::sum);
-                            store.transferLeader(status.region().header(), id).await();
-                        });
-            }
-        }
+        new LeadershipHandOver(store, membership, nodes).handOver();
     }
 }

@@ -5,6 +5,9 @@ import io.grpc.StatusRuntimeException;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import io.nokv.control.members.MemberList;
+import io.nokv.kv.replica.ReplicaCopy;
+import io.nokv.lsm.Engine;
 import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.JoinResponse;
 import io.nokv.proto.cluster.v1.Member;
@@ -13,8 +16,10 @@ import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Finds out which node this is: what its data directory says, else what the configuration or the cluster that it joins says. Every refusal is
@@ -177,5 +182,15 @@ final class NodeStart {
         } catch (UnknownHostException e) {
             return false;
         }
+    }
+
+    /** Where other members may be, before this node has heard from any. */
+    List<String> knownAddresses(NodeIdentity identity, Engine engine) {
+        Map<Long, String> members = new TreeMap<>(identity.members());
+        MemberList.read(range -> ReplicaCopy.localRows(engine, range)).present()
+                .forEach(member -> members.put(member.id(), member.address()));
+        config.cluster().members().forEach((id, address) -> members.put((long) id, address));
+        members.remove(identity.node());
+        return Stream.concat(members.values().stream(), config.cluster().join().stream()).toList();
     }
 }
