@@ -16,7 +16,7 @@ import java.sql.Statement;
 public final class EmbeddedGateway {
     private EmbeddedGateway() {}
 
-    /** @param args the cluster ports of some nodes, as HOST:PORT separated by commas */
+    /** Runs the example. The argument names the cluster ports of some nodes, as HOST:PORT separated by commas. */
     public static void main(String[] args) throws SQLException {
         if (args.length != 1) {
             System.err.println("usage: EmbeddedGateway HOST:PORT[,HOST:PORT...]");
