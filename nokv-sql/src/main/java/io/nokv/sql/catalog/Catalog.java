@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.calcite.jdbc.CalciteSchema;
@@ -73,12 +74,7 @@ public final class Catalog {
     }
 
     private static AbstractSchema schema(Map<String, Table> tables) {
-        return new AbstractSchema() {
-            @Override
-            protected Map<String, Table> getTableMap() {
-                return tables;
-            }
-        };
+        return new FixedSchema(tables);
     }
 
     /** Whether there is such a table or view; case does not matter. */
@@ -118,6 +114,8 @@ public final class Catalog {
     public static final class CatalogTable extends AbstractTable implements TemporalTable {
         private final NamespaceTable table;
         private final boolean ofSession;
+        /** Each dialect has its own factory. */
+        private final Map<RelDataTypeFactory, RelDataType> rowTypes = new ConcurrentHashMap<>();
 
         CatalogTable(NamespaceTable table, boolean ofSession) {
             this.table = table;
@@ -135,6 +133,10 @@ public final class Catalog {
 
         @Override
         public RelDataType getRowType(RelDataTypeFactory types) {
+            return rowTypes.computeIfAbsent(types, this::rowType);
+        }
+
+        private RelDataType rowType(RelDataTypeFactory types) {
             RelDataTypeFactory.Builder row = types.builder();
             for (TableColumn column : table.columns()) {
                 row.add(column.name(), column.type(types));

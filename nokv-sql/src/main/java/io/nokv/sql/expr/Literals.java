@@ -45,9 +45,10 @@ public final class Literals {
     }
 
     private static @Nullable BigDecimal decimal(BigDecimal value, RelDataType type) {
-        return value.precision() <= MAX_DIGITS && (type.getPrecision() < 0 || value.scale() == type.getScale())
-                ? value
-                : null;
+        return value.precision() <= MAX_DIGITS && (type.getPrecision() < 0
+                || (value.scale() == type.getScale() && value.precision() <= type.getPrecision()))
+                        ? value
+                        : null;
     }
 
     /** Calcite orders negative zero below zero, and cannot print infinities. */

@@ -5,14 +5,12 @@ import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.hep.HepProgram;
 import org.apache.calcite.rel.RelHomogeneousShuttle;
 import org.apache.calcite.rel.RelNode;
-import org.apache.calcite.rel.core.RelFactories;
 import org.apache.calcite.rel.core.TableScan;
 import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.logical.LogicalSort;
 import org.apache.calcite.rex.RexOver;
-import org.apache.calcite.sql2rel.RelFieldTrimmer;
 
 /**
  * Rewrites a statement, and by itself each subquery that stays one. Without rewriting only those rules run that make a
@@ -42,7 +40,7 @@ final class Optimiser {
 
     /** Without the fields that nobody looks at. */
     private RelNode trimmed(RelNode rel) {
-        return new RelFieldTrimmer(null, RelFactories.LOGICAL_BUILDER.create(cluster, null)).trim(rel);
+        return new FieldTrimmer(cluster).trim(rel);
     }
 
     /** What kinds of nodes a statement has, to choose phases. */

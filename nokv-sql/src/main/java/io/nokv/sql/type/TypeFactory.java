@@ -3,6 +3,7 @@ package io.nokv.sql.type;
 import io.nokv.sql.api.Column;
 import java.nio.charset.Charset;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.apache.calcite.jdbc.JavaTypeFactoryImpl;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeSystem;
@@ -15,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /** The type factory of one dialect's planner. It extends Calcite's rules to {@link NamedType}s. */
 public final class TypeFactory extends JavaTypeFactoryImpl {
     private final Dialect dialect;
+    /** Calcite builds a type and its digest before it finds the canonical one. */
+    private final AtomicReferenceArray<RelDataType> plainTypes = new AtomicReferenceArray<>(
+            SqlTypeName.values().length);
 
     public TypeFactory(RelDataTypeSystem system, Dialect dialect) {
         super(system);
@@ -23,6 +27,17 @@ public final class TypeFactory extends JavaTypeFactoryImpl {
 
     Dialect dialect() {
         return dialect;
+    }
+
+    @Override
+    @SuppressWarnings("EnumOrdinal") // The index lives only in this array.
+    public RelDataType createSqlType(SqlTypeName name) {
+        RelDataType type = plainTypes.get(name.ordinal());
+        if (type == null) {
+            type = super.createSqlType(name);
+            plainTypes.set(name.ordinal(), type);
+        }
+        return type;
     }
 
     @Override
