@@ -9,9 +9,17 @@ public abstract class ExtensibleSqlLine extends SqlLine {
     /** Returns the result set that is printed in place of {@code rows}. */
     protected abstract ResultSet beforePrinting(ResultSet rows);
 
+    /** Consumes a result instead of printing it, and returns the number of rows; or returns -1 if it is to be printed. */
+    protected long divert(ResultSet rows) throws SQLException {
+        return -1;
+    }
+
     @Override
     final int print(ResultSet rows, DispatchCallback callback) throws SQLException {
-        return super.print(beforePrinting(rows), callback);
+        long diverted = divert(rows);
+        return diverted >= 0
+                ? (int) Math.min(diverted, Integer.MAX_VALUE)
+                : super.print(beforePrinting(rows), callback);
     }
 
     /** Returns whether {@code stream} is the error stream. */

@@ -30,6 +30,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     private final OpenTransaction transaction = new OpenTransaction();
     /** Null while a person types. */
     private Run running;
+    private Shell.ResultSink sink;
 
     /** A command, and the statement that sqlline executes for it. */
     private static final class Run extends DispatchCallback {
@@ -51,6 +52,16 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     NokvSqlLine(boolean forScripts, boolean outputIsTerminal) {
         this.forScripts = forScripts;
         this.outputIsTerminal = outputIsTerminal;
+    }
+
+    /** Sends results to {@code target} instead of the output; null prints them. */
+    void sendResultsTo(Shell.ResultSink target) {
+        sink = target;
+    }
+
+    @Override
+    protected long divert(ResultSet rows) throws SQLException {
+        return sink == null ? -1 : sink.write(rows);
     }
 
     /** Escapes the values before the columns are aligned, so that each row stays on one line. */

@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,6 +66,13 @@ public final class Shell {
         }
     }
 
+    /** A consumer of query results that takes the place of the output. */
+    @FunctionalInterface
+    public interface ResultSink {
+        /** Reads all rows, and returns their number. An exception fails the statement. */
+        long write(ResultSet rows) throws SQLException;
+    }
+
     private Shell() {}
 
     /** {@link #run(String, List, Path, Map, Streams)} with sqlline's settings as they are. */
@@ -84,6 +92,12 @@ public final class Shell {
      */
     public static int run(String url, List<String> statements, Path file, Map<String, String> settings,
             Streams streams) {
+        return run(url, statements, file, settings, streams, null);
+    }
+
+    /** Runs as {@link #run(String, List, Path, Map, Streams)} does, but passes the results of a script to {@code sink} unless it is null. */
+    public static int run(String url, List<String> statements, Path file, Map<String, String> settings,
+            Streams streams, ResultSink sink) {
         PrintStream err = new EscapingPrintStream(streams.err);
         String format = settings.get("outputFormat");
         List<String> formats = Stream.concat(FORMATS.stream(), SAFE_FORMATS.stream()).toList();
@@ -115,7 +129,7 @@ public final class Shell {
             try {
                 return interactive
                         ? talk(url, settings, streams, err)
-                        : execute(url, commands, settings, streams, err);
+                        : execute(url, commands, settings, streams, err, sink);
             } finally {
                 probe.close();
             }
@@ -144,8 +158,9 @@ public final class Shell {
     }
 
     private static int execute(String url, List<Command> commands, Map<String, String> settings, Streams streams,
-            PrintStream err) {
+            PrintStream err, ResultSink sink) {
         NokvSqlLine line = new NokvSqlLine(true, streams.outputIsTerminal);
+        line.sendResultsTo(sink);
         // What the terminal library says while starting is for nobody.
         line.setOutputStream(OutputStream.nullOutputStream());
         line.setErrorStream(err);

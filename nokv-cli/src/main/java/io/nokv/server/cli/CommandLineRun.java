@@ -9,6 +9,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.log.ProcessLog;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.input.InputException;
 import io.nokv.sqlline.ControlCharacters;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -74,6 +75,7 @@ public final class CommandLineRun {
             case NokvException e -> e.code() + ": " + e.getMessage();
             case SqlFailure e -> e.sqlState() + " " + e.reason() + ": " + e.getMessage();
             case CommandFailure e -> e.getMessage();
+            case InputException e -> ControlCharacters.escape(e.getMessage());
             default -> {
                 StringBuilder text = new StringBuilder("unexpected failure, please report it: ").append(failure);
                 for (StackTraceElement frame : failure.getStackTrace()) {

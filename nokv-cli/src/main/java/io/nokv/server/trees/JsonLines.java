@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 /**
  * Nodes as text, one JSON object a line. Byte strings are text as everywhere ({@link NameEscapes}), times are instants of UTC with
  * nanoseconds, numbers are whole. Each line has all fields, so that whoever reads a few of them knows the types. The field
- * {@code last} is true only in the line that {@link #finish} writes, so that {@link JsonLinesReader} can detect a truncated file.
+ * {@code last} is true only in the line that {@link #finish} writes, so that {@code nokv load} can detect a truncated file.
  */
 public final class JsonLines implements Consumer<Node>, AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.builder().build();

@@ -18,8 +18,4 @@ public record Node(String mount, byte[] path, Attributes attributes, List<Xattr>
     public Node {
         xattrs = List.copyOf(xattrs);
     }
-
-    boolean isRoot() {
-        return path.length == 1;
-    }
 }

@@ -9,25 +9,6 @@ public final class Trees {
     private Trees() {}
 
     /**
-     * Copies a directory with everything below to a place where nothing is. Returns how many names were made.
-     *
-     * @param from read at its present version
-     */
-    public static long copy(Namespace from, String fromMount, byte[] fromPath, Namespace to, String toMount,
-            byte[] toPath) {
-        long version = from.readVersion();
-        long root = from.lookupPath(fromMount, fromPath, true, version).inode();
-        TreeReader reader = new TreeReader(from, fromMount, version);
-        try (TreePlace place = new TreePlace(to, toMount, toPath)) {
-            TreeWriter writer = new TreeWriter(to, toMount, place.inode());
-            reader.read(root, writer);
-            writer.finish();
-            place.appear(writer.ctimeNs());
-            return writer.nodes();
-        }
-    }
-
-    /**
      * Gives {@code next} a directory of each of these mounts with everything below.
      *
      * @param version of all of them, which must stay readable meanwhile; 0 for the present one

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -42,8 +43,12 @@ public final class SqlCommand implements Callable<Integer> {
             "--file"}, paramLabel = "FILE", description = "Runs the statements of a file in UTF-8, or in UTF-16 with a byte-order mark.")
     private Path file;
 
-    @Option(names = "--format", paramLabel = "FORMAT", description = "How results look: table (default), vertical, csv, tsv, json or xmlattr; safe-csv or safe-tsv for spreadsheets.")
+    @Option(names = "--format", paramLabel = "FORMAT", description = "How results look: table (default), vertical, csv, tsv, json or xmlattr; safe-csv or safe-tsv for spreadsheets; parquet for one result.")
     private String format;
+
+    @Option(names = {"-o",
+            "--output"}, paramLabel = "FILE", description = "Writes the results of a script to this file; as Parquet if it ends in .parquet.")
+    private String output;
 
     @Option(names = {"-q", "--quiet"}, description = "Does not tell how many rows a change affected.")
     private boolean quiet;
@@ -68,14 +73,23 @@ public final class SqlCommand implements Callable<Integer> {
         }
         statements.forEach(SqlCommand::requireTyped);
         Map<String, String> settings = new TreeMap<>();
-        if (format != null) {
+        boolean parquet = format == null
+                ? output != null && output.toLowerCase(Locale.ROOT).endsWith(".parquet")
+                : format.equalsIgnoreCase("parquet");
+        if (format != null && !parquet) {
             settings.put("outputFormat", format);
         }
         if (quiet) {
             settings.put("silent", "true");
         }
         String at = url != null ? url : url(where.dataDirectory(), mount == null ? where.config().mount() : mount);
-        return Shell.run(at, statements, file, settings, terminal.shell());
+        if (output == null && !parquet) {
+            return Shell.run(at, statements, file, settings, terminal.shell());
+        }
+        if (statements.isEmpty() && file == null && terminal.interactiveInput()) {
+            throw new CommandFailure(ExitCode.USAGE, "--output and --format parquet need statements; use -e or -f");
+        }
+        return new ScriptOutput(terminal, output == null ? "-" : output, parquet).run(at, statements, file, settings);
     }
 
     /** The JVM decodes an argument that is no UTF-8 with question marks in place of what it does not know. */

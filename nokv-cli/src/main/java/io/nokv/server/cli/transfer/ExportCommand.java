@@ -2,23 +2,25 @@ package io.nokv.server.cli.transfer;
 
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.server.cli.support.Destination;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.parquet.ParquetExport;
 import io.nokv.server.trees.JsonLines;
+import io.nokv.server.trees.Node;
 import io.nokv.server.trees.Trees;
-import java.io.BufferedOutputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,18 +29,26 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv export}. */
 @Command(name = "export", description = {
-        "Writes the namespace as text that other programs read: JSON Lines, one object for each name, with all attributes, extended attributes, "
+        "Writes the namespace as JSON Lines or Parquet: one row for each name, with all attributes, extended attributes, "
                 + "link targets and quotas of directories. Everything is of one version, also while others write.",
         "nokv load reads it, and so do DuckDB, pandas and Spark."}, footer = {"",
                 "Example: nokv export names.jsonl.gz --addr 127.0.0.1:8090",
+                "         nokv export names.parquet --mount sets",
                 "         nokv export - --mount sets --path /imagenet | head"})
 public final class ExportCommand implements Callable<Integer> {
     private static final int BUFFER = 1 << 16;
 
+    enum Format {
+        JSONL, PARQUET
+    }
+
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "FILE", description = "Compressed when its name ends in .gz; -: standard output.")
+    @Parameters(paramLabel = "FILE", description = "JSON Lines are compressed when the name ends in .gz; -: standard output.")
     private String file;
+
+    @Option(names = "--format", paramLabel = "FORMAT", description = "jsonl or parquet; default: parquet if FILE ends in .parquet, else jsonl.")
+    private Format format;
 
     @Option(names = "--mount", paramLabel = "MOUNT", description = "Only this mount; default: all.")
     private String mount;
@@ -62,47 +72,47 @@ public final class ExportCommand implements Callable<Integer> {
             mount = where.config().mount();
         }
         byte[] directory = NamespacePath.bytes(path == null ? "/" : path);
-        try (OpenNamespace open = where.openExistingOrNode()) {
-            if (file.equals("-")) {
-                write(open.namespace(), directory, new FilterOutputStream(terminal.data()) {
-                    @Override
-                    public void write(byte[] bytes, int from, int count) {
-                        terminal.data().write(bytes, from, count);
-                    }
-
-                    @Override
-                    public void close() throws IOException {
-                        flush();
-                    }
-                });
-                return ExitCode.OK;
-            }
-            Path target = Path.of(file);
-            Path unfinished = target.resolveSibling(target.getFileName() + ".tmp");
-            long names;
+        boolean parquet = format == null
+                ? file.toLowerCase(Locale.ROOT).endsWith(".parquet")
+                : format == Format.PARQUET;
+        long names;
+        try (OpenNamespace open = where.openExistingOrNode();
+                Destination destination = new Destination(file, parquet, terminal)) {
             try {
-                OutputStream out = new BufferedOutputStream(Files.newOutputStream(unfinished), BUFFER);
-                names = write(open.namespace(), directory,
-                        file.endsWith(".gz") ? new GZIPOutputStream(out, BUFFER) : out);
-                Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                Files.deleteIfExists(unfinished);
+                names = write(open.namespace(), directory, parquet, destination.stream());
+            } catch (UncheckedIOException e) {
+                throw destination.failure(e.getCause());
             }
-            terminal.out().println(String.format(Locale.ROOT, "%,d names, %,d bytes", names, Files.size(target)));
+            destination.commit();
+        }
+        if (!file.equals("-")) {
+            terminal.out()
+                    .println(String.format(Locale.ROOT, "%,d names, %,d bytes", names, Files.size(Path.of(file))));
         }
         return ExitCode.OK;
     }
 
-    private long write(Namespace namespace, byte[] directory, OutputStream out) {
+    private long write(Namespace namespace, byte[] directory, boolean parquet, OutputStream out) throws IOException {
+        if (parquet) {
+            ParquetExport rows = new ParquetExport(out);
+            long names = export(namespace, directory, rows);
+            rows.finish();
+            return names;
+        }
+        try (JsonLines lines = new JsonLines(file.endsWith(".gz") ? new GZIPOutputStream(out, BUFFER) : out)) {
+            long names = export(namespace, directory, lines);
+            lines.finish();
+            return names;
+        }
+    }
+
+    private long export(Namespace namespace, byte[] directory, Consumer<Node> next) {
         List<String> mounts = mount != null ? List.of(mount) : namespace.mounts().stream().map(Mount::name).toList();
         long[] names = {0};
-        try (JsonLines lines = new JsonLines(out)) {
-            Trees.export(namespace, mounts, directory, version, node -> {
-                lines.accept(node);
-                names[0]++;
-            });
-            lines.finish();
-        }
+        Trees.export(namespace, mounts, directory, version, node -> {
+            next.accept(node);
+            names[0]++;
+        });
         return names[0];
     }
 }

@@ -13,8 +13,10 @@ import io.nokv.server.imports.ImportOptions;
 import io.nokv.server.imports.ImportOptions.FileId;
 import io.nokv.server.imports.ImportReport;
 import io.nokv.server.imports.TreeImport;
+import io.nokv.server.load.LoadOptions;
 import io.nokv.server.posix.Posix;
 import io.nokv.server.posix.PosixException;
+import io.nokv.server.s3.S3Address;
 import io.nokv.sqlline.ControlCharacters;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,16 +32,18 @@ import picocli.CommandLine.Parameters;
 /** {@code nokv import}. */
 @Command(name = "import", description = {
         "Loads the metadata of a directory tree: every name with type, mode, owner, size, times, device "
-                + "number, link target and hard links. No file content is read.",
+                + "number, link target and hard links. No file content is read. "
+                + "From an S3 bucket it loads the key, size, time, ETag and storage class of each object.",
         "The same command again brings the namespace up to date, also after a crash in the middle. What the source "
                 + "does not have stays in the namespace unless --delete is given. Ends with 1 when something could not be "
                 + "read."}, footer = {"",
                         "Example: nokv import /usr --mount usr",
-                        "         nokv import /data/sets --path /datasets --delete --addr 127.0.0.1:8090"})
+                        "         nokv import /data/sets --path /datasets --delete --addr 127.0.0.1:8090",
+                        "         nokv import s3://photos/2026 --path /photos"})
 public final class ImportCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "SRC", description = "The directory to import.")
+    @Parameters(paramLabel = "SRC", description = "The directory to import, or s3://BUCKET/PREFIX.")
     private String source;
 
     @Option(names = "--mount", paramLabel = "MOUNT", description = "Registered when it does not exist; default: the mount of the configuration, else \"default\".")
@@ -54,24 +58,15 @@ public final class ImportCommand implements Callable<Integer> {
     @Option(names = "--exclude", paramLabel = "DIR", description = "Leaves out this directory of the source; may be given several times.")
     private List<String> excluded = List.of();
 
-    @Option(names = "--delete", description = "Deletes from the directory of the mount what the source does not have, whoever made it.")
-    private boolean delete;
-
-    @Option(names = {"-n", "--dry-run"}, description = "Changes nothing and prints what would be done.")
-    private boolean dryRun;
-
     @Option(names = {"-X",
             "--xattrs"}, description = "Brings extended attributes along, and deletes those that the source does not have.")
     private boolean xattrs;
 
-    @Option(names = "--batch", paramLabel = "N", description = "Steps per transaction, 1 to 5000; default: 1000.")
-    private int batch = 1_000;
+    @Mixin
+    private WriteArguments write;
 
-    @Option(names = "--in-flight", paramLabel = "N", description = "Transactions at once, 1 to 64; default: 4.")
-    private int inFlight = 4;
-
-    @Option(names = "--json", description = "Prints what was done as JSON.")
-    private boolean json;
+    @Mixin
+    private S3Arguments s3;
 
     @Mixin
     private NamespaceArguments where;
@@ -82,18 +77,24 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (batch < 1 || batch > 5_000 || inFlight < 1 || inFlight > 64) {
-            throw new CommandFailure(ExitCode.USAGE, "--batch is 1 to 5000 and --in-flight 1 to 64");
+        LoadOptions limits = write.options(true);
+        if (S3Address.matches(source)) {
+            return importBucket();
         }
+        if (s3.given() || write.rejects != null) {
+            throw new CommandFailure(ExitCode.USAGE, "--rejects and the S3 options go with an s3:// source");
+        }
+        boolean dryRun = write.dryRun;
         boolean embedded = where.address() == null;
         requireDirectory(source);
         try (OpenNamespace open = dryRun ? where.openExisting() : where.openOrCreate()) {
             ImportOptions options = new ImportOptions(NativePath.bytes(source),
                     mount == null ? where.config().mount() : mount, NamespacePath.bytes(path), oneFileSystem,
-                    leftOut(embedded ? where.dataDirectory() : null), batch, inFlight, delete, dryRun, xattrs);
+                    leftOut(embedded ? where.dataDirectory() : null), limits.batch(), limits.inFlight(),
+                    limits.delete(), dryRun, xattrs);
             ImportReport report = run(terminal, open.namespace(), options);
             long databaseBytes = embedded ? DataDirectory.bytes(where.dataDirectory()) : -1;
-            if (json) {
+            if (write.json) {
                 ImportSummary.table(report, databaseBytes).print(terminal.out(), true);
             } else {
                 if (dryRun) {
@@ -107,6 +108,17 @@ public final class ImportCommand implements Callable<Integer> {
             return report.complete() ? ExitCode.OK : ExitCode.FAILED;
         } catch (PosixException e) {
             throw new CommandFailure(ExitCode.FAILED, e.getMessage());
+        }
+    }
+
+    private int importBucket() {
+        if (oneFileSystem || xattrs || !excluded.isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE, "-x, -X and --exclude go with a directory, not with a bucket");
+        }
+        S3Address bucket = S3Address.parse(source);
+        try (OpenNamespace open = write.dryRun ? where.openExisting() : where.openOrCreate()) {
+            return new BucketImportRun(terminal, write, s3).run(bucket, open.namespace(),
+                    mount == null ? where.config().mount() : mount, path);
         }
     }
 

@@ -1,21 +1,26 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.server.trees.TreeLoad;
-import java.io.BufferedInputStream;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
+import io.nokv.server.load.ListFiles;
+import io.nokv.server.load.ListLoad;
+import io.nokv.server.load.LoadCounters;
+import io.nokv.server.load.LoadOptions;
+import io.nokv.sql.input.InputException;
+import io.nokv.sql.input.InputOptions;
+import io.nokv.sql.pathlist.ListReader;
+import io.nokv.sql.pathlist.PathList;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.zip.GZIPInputStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,27 +28,42 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv load}. */
 @Command(name = "load", description = {
-        "Makes the names of a file that nokv export wrote, or another program in the same form: into mounts without entries, or into a new "
-                + "directory with --path.",
-        "Each mount or directory appears as a whole; nothing is written over what is there."}, footer = {"",
-                "Example: nokv load names.jsonl.gz --data new-data",
-                "         nokv load imagenet.jsonl.gz --mount sets --path /imagenet-2 --addr 127.0.0.1:8090"})
+        "Loads a list of paths in any order and creates missing parents. It reads CSV, TSV, Parquet, JSON Lines, a plain list, the output of "
+                + "find -printf and hdfs oiv, an S3 Inventory, and the files of nokv export. Further columns become extended attributes.",
+        "The whole list is checked before the first write. Without --sync the target must be a new directory or a mount without entries. "
+                + "The same command resumes an interrupted load."}, footer = {"",
+                        "Example: nokv load files.csv --path /sets/v1 --addr 127.0.0.1:8090",
+                        "         nokv load s3://inventories/photos/daily/2026-12-20T01-00Z/manifest.json --sync --delete",
+                        "         nokv load names.jsonl.gz --data new-data"})
 public final class LoadCommand implements Callable<Integer> {
-    private static final int BUFFER = 1 << 16;
-
     private final Terminal terminal;
+    private final LoadCounters counters = new LoadCounters();
+    /** The number of entries to write; 0 while the input is being read. */
+    private volatile long total;
 
-    @Parameters(paramLabel = "FILE", description = "JSON Lines, plain or compressed with gzip; -: standard input.")
-    private String file;
+    @Parameters(paramLabel = "FILE", arity = "1..*", description = "Plain, gzip or zstd; a folder of part files; an s3:// address; -: standard input.")
+    private List<String> files;
 
-    @Option(names = "--mount", paramLabel = "MOUNT", description = "Takes the names of a file with one mount; default: the mounts that the file names.")
+    @Option(names = "--mount", paramLabel = "MOUNT", description = "Takes the names of a file with one mount; default: the mounts that the file names, else that of the configuration.")
     private String mount;
 
-    @Option(names = "--path", paramLabel = "P", description = "A directory that does not exist yet, for the names of a file with one mount; default: /.")
+    @Option(names = "--path", paramLabel = "P", description = "The directory for the names of a file with one mount; default: /.")
     private String path = "/";
+
+    @Option(names = "--sync", description = "Accepts a target with entries, and updates those that differ from the list.")
+    private boolean sync;
 
     @Option(names = "--partial", description = "Accepts an empty file, or an export without its last line, such as a filtered one.")
     private boolean partial;
+
+    @Mixin
+    private ListArguments input;
+
+    @Mixin
+    private WriteArguments write;
+
+    @Mixin
+    private S3Arguments s3;
 
     @Mixin
     private NamespaceArguments where;
@@ -53,37 +73,70 @@ public final class LoadCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() {
         byte[] directory = NamespacePath.bytes(path);
-        try (InputStream in = open(); OpenNamespace open = where.openOrCreate()) {
-            TreeLoad load = new TreeLoad(open.namespace(), mount, directory);
-            TreeLoad.Result result = load.run(in, where.config().mount(), Instant.now(), partial);
-            if (!result.ignoredFields().isEmpty()) {
-                terminal.err().println("nokv: ignored unknown fields: " + String.join(", ", result.ignoredFields()));
-            }
-            if (result.invalidAcls() > 0) {
-                terminal.err().println("nokv: left out " + result.invalidAcls() + " malformed or empty ACLs");
-            }
-            terminal.out().println(String.format(Locale.ROOT, "%,d names made", result.names()));
+        InputOptions inputOptions = input.options();
+        LoadOptions options = write.options(sync);
+        if (write.delete && !sync) {
+            throw new CommandFailure(ExitCode.USAGE, "--delete goes with --sync");
         }
-        return ExitCode.OK;
+        if (write.rejects != null && files.stream().anyMatch(this::isRejectsFile)) {
+            throw new CommandFailure(ExitCode.USAGE, "--rejects would overwrite the input " + write.rejects);
+        }
+        ListFiles.requireReadable(files);
+        LoadSummary summary = new LoadSummary(terminal, counters, options);
+        try (OpenNamespace open = write.dryRun ? where.openExisting() : where.openOrCreate();
+                RejectedRows rejected = new RejectedRows(terminal, write.rejects);
+                PathList list = new PathList(write.scratch(), PathList.SORT_BYTES, rejected)) {
+            try (StatusLine _ = new StatusLine(terminal, this::status)) {
+                read(list, inputOptions);
+                rejected.beginWriting();
+                write(open.namespace(), list, options, directory);
+            }
+            summary.print(path, rejected.count(), write.json);
+            return rejected.finish(rejected.count());
+        }
     }
 
-    private InputStream open() throws IOException {
-        if (file.equals("-")) {
-            return decompressed(terminal.in());
-        }
-        if (!Files.isReadable(Path.of(file))) {
-            throw new CommandFailure(ExitCode.FAILED, file + " does not exist or cannot be read");
-        }
-        return decompressed(Files.newInputStream(Path.of(file)));
+    private boolean isRejectsFile(String file) {
+        return Path.of(file).toAbsolutePath().normalize().equals(write.rejects.toAbsolutePath().normalize());
     }
 
-    private static InputStream decompressed(InputStream raw) throws IOException {
-        InputStream in = new BufferedInputStream(raw, BUFFER);
-        in.mark(2);
-        boolean gzip = (in.read() | in.read() << 8) == GZIPInputStream.GZIP_MAGIC;
-        in.reset();
-        return gzip ? new GZIPInputStream(in, BUFFER) : in;
+    private void read(PathList list, InputOptions options) {
+        ListReader reader = new ListReader(list, where.config().mount(), counters.read::increment);
+        try (S3Arguments _ = s3) {
+            new ListFiles(reader, write.scratch(), terminal.in(), address -> s3.connection().open(address)).read(files,
+                    options);
+        }
+        if (!partial && (reader.rows() == 0 || reader.truncatedAt() != 0)) {
+            throw new InputException((reader.rows() == 0
+                    ? "the file is empty or has only a header"
+                    : "the export is truncated: it ends at line " + reader.truncatedAt()
+                            + ", which has \"last\": false")
+                    + "; export it again, or pass --partial to load it as it is");
+        }
+        reader.finish();
+    }
+
+    private void write(Namespace namespace, PathList list, LoadOptions options, byte[] directory) {
+        list.notices().forEach(notice -> StatusLine.print(terminal, notice));
+        total = list.size();
+        try {
+            new ListLoad(namespace, options, counters, notice -> StatusLine.print(terminal, notice)).run(list, mount,
+                    where.config().mount(), directory);
+        } catch (NamespaceException e) {
+            throw e.reason() == Reason.ALREADY_EXISTS && !sync
+                    ? new NamespaceException(e.reason(), e.getMessage() + "; --sync updates existing entries", e)
+                    : e;
+        }
+    }
+
+    private String status() {
+        long merged = counters.merged.sum();
+        if (total == 0) {
+            return String.format(Locale.ROOT, "reading and sorting: %,d rows", counters.read.sum());
+        }
+        return (terminal.interactiveOutput() ? StatusLine.bar(merged, total) : "loading: ")
+                + String.format(Locale.ROOT, "%,d of %,d entries", merged, total);
     }
 }

@@ -11,7 +11,7 @@ import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
-import io.nokv.server.trees.Trees;
+import io.nokv.server.load.SubtreeCopy;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -85,7 +85,7 @@ public final class RestoreCommand implements Callable<Integer> {
         try (Database old = Restore.look(backups, backup, DatabaseOptions.of(where.config()));
                 OpenNamespace open = where.openOrCreate()) {
             String into = toMount == null ? from : toMount;
-            long names = Trees.copy(old.namespace(), from, source, open.namespace(), into, place);
+            long names = SubtreeCopy.run(old.namespace(), from, source, open.namespace(), into, place);
             terminal.out().println(String.format(Locale.ROOT, "%s of mount %s is that of %s: %,d names", target, into,
                     backup.created(), names));
         }

@@ -18,6 +18,8 @@ import io.nokv.fsmeta.exec.Replay;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
+import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.load.TreeText;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
@@ -59,11 +61,27 @@ class SpreadMountTest {
                     failOver(one, two, any, () -> cluster.stop((int) leader.id()));
                     model.change(CHANGES);
                     model.compare();
+                    loadAndSync(two, others.getFirst().grpcAddress());
                 }
                 assertEquals(List.of(), Fsck.findings(
                         new KvTxnRunner(others.getFirst().regions().kv().store()).latest(), 10));
             }
         });
+    }
+
+    private static void loadAndSync(Namespace reader, String address) {
+        for (int version = 0; version < 2; version++) {
+            List<String> expected = new ArrayList<>();
+            StringBuilder csv = new StringBuilder("path,size,label\n");
+            for (int i = 10 + version; i < 22 + version; i++) {
+                expected.addAll(List.of("/list/d" + i, "/list/d" + i + "/f " + version + " [user.label=" + i + "]"));
+                csv.insert(csv.indexOf("\n") + 1, "d" + i + "/f," + version + "," + i + "\n");
+            }
+            CapturedRun.withInput(csv.toString(), "load", "-", "--sync", "--delete", "--batch", "8", "--mount", MOUNT,
+                    "--path", "/list", "--addr", address).expect(0);
+            assertEquals(expected,
+                    TreeText.brief(reader, MOUNT).stream().filter(line -> line.startsWith("/list/")).toList());
+        }
     }
 
     private static long create(Namespace at, long parent, String name, NewInode inode) {

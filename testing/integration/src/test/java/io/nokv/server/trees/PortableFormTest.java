@@ -60,6 +60,11 @@ class PortableFormTest {
             Path second = directory.resolve("second.jsonl");
             run("export", first.toString(), "--data", data);
             run("load", first.toString(), "--data", copy);
+            // Both formats must carry everything, so the tree goes through one after the other.
+            String parquet = directory.resolve("copy.parquet").toString();
+            run("export", parquet, "--data", copy);
+            copy = directory.resolve("second-copy").toString();
+            run("load", parquet, "--data", copy);
             run("export", second.toString(), "--data", copy);
             List<String> before = lines(first);
             List<String> after = lines(second);

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /** Makes a tree of everything that a namespace can have, under names that nobody would choose. */
-final class RandomTree {
+public final class RandomTree {
     private static final List<String> WORDS = List.of("a", "new\nline", "tab\there", "back\\slash", "\\xff",
             "quote\"s'",
             " blank ", "-rf", "*?[glob]", "é€😀", "\u2028", "{\"path\":1}", "NULL", "..a", "\u0001\u007f");
@@ -33,7 +33,7 @@ final class RandomTree {
         this.random = random;
     }
 
-    static void make(Namespace namespace, String mount, RandomGenerator random, int entries) {
+    public static void make(Namespace namespace, String mount, RandomGenerator random, int entries) {
         namespace.registerMount(mount);
         RandomTree tree = new RandomTree(namespace, mount, random);
         for (int i = 0; i < entries; i++) {

@@ -1,0 +1,100 @@
+package io.nokv.server.cli.support;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.jspecify.annotations.Nullable;
+
+/** The file that a command writes, or its standard output. A regular file appears only when it is complete. */
+public final class Destination implements AutoCloseable {
+    private static final int BUFFER_SIZE = 1 << 16;
+
+    private final String name;
+    private final OutputStream out;
+    private final @Nullable Path unfinished;
+
+    /**
+     * @param name a file name, or "-" for the standard output
+     * @param binary whether the data must not be shown on a terminal
+     */
+    public Destination(String name, boolean binary, Terminal terminal) {
+        this.name = name;
+        if (name.equals("-")) {
+            if (binary && terminal.data().equals(terminal.out())) {
+                throw new CommandFailure(ExitCode.USAGE, "Parquet is not written to a terminal; name a file");
+            }
+            unfinished = null;
+            out = new BufferedOutputStream(new CheckedStream(terminal.data()), BUFFER_SIZE);
+            return;
+        }
+        Path target = Path.of(name);
+        boolean inPlace = Files.isSymbolicLink(target) || (Files.exists(target) && !Files.isRegularFile(target));
+        unfinished = inPlace ? null : target.resolveSibling(target.getFileName() + ".tmp");
+        try {
+            out = new BufferedOutputStream(Files.newOutputStream(unfinished == null ? target : unfinished),
+                    BUFFER_SIZE);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    public OutputStream stream() {
+        return out;
+    }
+
+    /** Returns the error to report for a failed write. */
+    public CommandFailure failure(@Nullable IOException cause) {
+        return new CommandFailure(ExitCode.FAILED,
+                "cannot write " + (name.equals("-") ? "the output" : name) + ": " + cause);
+    }
+
+    /** Completes the output. */
+    public void commit() {
+        try {
+            out.close();
+            if (unfinished != null) {
+                Files.move(unfinished, Path.of(name), StandardCopyOption.ATOMIC_MOVE);
+            }
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /** Deletes the file unless it was committed. */
+    @Override
+    public void close() {
+        try (out) {
+            if (unfinished != null) {
+                Files.deleteIfExists(unfinished);
+            }
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /** A stream that throws the errors that a {@link PrintStream} only records, and leaves it open. */
+    private static final class CheckedStream extends OutputStream {
+        private final PrintStream target;
+
+        CheckedStream(PrintStream target) {
+            this.target = target;
+        }
+
+        @Override
+        public void write(int b) throws IOException {
+            write(new byte[]{(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            target.write(bytes, offset, length);
+            if (target.checkError()) {
+                throw new IOException("the pipe is closed or the disk is full");
+            }
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.nokv.server.cli.transfer;
+
+import io.nokv.server.cli.support.HeapPeak;
+import io.nokv.server.cli.support.Table;
+import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.load.LoadCounters;
+import io.nokv.server.load.LoadOptions;
+import io.nokv.sqlline.ControlCharacters;
+import java.util.Locale;
+
+/** Prints the outcome of a load, or of the import of a bucket. */
+final class LoadSummary {
+    private final Terminal terminal;
+    private final LoadCounters counters;
+    private final LoadOptions options;
+    private final long startNanos = System.nanoTime();
+
+    LoadSummary(Terminal terminal, LoadCounters counters, LoadOptions options) {
+        this.terminal = terminal;
+        this.counters = counters;
+        this.options = options;
+    }
+
+    /** @param path the target directory */
+    void print(String path, long rejected, boolean json) {
+        if (counters.invalidAcls.sum() > 0) {
+            StatusLine.print(terminal, "left out " + counters.invalidAcls.sum() + " malformed or empty ACLs");
+        }
+        if (json) {
+            Table table = new Table("rows", "created", "updated", "deleted", "unchanged", "rejected", "transactions",
+                    "elapsed_ms", "peak_heap_bytes");
+            table.row(counters.read.sum(), counters.created.sum(), counters.updated.sum(), counters.deleted.sum(),
+                    counters.unchanged.sum(), rejected, counters.transactions.sum(),
+                    (System.nanoTime() - startNanos) / 1_000_000, HeapPeak.bytes());
+            table.print(terminal.out(), true);
+            return;
+        }
+        if (options.dryRun()) {
+            String target = path.endsWith("/") ? path : path + "/";
+            counters.deletions()
+                    .forEach(deleted -> terminal.out()
+                            .println(ControlCharacters.escape("would delete " + target + deleted)));
+            terminal.out().println("Nothing was changed (--dry-run). What would be done:");
+        }
+        String changes = String.format(Locale.ROOT, ", %,d updated, %,d deleted, %,d unchanged", counters.updated.sum(),
+                counters.deleted.sum(), counters.unchanged.sum());
+        terminal.out().println(String.format(Locale.ROOT, "%,d names made", counters.created.sum())
+                + (options.sync() || counters.unchanged.sum() + counters.updated.sum() > 0 ? changes : ""));
+    }
+}

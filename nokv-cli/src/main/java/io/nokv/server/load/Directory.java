@@ -1,0 +1,88 @@
+package io.nokv.server.load;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.sql.pathlist.PathEntry;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A directory of the list, and its counterpart in the namespace. Only {@link #changed} is written by the worker threads. */
+final class Directory {
+    /**
+     * A name in a directory.
+     *
+     * @param entry null for a name that is written elsewhere and must only be kept: a subdirectory or a hard link
+     */
+    record Child(FileName name, @Nullable PathEntry entry) {}
+
+    /**
+     * Consecutive names of a directory.
+     *
+     * @param after the last name of the previous segment, or null
+     * @param last whether the list has no further name in the directory
+     */
+    record Segment(Directory directory, List<Child> children, @Nullable FileName after, boolean last, int weight) {}
+
+    final @Nullable Directory parent;
+    final byte[] path;
+    final int depth;
+    /** Null if the list only implies the directory. */
+    @Nullable
+    PathEntry entry;
+    /** The inode; or a step reference while its transaction is being built; or 0 if it is not known yet or was created in a dry run. */
+    long inode;
+    /** The attributes that the directory had before the merge; null if the merge creates it. */
+    @Nullable
+    Attributes stored;
+    /** Whether the directory had no entries before the merge, so that nothing needs to be looked up. */
+    boolean empty;
+    /** The path of a file in the namespace that is where this directory or an ancestor should be, or null. */
+    @Nullable
+    String blockedBy;
+    /** Whether the merge changed an entry of the directory, and with it the directory's times. */
+    volatile boolean changed;
+
+    private List<Child> pending = new ArrayList<>();
+    private int pendingWeight;
+    private @Nullable FileName sealedUpTo;
+
+    Directory(@Nullable Directory parent, byte[] path) {
+        this.parent = parent;
+        this.path = path;
+        this.depth = parent == null ? 0 : parent.depth + 1;
+    }
+
+    static FileName lastName(byte[] path) {
+        int start = path.length;
+        while (start > 0 && path[start - 1] != '/') {
+            start--;
+        }
+        return FileName.of(Arrays.copyOfRange(path, start, path.length));
+    }
+
+    String pathOf(FileName name) {
+        return (path.length == 0 ? "" : NameEscapes.escape(path) + "/") + name.escaped();
+    }
+
+    /** Adds the next name, and returns the weight of the names that are not in a segment yet. */
+    int add(Child child, int weight) {
+        pending.add(child);
+        pendingWeight += weight;
+        return pendingWeight;
+    }
+
+    boolean hasPending() {
+        return !pending.isEmpty();
+    }
+
+    Segment seal(boolean last) {
+        Segment segment = new Segment(this, pending, sealedUpTo, last, Math.max(1, pendingWeight));
+        sealedUpTo = pending.isEmpty() ? sealedUpTo : pending.getLast().name;
+        pending = new ArrayList<>();
+        pendingWeight = 0;
+        return segment;
+    }
+}

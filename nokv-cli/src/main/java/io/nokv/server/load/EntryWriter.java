@@ -1,0 +1,124 @@
+package io.nokv.server.load;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.DiskUsage;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Xattr;
+import io.nokv.sql.pathlist.PathEntry;
+import io.nokv.sql.pathlist.PathField;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** Plans the steps that create, update or remove one entry, and counts them. It belongs to one thread. */
+final class EntryWriter {
+    private static final int MAX_CONCURRENT_READS = 64;
+
+    final StepBatch batch;
+    private final MergeContext context;
+    private final String mount;
+
+    EntryWriter(MergeContext context) {
+        this.context = context;
+        this.mount = context.mount();
+        this.batch = new StepBatch(context);
+    }
+
+    void create(Directory parent, FileName name, PathEntry entry) {
+        long inode = batch.add(new Mutation.Create(mount, parent.inode, name, entry.newInode(context.nowNs())), entry);
+        // Setting an extended attribute changes ctime.
+        if (writeXattrs(inode, entry, List.of()) && entry.has(PathField.CTIME)) {
+            setAttributes(inode, entry);
+        }
+        parent.changed = true;
+    }
+
+    /** Removes a name. A directory goes to the trash with everything below it. */
+    void remove(Directory parent, Entry stored) {
+        long entries = 1;
+        if (stored.attributes().isDirectory()) {
+            DiskUsage usage = context.namespace().du(mount, stored.inode(), 0);
+            entries = usage.files() + usage.directories();
+            batch.add(new Mutation.RemoveSubtree(mount, parent.inode, stored.name()), null);
+        } else {
+            batch.add(new Mutation.Unlink(mount, parent.inode, stored.name()), null);
+        }
+        parent.changed = true;
+        context.counters().addDeletion(parent.pathOf(stored.name()), entries);
+    }
+
+    /** Returns whether a field that the entry gives has another stored value. The access and change times are not compared. */
+    static boolean differs(PathEntry entry, Attributes stored) {
+        long uid = Integer.toUnsignedLong(stored.uid());
+        long gid = Integer.toUnsignedLong(stored.gid());
+        return entry.get(PathField.MODE, stored.mode()) != stored.mode() || entry.get(PathField.UID, uid) != uid
+                || entry.get(PathField.GID, gid) != gid
+                || entry.get(PathField.MTIME, stored.mtimeNs()) != stored.mtimeNs()
+                || (stored.target() == null && entry.get(PathField.SIZE, stored.size()) != stored.size());
+    }
+
+    /** Sets the fields that the entry gives. */
+    void setAttributes(long inode, PathEntry entry) {
+        Mutation.SetAttr step = new Mutation.SetAttr(mount, inode, narrow(entry, PathField.MODE),
+                narrow(entry, PathField.UID), narrow(entry, PathField.GID),
+                entry.target == null ? given(entry, PathField.SIZE) : null, given(entry, PathField.ATIME),
+                given(entry, PathField.MTIME), given(entry, PathField.CTIME));
+        if (!step.equals(new Mutation.SetAttr(mount, inode, null, null, null, null, null, null, null))) {
+            batch.add(step, entry);
+        }
+    }
+
+    private static @Nullable Long given(PathEntry entry, PathField field) {
+        return entry.has(field) ? entry.get(field, 0) : null;
+    }
+
+    private static @Nullable Integer narrow(PathEntry entry, PathField field) {
+        return entry.has(field) ? (int) entry.get(field, 0) : null;
+    }
+
+    /** Writes the extended attributes that differ from the stored ones, and returns whether any did. */
+    boolean writeXattrs(long inode, PathEntry entry, List<Xattr> stored) {
+        boolean changed = false;
+        for (Xattr old : stored) {
+            if (context.removes(old.name())
+                    && entry.xattrs.stream().noneMatch(kept -> kept.name().equals(old.name()))) {
+                batch.add(new Mutation.RemoveXattr(mount, inode, old.name()), entry);
+                changed = true;
+            }
+        }
+        for (Xattr xattr : entry.xattrs) {
+            if (!stored.contains(xattr)) {
+                batch.add(new Mutation.SetXattr(mount, inode, xattr.name(), xattr.value(), Mutation.XattrMode.ANY),
+                        entry);
+                changed = true;
+            }
+        }
+        return changed;
+    }
+
+    /** Returns the stored extended attributes by inode. Requests to a server overlap. */
+    Map<Long, List<Xattr>> readXattrs(List<Long> inodes) {
+        Map<Long, List<Xattr>> xattrs = new HashMap<>();
+        if (inodes.size() < 2 || context.namespace() instanceof LocalNamespace) {
+            inodes.forEach(inode -> xattrs.put(inode, context.namespace().listXattrs(mount, inode, 0)));
+            return xattrs;
+        }
+        try (ExecutorService readers = Executors.newFixedThreadPool(MAX_CONCURRENT_READS,
+                Thread.ofVirtual().factory())) {
+            List<Future<List<Xattr>>> reads = new ArrayList<>();
+            inodes.forEach(inode -> reads.add(readers.submit(() -> context.namespace().listXattrs(mount, inode, 0))));
+            for (int i = 0; i < inodes.size(); i++) {
+                xattrs.put(inodes.get(i), Tasks.await(reads.get(i)));
+            }
+        }
+        return xattrs;
+    }
+}

@@ -1,0 +1,69 @@
+package io.nokv.server.load;
+
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.sql.input.InputException;
+import io.nokv.sql.pathlist.PathList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Writes a checked list into a namespace, one mount after the other. */
+public final class ListLoad {
+    private final Namespace namespace;
+    private final LoadOptions options;
+    private final LoadCounters counters;
+    private final Consumer<String> notices;
+
+    public ListLoad(Namespace namespace, LoadOptions options, LoadCounters counters, Consumer<String> notices) {
+        this.notices = notices;
+        this.namespace = namespace;
+        this.options = options;
+        this.counters = counters;
+    }
+
+    /**
+     * Writes the list. If a mount fails, the mounts before it stay loaded.
+     *
+     * @param mount receives the entries of a list with one mount; null for the mounts that the list names
+     * @param defaultMount the mount of an empty list
+     * @param path the directory that corresponds to the top of the list
+     */
+    public void run(PathList list, @Nullable String mount, String defaultMount, byte[] path) {
+        List<String> mounts = list.mounts().isEmpty() && options.delete() ? List.of(defaultMount) : list.mounts();
+        if (mounts.size() > 1 && (mount != null || path.length > 1)) {
+            throw new InputException("the file has several mounts (" + mounts.get(0) + ", " + mounts.get(1)
+                    + "), which cannot go to one place");
+        }
+        LoadOptions effective = options;
+        if (options.delete() && list.hasUnreadRows()) {
+            notices.accept("nothing is deleted, because rejected rows may name entries that exist");
+            effective = options.withoutDelete();
+        }
+        for (String listed : mounts) {
+            TargetDirectory target = target(mount == null ? listed : mount, path, list);
+            try {
+                try (TreeMerge merge = new TreeMerge(namespace, target, effective, list, counters)) {
+                    list.read(listed, merge);
+                    target.publish(merge.finish());
+                }
+            } catch (RuntimeException e) {
+                if (!options.sync()) {
+                    target.abandon(e);
+                }
+                throw e;
+            }
+        }
+    }
+
+    private TargetDirectory target(String mount, byte[] path, PathList list) {
+        if (options.sync()) {
+            return TargetDirectory.existing(namespace, mount, path, options.dryRun());
+        }
+        TargetDirectory target = TargetDirectory.fresh(namespace, mount, path, "load " + list.fingerprint(),
+                options.dryRun());
+        if (target.isResumed()) {
+            notices.accept("resuming an interrupted load into the mount " + mount);
+        }
+        return target;
+    }
+}

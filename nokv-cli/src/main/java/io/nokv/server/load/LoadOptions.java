@@ -1,0 +1,18 @@
+package io.nokv.server.load;
+
+/**
+ * The options for writing a list.
+ *
+ * @param sync whether the target may have entries, which are then updated
+ * @param delete whether entries that the list does not have are deleted
+ * @param dryRun whether changes are only counted
+ * @param batch the number of steps per transaction
+ * @param inFlight the number of concurrent transactions
+ */
+public record LoadOptions(boolean sync, boolean delete, boolean dryRun, int batch, int inFlight) {
+    public static final LoadOptions DEFAULTS = new LoadOptions(false, false, false, 1_000, 4);
+
+    LoadOptions withoutDelete() {
+        return new LoadOptions(sync, false, dryRun, batch, inFlight);
+    }
+}

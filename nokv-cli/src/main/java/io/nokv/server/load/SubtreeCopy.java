@@ -1,0 +1,56 @@
+package io.nokv.server.load;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.server.trees.Node;
+import io.nokv.server.trees.Trees;
+import io.nokv.sql.input.ScratchSpace;
+import io.nokv.sql.pathlist.PathEntry;
+import io.nokv.sql.pathlist.PathField;
+import io.nokv.sql.pathlist.PathList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Copies a directory from one database to another, as an export followed by a load. */
+public final class SubtreeCopy {
+    private SubtreeCopy() {}
+
+    /** Copies the latest version of a directory to a place where nothing is, and returns the number of names created. */
+    public static long run(Namespace from, String fromMount, byte[] fromPath, Namespace to, String toMount,
+            byte[] toPath) {
+        try (PathList list = new PathList(ScratchSpace.system(), PathList.SORT_BYTES, rejection -> {
+            throw new NamespaceException(Reason.ALREADY_EXISTS, rejection.message());
+        })) {
+            Trees.export(from, List.of(fromMount), fromPath, 0, node -> list.add(toMount, entry(node)));
+            list.check();
+            LoadCounters counters = new LoadCounters();
+            new ListLoad(to, LoadOptions.DEFAULTS, counters, _ -> {}).run(list, toMount, toMount, toPath);
+            return counters.created.sum();
+        }
+    }
+
+    private static PathEntry entry(Node node) {
+        Attributes attributes = node.attributes();
+        PathEntry entry = new PathEntry();
+        entry.path = Arrays.copyOfRange(node.path(), 1, node.path().length);
+        entry.type = attributes.type();
+        entry.target = attributes.target();
+        entry.xattrs = node.xattrs();
+        entry.set(PathField.SIZE, attributes.size());
+        entry.set(PathField.MODE, attributes.mode());
+        entry.set(PathField.UID, Integer.toUnsignedLong(attributes.uid()));
+        entry.set(PathField.GID, Integer.toUnsignedLong(attributes.gid()));
+        entry.set(PathField.RDEV, attributes.rdev());
+        entry.set(PathField.ATIME, attributes.atimeNs());
+        entry.set(PathField.MTIME, attributes.mtimeNs());
+        entry.set(PathField.CTIME, attributes.ctimeNs());
+        entry.set(PathField.LIMIT_BYTES, node.limitBytes());
+        entry.set(PathField.LIMIT_INODES, node.limitInodes());
+        if (attributes.linkCount() > 1) {
+            entry.set(PathField.INODE, attributes.inode());
+        }
+        return entry;
+    }
+}

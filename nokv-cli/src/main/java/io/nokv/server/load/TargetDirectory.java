@@ -1,0 +1,243 @@
+package io.nokv.server.load;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.MayFail;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamePage;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.XattrName;
+import io.nokv.sql.pathlist.PathEntry;
+import io.nokv.sql.pathlist.PathField;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The directory that receives a tree. A new directory is built under a hidden name and appears at once. The root of a mount, and the target
+ * of a sync, are written in place. While a load is unfinished, an extended attribute of the directory identifies its input.
+ */
+public final class TargetDirectory {
+    /** The extended attribute that describes the unfinished load or import of a directory. */
+    public static final XattrName PROGRESS = XattrName.of("user.nokv.unfinished");
+
+    private static final int STEPS = 1_000;
+
+    private final Namespace namespace;
+    private final String mount;
+    private final boolean dryRun;
+    private final List<FileName> names;
+    /** 0 if the directory does not exist, which happens only in a dry run. */
+    private long inode;
+    private long parent;
+    /** The name under which the directory is being built, or null if it is written in place. */
+    private @Nullable FileName hidden;
+    private boolean resumed;
+
+    private TargetDirectory(Namespace namespace, String mount, byte[] path, boolean dryRun) {
+        this.namespace = namespace;
+        this.mount = mount;
+        this.dryRun = dryRun;
+        this.names = Arrays.stream(new String(path, ISO_8859_1).split("/", -1)).filter(name -> !name.isEmpty())
+                .map(name -> FileName.of(name.getBytes(ISO_8859_1))).toList();
+    }
+
+    /** Returns the directory at {@code path}. It creates the mount, the directory and its parents where they are missing. */
+    public static TargetDirectory existing(Namespace namespace, String mount, byte[] path, boolean dryRun) {
+        TargetDirectory target = new TargetDirectory(namespace, mount, path, dryRun);
+        target.inode = target.makeDirectories(target.names);
+        return target;
+    }
+
+    /**
+     * Returns an empty directory, or the one that an interrupted load of the same input left behind.
+     *
+     * @param input identifies the input
+     * @throws NamespaceException ALREADY_EXISTS if the path exists, or is the root of a mount with entries
+     */
+    public static TargetDirectory fresh(Namespace namespace, String mount, byte[] path, String input, boolean dryRun) {
+        TargetDirectory target = new TargetDirectory(namespace, mount, path, dryRun);
+        if (target.names.isEmpty()) {
+            target.claimRoot(input);
+        } else {
+            target.claimName(input, NameEscapes.escape(path));
+        }
+        target.setProgress(input);
+        return target;
+    }
+
+    private void claimRoot(String input) {
+        inode = makeDirectories(List.of());
+        if (inode != 0 && !namespace.readDir(mount, inode, null, 1, 0).items().isEmpty()) {
+            resumed = input.equals(progress());
+            if (!resumed) {
+                throw new NamespaceException(Reason.ALREADY_EXISTS, "the mount " + mount
+                        + " has entries already, and nothing is written over what is there; name another mount or a new directory");
+            }
+        }
+    }
+
+    private void claimName(String input, String path) {
+        parent = makeDirectories(names.subList(0, names.size() - 1));
+        if (find(parent, names.getLast()) != null) {
+            throw new NamespaceException(Reason.ALREADY_EXISTS, path + " exists in the mount " + mount
+                    + ", and nothing is written over what is there; name a new directory");
+        }
+        if (dryRun) {
+            return;
+        }
+        CRC32C checksum = new CRC32C();
+        checksum.update(names.getLast().bytes());
+        hidden = FileName.of(".nokv-" + HexFormat.of().toHexDigits((int) checksum.getValue()));
+        Entry left = find(parent, hidden);
+        if (left != null) {
+            inode = left.inode();
+            resumed = input.equals(progress());
+            if (resumed) {
+                return;
+            }
+            discard();
+        }
+        inode = namespace.apply(new Mutation.Create(mount, parent, hidden, NewInode.directory(0700)), null).entry()
+                .inode();
+    }
+
+    /** Resolves by path, because a user may have rights below a directory but not on its ancestors. */
+    private long makeDirectories(List<FileName> path) {
+        try {
+            String text = "/" + String.join("/", path.stream().map(FileName::escaped).toList());
+            Entry found = namespace.lookupPath(mount, NameEscapes.unescape(text), true, 0);
+            if (!found.attributes().isDirectory()) {
+                throw new NamespaceException(Reason.NOT_A_DIRECTORY,
+                        text + " is not a directory in the mount " + mount);
+            }
+            return found.inode();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.MOUNT_NOT_FOUND && (e.reason() != Reason.NOT_FOUND || path.isEmpty())) {
+                throw e;
+            }
+        }
+        if (dryRun) {
+            return 0;
+        }
+        if (path.isEmpty()) {
+            namespace.registerMount(mount);
+            return Namespace.ROOT_INODE;
+        }
+        long above = makeDirectories(path.subList(0, path.size() - 1));
+        return namespace.apply(new Mutation.Create(mount, above, path.getLast(), NewInode.directory(0755)), null)
+                .entry()
+                .inode();
+    }
+
+    private @Nullable Entry find(long directory, FileName name) {
+        return directory == 0 ? null : namespace.batchLookup(mount, directory, List.of(name), 0).getFirst();
+    }
+
+    String mount() {
+        return mount;
+    }
+
+    long inode() {
+        return inode;
+    }
+
+    /** Returns whether the directory has entries of an earlier attempt. */
+    public boolean isResumed() {
+        return resumed;
+    }
+
+    /** Returns the value of {@link #PROGRESS}, or null. */
+    public @Nullable String progress() {
+        return inode == 0
+                ? null
+                : namespace.listXattrs(mount, inode, 0).stream().filter(xattr -> xattr.name().equals(PROGRESS))
+                        .map(xattr -> new String(xattr.value(), UTF_8)).findFirst().orElse(null);
+    }
+
+    public void setProgress(String progress) {
+        if (!dryRun) {
+            namespace.apply(new Mutation.SetXattr(mount, inode, PROGRESS, progress.getBytes(UTF_8),
+                    Mutation.XattrMode.ANY), null);
+        }
+    }
+
+    /**
+     * Marks the load as finished, and gives a new directory its name.
+     *
+     * @param top the list's entry for the directory itself, or null
+     * @throws NamespaceException ALREADY_EXISTS if another client has taken the name meanwhile
+     */
+    public void publish(@Nullable PathEntry top) {
+        if (dryRun || (hidden == null && progress() == null)) {
+            return;
+        }
+        List<Operation> steps = new ArrayList<>();
+        steps.add(new MayFail(new Mutation.RemoveXattr(mount, inode, PROGRESS)));
+        if (hidden != null) {
+            steps.add(new Mutation.Rename(mount, parent, hidden, mount, parent, names.getLast(),
+                    Mutation.RenameMode.NO_REPLACE));
+        }
+        Integer mode = hidden != null && (top == null || !top.has(PathField.MODE)) ? 0755 : null;
+        Long ctime = top != null && top.has(PathField.CTIME) ? top.get(PathField.CTIME, 0) : null;
+        if (mode != null || ctime != null) {
+            steps.add(new Mutation.SetAttr(mount, inode, mode, null, null, null, null, null, ctime));
+        }
+        namespace.transact(steps, null);
+    }
+
+    /**
+     * Removes what a failed load of a {@link #fresh} directory has written, unless the same command may succeed later. A resumed root is
+     * kept, because other clients may have written to it since the first attempt.
+     */
+    public void abandon(RuntimeException failure) {
+        boolean mayResume = failure instanceof NamespaceException e
+                && (e.reason().retryable() || e.reason().isFailure() || e.reason() == Reason.CANCELLED);
+        try {
+            if (!dryRun && !mayResume && (hidden != null || !resumed)) {
+                discard();
+            }
+        } catch (NamespaceException e) {
+            // The next load into this place resumes or removes the rest.
+            failure.addSuppressed(e);
+        }
+    }
+
+    private void discard() {
+        removeEntries(inode);
+        namespace.transact(List.of(hidden == null
+                ? new MayFail(new Mutation.RemoveXattr(mount, inode, PROGRESS))
+                : new Mutation.RemoveDir(mount, parent, hidden)), null);
+    }
+
+    private void removeEntries(long directory) {
+        while (true) {
+            NamePage page = namespace.readDir(mount, directory, null, STEPS, 0);
+            if (page.items().isEmpty()) {
+                return;
+            }
+            List<Mutation> steps = new ArrayList<>();
+            for (NamePage.Item item : page.items()) {
+                if (item.type() == FileType.DIRECTORY) {
+                    removeEntries(item.inode());
+                    steps.add(new Mutation.RemoveDir(mount, directory, item.name()));
+                } else {
+                    steps.add(new Mutation.Unlink(mount, directory, item.name()));
+                }
+            }
+            namespace.transact(steps, null);
+        }
+    }
+}

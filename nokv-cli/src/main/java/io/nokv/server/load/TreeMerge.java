@@ -1,0 +1,200 @@
+package io.nokv.server.load;
+
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.exec.read.PosixAcl;
+import io.nokv.server.load.Directory.Child;
+import io.nokv.server.load.Directory.Segment;
+import io.nokv.server.load.LinkWrites.Link;
+import io.nokv.sql.pathlist.PathEntry;
+import io.nokv.sql.pathlist.PathList;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a directory match a stream of entries in depth-first order, and creates missing parents.
+ *
+ * <p>The stream is cut into windows. The caller's thread first creates the directories of a window, so that the files can be written by
+ * independent transactions on other threads. It then reads the next window. When the files of a window are written, it adds the hard links and
+ * sets the times of the finished directories. At most two windows are in memory.
+ */
+public final class TreeMerge implements Consumer<PathEntry>, AutoCloseable {
+    /** An entry weighs one per step, and one per this many bytes. */
+    private static final int BYTES_PER_WEIGHT = 1024;
+
+    private static final class Window {
+        private final List<Directory> opened = new ArrayList<>();
+        private final List<Segment> segments = new ArrayList<>();
+        private final List<Link> links = new ArrayList<>();
+        private final List<Directory> closed = new ArrayList<>();
+        private final List<Future<?>> tasks = new ArrayList<>();
+        private int weight;
+    }
+
+    private final MergeContext context;
+    private final Directory top = new Directory(null, new byte[0]);
+    private final Deque<Directory> open = new ArrayDeque<>();
+    private final DirectoryWrites directories;
+    private final ExecutorService workers;
+    private final int windowWeight;
+    private Window window = new Window();
+    private Window previous = new Window();
+    private volatile boolean stopped;
+
+    /** @param list names the lines of the entries, and receives those that conflict with the namespace */
+    public TreeMerge(Namespace namespace, TargetDirectory target, LoadOptions options, PathList list,
+            LoadCounters counters) {
+        context = new MergeContext(namespace, target.mount(), options, list, counters);
+        top.inode = target.inode();
+        top.stored = top.inode == 0 ? null : namespace.getAttr(target.mount(), top.inode, 0);
+        top.empty = top.inode == 0 || namespace.readDir(target.mount(), top.inode, null, 1, 0).items().isEmpty();
+        open.push(top);
+        directories = new DirectoryWrites(context, top);
+        windowWeight = 2 * options.batch() * options.inFlight();
+        workers = Executors.newFixedThreadPool(options.inFlight(),
+                Thread.ofPlatform().daemon().name("nokv-load-", 0).factory());
+    }
+
+    @Override
+    public void accept(PathEntry entry) {
+        context.counters().merged.increment();
+        removeInvalidAcls(entry);
+        if (entry.path.length == 0) {
+            top.entry = entry;
+            return;
+        }
+        while (!entry.isBelow(open.element().path)) {
+            closeDirectory();
+        }
+        for (int i = open.element().path.length + 1; i < entry.path.length; i++) {
+            if (entry.path[i] == '/') {
+                openDirectory(Arrays.copyOf(entry.path, i), null);
+            }
+        }
+        if (entry.isDirectory()) {
+            openDirectory(entry.path, entry);
+        } else if (entry.linkTo != null) {
+            FileName name = Directory.lastName(entry.path);
+            window.links.add(new Link(open.element(), name, entry));
+            keep(name);
+        } else {
+            add(new Child(Directory.lastName(entry.path), entry), weight(entry));
+        }
+        window.weight += weight(entry);
+        if (window.weight >= windowWeight) {
+            dispatch();
+        }
+    }
+
+    /** Earlier releases stored and exported any bytes as an ACL. The namespace treats such ACLs as absent, and so does a load. */
+    private void removeInvalidAcls(PathEntry entry) {
+        for (Xattr xattr : entry.xattrs) {
+            if (PosixAcl.isAcl(xattr.name()) && (PosixAcl.stored(xattr.value()) == null
+                    || !(entry.isDirectory() || xattr.name().equals(PosixAcl.ACCESS)))) {
+                entry.xattrs = entry.xattrs.stream().filter(other -> !other.equals(xattr)).toList();
+                context.counters().invalidAcls.increment();
+            }
+        }
+    }
+
+    private static int weight(PathEntry entry) {
+        int bytes = entry.path.length + (entry.target == null ? 0 : entry.target.length);
+        for (Xattr xattr : entry.xattrs) {
+            bytes += xattr.value().length;
+        }
+        return 1 + entry.xattrs.size() + bytes / BYTES_PER_WEIGHT;
+    }
+
+    private void add(Child child, int weight) {
+        if (open.element().add(child, weight) >= context.options().batch()) {
+            window.segments.add(open.element().seal(false));
+        }
+    }
+
+    /** Protects a name that another stage writes from being deleted. */
+    private void keep(FileName name) {
+        if (context.options().delete()) {
+            add(new Child(name, null), 1);
+        }
+    }
+
+    private void openDirectory(byte[] path, @Nullable PathEntry entry) {
+        keep(Directory.lastName(path));
+        Directory directory = new Directory(open.element(), path);
+        directory.entry = entry;
+        window.opened.add(directory);
+        window.weight += 1 + path.length / BYTES_PER_WEIGHT;
+        open.push(directory);
+    }
+
+    private void closeDirectory() {
+        Directory directory = open.pop();
+        if (directory.hasPending() || context.options().delete()) {
+            window.segments.add(directory.seal(true));
+        }
+        window.closed.add(directory);
+    }
+
+    private void dispatch() {
+        open.stream().filter(Directory::hasPending).forEach(directory -> window.segments.add(directory.seal(false)));
+        for (int from = 0; from < window.opened.size(); from += Namespace.MAX_PAGE) {
+            directories.resolve(window.opened.subList(from, Math.min(window.opened.size(), from + Namespace.MAX_PAGE)));
+        }
+        List<Segment> task = new ArrayList<>();
+        int weight = 0;
+        for (Segment segment : window.segments) {
+            if (weight > 0 && weight + segment.weight() > context.options().batch()) {
+                submit(task);
+                task = new ArrayList<>();
+                weight = 0;
+            }
+            task.add(segment);
+            weight += segment.weight();
+        }
+        submit(task);
+        settle(previous);
+        previous = window;
+        window = new Window();
+    }
+
+    private void submit(List<Segment> segments) {
+        window.tasks.add(workers.submit(() -> {
+            if (!stopped) {
+                new FileWrites(context, segments).run();
+            }
+        }));
+    }
+
+    private void settle(Window written) {
+        written.tasks.forEach(Tasks::await);
+        new LinkWrites(context, top.inode).write(written.links);
+        directories.complete(written.closed);
+    }
+
+    /** Writes everything that is left, and returns the entry of the top directory, or null if the stream had none. */
+    public @Nullable PathEntry finish() {
+        while (!open.isEmpty()) {
+            closeDirectory();
+        }
+        dispatch();
+        settle(previous);
+        directories.setQuotas();
+        return top.entry;
+    }
+
+    /** Waits for the transactions in flight, and starts no further ones. */
+    @Override
+    public void close() {
+        stopped = true;
+        workers.close();
+    }
+}

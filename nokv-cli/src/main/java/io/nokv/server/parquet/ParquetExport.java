@@ -1,0 +1,104 @@
+package io.nokv.server.parquet;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Xattr;
+import io.nokv.server.trees.Node;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.parquet.io.api.Binary;
+import org.apache.parquet.io.api.RecordConsumer;
+import org.apache.parquet.schema.MessageType;
+import org.apache.parquet.schema.MessageTypeParser;
+
+/** Writes the nodes of an export as Parquet, with the fields of the JSON Lines format. Each time also has a column in nanoseconds. */
+public final class ParquetExport implements Consumer<Node> {
+    private static final MessageType SCHEMA = MessageTypeParser.parseMessageType("""
+            message export {
+              required binary mount (STRING);
+              required binary path (STRING);
+              required binary type (STRING);
+              required int64 inode;
+              required int64 link_count;
+              required int64 size;
+              required int32 mode;
+              required int64 uid;
+              required int64 gid;
+              required int64 rdev;
+              required int64 atime (TIMESTAMP(MICROS,true));
+              required int64 mtime (TIMESTAMP(MICROS,true));
+              required int64 ctime (TIMESTAMP(MICROS,true));
+              required int64 atime_ns;
+              required int64 mtime_ns;
+              required int64 ctime_ns;
+              optional binary target (STRING);
+              required group xattrs (MAP) {
+                repeated group key_value {
+                  required binary key (STRING);
+                  required binary value (STRING);
+                }
+              }
+              required int64 limit_bytes;
+              required int64 limit_inodes;
+            }""");
+
+    private final ParquetOutput output;
+
+    /** @param out stays open */
+    public ParquetExport(OutputStream out) {
+        output = new ParquetOutput(SCHEMA, out);
+    }
+
+    @Override
+    public void accept(Node node) {
+        Attributes a = node.attributes();
+        Object[] values = {node.mount(), NameEscapes.escape(node.path()), a.type().name(), a.inode(), a.linkCount(),
+                a.size(), a.mode(), Integer.toUnsignedLong(a.uid()), Integer.toUnsignedLong(a.gid()), a.rdev(),
+                micros(a.atimeNs()), micros(a.mtimeNs()), micros(a.ctimeNs()), a.atimeNs(), a.mtimeNs(), a.ctimeNs(),
+                a.target() == null ? null : NameEscapes.escape(a.target()), node, node.limitBytes(),
+                node.limitInodes()};
+        output.write(out -> {
+            for (int i = 0; i < values.length; i++) {
+                if (values[i] != null) {
+                    field(out, SCHEMA.getFieldName(i), i, values[i]);
+                }
+            }
+        });
+    }
+
+    private static long micros(long nanos) {
+        return Math.floorDiv(nanos, 1_000);
+    }
+
+    private static void field(RecordConsumer out, String name, int index, Object value) {
+        out.startField(name, index);
+        switch (value) {
+            case Long number -> out.addLong(number);
+            case Integer number -> out.addInteger(number);
+            case Node node -> xattrs(out, node.xattrs());
+            default -> out.addBinary(Binary.fromString(value.toString()));
+        }
+        out.endField(name, index);
+    }
+
+    private static void xattrs(RecordConsumer out, List<Xattr> xattrs) {
+        out.startGroup();
+        if (!xattrs.isEmpty()) {
+            out.startField("key_value", 0);
+            for (Xattr xattr : xattrs) {
+                out.startGroup();
+                field(out, "key", 0, xattr.name().escaped());
+                field(out, "value", 1, NameEscapes.escape(xattr.value()));
+                out.endGroup();
+            }
+            out.endField("key_value", 0);
+        }
+        out.endGroup();
+    }
+
+    /** Completes the file. Call it only after all nodes were read successfully. */
+    public void finish() {
+        output.finish();
+    }
+}
