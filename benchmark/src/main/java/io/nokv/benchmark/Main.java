@@ -11,6 +11,7 @@ import io.nokv.benchmark.namespace.Start;
 import io.nokv.benchmark.raft.RaftBenchmark;
 import io.nokv.benchmark.scale.ScaleBenchmark;
 import io.nokv.benchmark.sql.ImportBenchmark;
+import io.nokv.benchmark.sql.LoadBenchmark;
 import io.nokv.benchmark.sql.ReleaseComparison;
 import io.nokv.benchmark.sql.SqlBenchmark;
 import picocli.CommandLine;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Command;
 @Command(name = "benchmark", mixinStandardHelpOptions = true, subcommands = {NamespaceBenchmark.class,
         Beside.class, Features.class,
         BulkFetch.class, ClusterBenchmark.class,
-        EngineBenchmark.class, ImportBenchmark.class, JmhBenchmark.class,
+        EngineBenchmark.class, ImportBenchmark.class, JmhBenchmark.class, LoadBenchmark.class,
         RaftBenchmark.class,
         ReleaseComparison.class, ScaleBenchmark.class, SqlBenchmark.class,
         Start.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
