@@ -47,8 +47,9 @@ final class ClusterOperator {
     }
 
     private void replace(long leaving) {
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
             case 0 -> loseBesideASpare(leaving);
+            case 3 -> emptyBesideALaggingMember(leaving);
             case 1 -> {
                 count("Member lost");
                 stores.machine(leaving).lose();
@@ -64,6 +65,31 @@ final class ClusterOperator {
                 join(Member.State.ACTIVE);
             }
         }
+    }
+
+    /** One member misses changes. Of the two that have them, one stops and the other returns with an empty disk, which must not vote. */
+    private void emptyBesideALaggingMember(long emptied) {
+        List<Long> others = members(Member.State.ACTIVE).stream().filter(id -> id != emptied).toList();
+        StoreMachine machine = stores.machine(emptied);
+        StoreMachine complete = stores.machine(others.getLast());
+        cluster.isolate(others.getFirst());
+        cluster.pause(random.around(500 * MILLI));
+        machine.lose();
+        complete.crash();
+        cluster.world().net().heal();
+        if (cluster.bug().isAdmitted(cluster.tryRequest(coordinator -> coordinator.members().join("another directory",
+                "s" + emptied, emptied, Member.State.ACTIVE)))) {
+            machine.replaceDisk();
+            machine.start();
+        }
+        cluster.pause(SECOND);
+        machine.lose();
+        if (!complete.isOn()) {
+            complete.start();
+        }
+        count("Disk emptied");
+        remove(emptied);
+        join(Member.State.ACTIVE);
     }
 
     /** Nobody acts when the machine is lost: a spare node takes its place. */

@@ -8,6 +8,8 @@ import io.nokv.sim.cluster.ClusterStory.Scenario;
 import io.nokv.sim.world.SimulationFailure;
 import io.nokv.sim.world.World;
 import io.nokv.testing.Tier;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,6 +34,8 @@ class ClusterPlantedBugsTest {
             SNAPSHOTS_HOLD_NOTHING;        KEYS; the safe point
             RESOLVED_VERSION_RUNS_AHEAD;   KEYS; the finality of reads
             REGIONS_EXPORT_THEIR_PRESENT;  KEYS; the version of a backup
+            MOVES_REMOVE_FIRST;            NAMESPACE; the completeness of voters
+            EMPTY_STORES_VOTE;             MEMBERS; state-machine safety|election safety|committed entries stay
             GAPS_ARE_APPLIED;              KEYS; the finality of a failure|the finality of reads|durability
             ANSWERS_BEFORE_APPLIED;        KEYS; the finality of reads|durability|isolation
             """)
@@ -46,8 +50,11 @@ class ClusterPlantedBugsTest {
                 try {
                     new ClusterStory(new World(seed, replay), scenario, bug, null).run();
                 } catch (SimulationFailure failure) {
-                    String verdict = failure.getMessage().lines().findFirst().orElse("");
-                    found[0] = verdict.matches(".*(" + rules + ") is broken.*");
+                    // A rule that is checked inside a store stops a region first, and is then among the causes.
+                    String verdict = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                            .map(cause -> String.valueOf(cause.getMessage()).lines().findFirst().orElse(""))
+                            .filter(line -> line.contains("broken")).findFirst().orElse(failure.getMessage());
+                    found[0] = verdict.matches(".*((" + rules + ") is broken|invariant broken: (" + rules + ")).*");
                     System.out.println(
                             bug + " in run " + runs[0] + ": " + verdict.substring(0, Math.min(200, verdict.length())));
                 }

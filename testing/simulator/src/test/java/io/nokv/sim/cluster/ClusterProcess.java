@@ -115,7 +115,7 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
                     new ControlNode(rpc, kv.router().routes(), follower, clock, options, node.ports(), this),
                     kv, engine, node.ports());
         }
-        return kv;
+        return cluster.moves().watch(id, kv);
     }
 
     @Override
@@ -128,7 +128,7 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
                     node.scheduler().pause(10 * SimulatedCluster.MILLI);
                 }
                 follower.readReplica();
-                control.start(store);
+                control.start(cluster.bug().store(store, node.scheduler()));
                 serve(store);
             });
         }

@@ -132,6 +132,7 @@ final class ClusterStory {
         world.run(() -> {
             cluster.begin();
             if (scenario == Scenario.NAMESPACE) {
+                cluster.moves().enforce();
                 stores.machines().stream().map(StoreMachine::id).filter(id -> !cluster.isAdmitted(id))
                         .forEach(id -> cluster.join(id, Member.State.ACTIVE));
             }
@@ -156,6 +157,7 @@ final class ClusterStory {
             compareReplicas();
         });
         tally.putAll(workload.tally());
+        tally.put("Replicas moved", cluster.moves().moves());
         tally.put("Runs", 1);
         tally.put("Faults", faults.size());
         tally.put("Elections", stores.rules().elections());

@@ -5,6 +5,7 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.CounterRecord.Delta;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
+import io.nokv.control.coordinator.Answer;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.Txn;
@@ -198,6 +199,24 @@ enum PlantedBug {
             });
         }
     },
+    /** A move removes the old voter before the new one votes. */
+    MOVES_REMOVE_FIRST {
+        @Override
+        Object call(RaftStore store, Scheduler scheduler, Method method, Object[] arguments)
+                throws ReflectiveOperationException {
+            if (method.getName().equals("changePeers") && ((List<?>) arguments[1]).size() > 1) {
+                arguments[1] = List.of(((List<?>) arguments[1]).getLast());
+            }
+            return method.invoke(store, arguments);
+        }
+    },
+    /** A machine whose disk was emptied takes part under its old id, although the coordinator has not admitted it. */
+    EMPTY_STORES_VOTE {
+        @Override
+        boolean isAdmitted(Answer answer) {
+            return true;
+        }
+    },
     /** One batch in a burst is rejected, and those after it are applied. */
     GAPS_ARE_APPLIED {
         @Override
@@ -239,6 +258,11 @@ enum PlantedBug {
     private static final byte RUNNING = 2;
 
     void onMessage(Message message, SimulatedCluster cluster) {}
+
+    /** Returns whether a node with an empty disk starts after this answer to its request to join. */
+    boolean isAdmitted(Answer answer) {
+        return answer instanceof Answer.Done;
+    }
 
     Applier applier(Applier right) {
         return right;

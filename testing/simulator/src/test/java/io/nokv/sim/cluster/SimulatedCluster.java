@@ -11,7 +11,6 @@ import io.nokv.control.coordinator.Coordinator;
 import io.nokv.control.coordinator.CoordinatorOptions;
 import io.nokv.control.members.Member;
 import io.nokv.control.rpc.Patience;
-import io.nokv.control.schedule.Scheduling;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -82,8 +81,7 @@ final class SimulatedCluster {
         /** Adds the namespace, and a coordinator that keeps three replicas of each region. */
         Settings withNamespace() {
             return new Settings(shape, kv, ExecutorOptions.DEFAULT,
-                    new CoordinatorOptions(CoordinatorOptions.DEFAULT.periodNanos(), 0,
-                            Scheduling.DEFAULT.with(scheduling -> scheduling.replicas = 3)),
+                    CoordinatorOptions.DEFAULT,
                     memtableBytes);
         }
     }
@@ -95,6 +93,7 @@ final class SimulatedCluster {
     private final Settings settings;
     private final PlantedBug bug;
     private final SimCalls calls;
+    private final ReplicaMoves moves = new ReplicaMoves();
     private final StoreCluster stores;
     private final TreeMap<Long, ClusterProcess> processes = new TreeMap<>();
     private final TreeSet<Long> admitted = new TreeSet<>(FOUNDERS);
@@ -132,6 +131,10 @@ final class SimulatedCluster {
 
     SimCalls calls() {
         return calls;
+    }
+
+    ReplicaMoves moves() {
+        return moves;
     }
 
     StoreCluster stores() {
