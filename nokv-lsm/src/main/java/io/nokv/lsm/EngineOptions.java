@@ -2,10 +2,10 @@ package io.nokv.lsm;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.lsm.event.EngineListener;
+import io.nokv.lsm.file.Compression;
 import io.nokv.lsm.memtable.MemtableKind;
 import io.nokv.lsm.point.KeyTails;
 import io.nokv.lsm.point.PrefixRule;
-import io.nokv.lsm.file.Compression;
 import io.nokv.lsm.table.TableShape;
 import io.nokv.lsm.thermos.ThermosOptions;
 import io.nokv.lsm.wal.LogConsumer;
@@ -240,6 +240,28 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
 
     public EngineOptions withWalSegmentBytes(long bytes) {
         return withLog(new Log(bytes, log.bufferBytes, LogLimits.of(bytes), log.consumers));
+    }
+
+    /**
+     * Returns these options with the log, the memtables and the input of a compaction scaled down for a disk below 8 GiB. Otherwise they could fill it
+     * before any of them is due to be released.
+     *
+     * @param diskBytes 0 if unknown
+     */
+    public EngineOptions fittedTo(long diskBytes) {
+        long unit = Math.max(512L << 10, diskBytes / 256);
+        if (diskBytes == 0 || unit >= log.segmentBytes) {
+            return this;
+        }
+        return withWalSegmentBytes(unit).withMemtableBytes(Math.min(memtableBytes, 4 * unit))
+                .withTables(new Tables(tables.shape, Math.min(tables.tableBytes, unit), tables.compression,
+                        tables.lowestCompression, tables.openFiles))
+                .withLevels(new Levels(levels.compactAt, levels.slowAt, levels.stopAt, levels.immutableMemtables,
+                        Math.min(levels.baseBytes, 8 * unit), levels.ratio, levels.debtBytes, levels.manifestBytes,
+                        levels.slowBytes, levels.stopBytes))
+                .withValues(new Values(values.minBytes, values.families, values.inlinePrefixes,
+                        Math.min(values.fileBytes, 8 * unit), values.compression, values.garbageShare,
+                        values.parallelMoves));
     }
 
     public EngineOptions withLog(Log changed) {

@@ -9,10 +9,10 @@ import io.nokv.control.route.Route;
 import io.nokv.control.schedule.ClusterView;
 import io.nokv.control.schedule.RegionView;
 import io.nokv.control.schedule.Scheduling;
-import io.nokv.raft.region.RegionDescriptor;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -199,20 +199,25 @@ public final class MemberRequests {
                 + " regions still " + relation + (leaderless == 0 ? "" : ", and " + leaderless + " have no leader"));
     }
 
-    /** Returns Done if a member can take over the leadership of {@code root}. */
-    public Answer checkRootLeader(long id, RegionDescriptor root) {
+    /** Returns Done if a member may lead the root, once it votes there. */
+    public Answer checkRootLeader(long id) {
         Member member = table.members().get(id);
         if (member == null || member.state().departs()) {
             return missing(id, member);
         }
-        if (member.state().votes() && member.state() != State.ACTIVE) {
+        if (!member.state().votes()) {
+            return new Answer.Refused("node " + id + " does not vote, and so cannot lead");
+        }
+        if (member.state() != State.ACTIVE) {
             return new Answer.Refused("node " + id + " is drained and takes no leadership");
         }
-        if (!Replicas.voters(root).contains(id)) {
-            return new Answer.Refused("node " + id + " does not vote, and so cannot lead; the voters of the root are "
-                    + Replicas.voters(root));
-        }
         return stores.isUp(id) ? new Answer.Done(id) : new Answer.Later("node " + id + " does not answer");
+    }
+
+    /** Waits until {@code isVoter} holds for a member that is getting a replica of the root. */
+    public Answer awaitRootVoter(long id, BooleanSupplier isVoter) {
+        return tenure.await(options.requestNanos(), () -> isVoter.getAsBoolean() ? new Answer.Done(id) : null,
+                () -> new Answer.Later("node " + id + " has not received the root region yet"));
     }
 
     private static Answer missing(long id, @Nullable Member member) {

@@ -32,18 +32,24 @@ final class MemberTable {
         this.changing = new FairMutex(scheduler);
         WriteBatch batch = new WriteBatch();
         MemberList stored = MemberList.read(rows);
-        Scheduling settings = Scheduling.read(rows);
+        Scheduling settings;
         if (stored.clusterId().isEmpty()) {
             stored = founders.get();
             stored.write((key, value) -> batch.put(Family.LOCAL, key, value));
-            settings = initial;
+            int replicas = Scheduling.replicasFor(stored.present().size());
+            settings = initial.replicas() == Scheduling.EVERY_NODE || initial.replicas() >= replicas
+                    ? initial
+                    : initial.with(edit -> edit.replicas = replicas);
+        } else {
+            settings = Scheduling.read(rows, (int) stored.present().stream()
+                    .filter(member -> member.state().votes() && !member.directory().isEmpty()).count());
+        }
+        if (!settings.equals(Scheduling.read(rows))) {
             settings.write((key, value) -> batch.put(Family.LOCAL, key, value));
         }
         this.members = stored;
-        // A cluster of release 0.2.0 may have no settings. It keeps every replica.
-        this.scheduling = settings != null
-                ? settings
-                : Scheduling.DEFAULT.with(defaults -> defaults.replicas = Scheduling.EVERY_NODE);
+        this.scheduling = settings;
+
         RootChange change = new RootChange().removeOthers(Fact.Kind.NODE, _ -> true);
         stored.present().forEach(member -> change.put(factOf(member)));
         log.write(batch, change.put(factOf(scheduling)));

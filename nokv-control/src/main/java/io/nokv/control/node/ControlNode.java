@@ -13,6 +13,7 @@ import io.nokv.control.heartbeat.Heartbeat;
 import io.nokv.control.heartbeat.HeartbeatReply;
 import io.nokv.control.members.Member;
 import io.nokv.control.members.MemberList;
+import io.nokv.control.regions.Replicas;
 import io.nokv.control.root.RootRows;
 import io.nokv.control.route.Route;
 import io.nokv.control.route.RouteCache;
@@ -21,6 +22,7 @@ import io.nokv.control.rpc.Patience;
 import io.nokv.control.rpc.Rpc;
 import io.nokv.control.schedule.Operator;
 import io.nokv.control.schedule.Scheduling;
+import io.nokv.raft.store.PeerChange;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.store.TopologyOutcome;
@@ -185,7 +187,10 @@ public final class ControlNode implements AutoCloseable {
         return silentStores.contains(store);
     }
 
-    /** Starts to hand the leadership of the root, and with it the coordinator's duties, to another node. Waits. */
+    /**
+     * Starts to hand the leadership of the root, and with it the coordinator's duties, to another node. If that has no replica of the root, one is
+     * moved there first. Waits.
+     */
     public Answer transferRoot(long to) {
         Coordinator now = coordinator;
         RaftStore store = started.await().store;
@@ -193,11 +198,28 @@ public final class ControlNode implements AutoCloseable {
         if (now == null || root == null || !root.isLeader()) {
             return new Answer.NotLeader();
         }
-        Answer checked = now.members().checkRootLeader(to, root.region());
-        return !(checked instanceof Answer.Done) || to == store.storeId()
-                || store.transferLeader(root.region().header(), to).await() instanceof TopologyOutcome.Done
-                        ? checked
-                        : new Answer.Later("node " + to + " cannot lead yet");
+        Answer answer = now.members().checkRootLeader(to);
+        if (!(answer instanceof Answer.Done) || to == store.storeId()) {
+            return answer;
+        }
+        answer = now.members().awaitRootVoter(to, () -> {
+            RegionStatus current = store.status(RootRows.REGION);
+            if (current == null || current.region() == null || Replicas.isJoint(current.region())) {
+                return false;
+            }
+            if (current.region().peerOn(to) == null) {
+                // The scheduler completes every move that it finds begun.
+                store.changePeers(current.region().header(), List.of(new PeerChange.AddLearner(to))).await();
+            }
+            return Replicas.voters(current.region()).contains(to);
+        });
+        RegionStatus moved = store.status(RootRows.REGION);
+        if (!(answer instanceof Answer.Done) || moved == null) {
+            return moved == null ? new Answer.NotLeader() : answer;
+        }
+        return store.transferLeader(moved.region().header(), to).await() instanceof TopologyOutcome.Done
+                ? answer
+                : new Answer.Later("node " + to + " cannot lead yet");
     }
 
     private boolean reachesCoordinator() {

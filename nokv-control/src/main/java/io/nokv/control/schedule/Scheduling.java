@@ -31,8 +31,8 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
     /** In place of a replication factor: every node holds every region. */
     public static final int EVERY_NODE = 0;
     /** The settings of a new cluster. */
-    public static final Scheduling DEFAULT = new Scheduling(false, 0, Set.of(), EVERY_NODE, 256L << 20, 32L << 20,
-            600_000, 4, 300_000);
+    public static final Scheduling DEFAULT = new Scheduling(false, 500, Set.of(), 3, 256L << 20, 32L << 20, 600_000, 4,
+            300_000);
 
     private static final byte[] KEY = {'o'};
     private static final int MIN_REPLICAS = 3;
@@ -71,6 +71,14 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
         if (!condition) {
             throw NokvException.invalid(message);
         }
+    }
+
+    /**
+     * Returns the replicas of a cluster that starts with {@code founders} members. Five to seven are listed to survive more than one failure, so they get
+     * the largest odd number. Any other number is chosen for capacity.
+     */
+    public static int replicasFor(int founders) {
+        return founders > MAX_REPLICAS ? MIN_REPLICAS : Math.max(MIN_REPLICAS, founders - (founders + 1) % 2);
     }
 
     /** Returns the size above which a region is split inside a directory: 1 GiB with the default split size. */
@@ -138,6 +146,20 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
         return stored == null ? null : decode(stored);
     }
 
+    /** Returns the settings of an existing cluster. A cluster of release 0.2.0 keeps one replica for each of its {@code voters}. */
+    public static Scheduling read(RootRows rows, int voters) {
+        int replicas = Math.clamp(voters, MIN_REPLICAS, MAX_REPLICAS);
+        byte[] stored = rows.get(KEY);
+        if (stored != null) {
+            return decode(stored, replicas);
+        }
+        // A recovered cluster has one voter and no settings, and starts as a new one does.
+        return voters <= 1 ? DEFAULT : DEFAULT.with(settings -> {
+            settings.replicas = replicas;
+            settings.splitAbove = 0;
+        });
+    }
+
     /** Passes the key and value of the row to {@code put}. */
     public void write(BiConsumer<byte[], byte[]> put) {
         put.accept(KEY, encode());
@@ -151,6 +173,10 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
     }
 
     public static Scheduling decode(byte[] stored) {
+        return decode(stored, EVERY_NODE);
+    }
+
+    private static Scheduling decode(byte[] stored, int olderReplicas) {
         ByteReader in = new ByteReader(stored);
         return DEFAULT.with(settings -> {
             settings.paused = in.u8() == 1;
@@ -158,8 +184,8 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
             for (int left = in.varint(in.remaining()); left > 0; left--) {
                 settings.cancelled.add(new String(in.bytes(), UTF_8));
             }
-            // A row of release 0.2.0 ends here, and its cluster keeps every replica.
-            settings.replicas = EVERY_NODE;
+            // A row of release 0.2.0 ends here.
+            settings.replicas = olderReplicas;
             if (in.remaining() > 0) {
                 settings.replicas = in.varint(MAX_REPLICAS);
                 settings.splitBytes = in.varint();

@@ -32,8 +32,11 @@ import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Codec;
 import io.nokv.control.schedule.RegionView;
 import io.nokv.control.schedule.Scheduling;
+import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
+import io.nokv.lsm.Family;
+import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.Peer;
@@ -41,6 +44,7 @@ import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionEpoch;
 import io.nokv.testing.Await;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -211,6 +215,28 @@ class CoordinatorTest {
         assertThrows(NokvException.class,
                 () -> coordinator.schedule(settings -> settings.with(edit -> edit.replicas = Scheduling.EVERY_NODE)));
         assertEquals(3, Scheduling.read(RootRows.of(engine)).replicas());
+    }
+
+    @Test
+    void foundersDecideTheNumberOfReplicas() {
+        assertEquals(3, coordinator.scheduling().replicas());
+        assertTrue(coordinator.scheduling().splitAbove() > 0);
+        assertEquals(List.of(3, 3, 3, 3, 5, 5, 7, 3, 3),
+                IntStream.of(1, 2, 3, 4, 5, 6, 7, 8, 100).mapToObj(Scheduling::replicasFor).toList());
+    }
+
+    @Test
+    void anUpgradedClusterKeepsItsNumberOfReplicasWhenItGrows() {
+        LongStream.of(4, 5).forEach(id -> join("d" + id, "host" + id + ":7300", 0, State.ACTIVE));
+        coordinator.close();
+        // Release 0.2.0 stored only the pause, the split rate and the cancelled operators.
+        engine.write(new WriteBatch().put(Family.LOCAL, new byte[]{'o'}, new byte[]{0, 70, 0}), Durability.FSYNC);
+        coordinator = start(new Route(WHOLE.region(), 1, 2));
+        join("d6", "host6:7300", 0, State.ACTIVE);
+        coordinator.close();
+        coordinator = start(new Route(WHOLE.region(), 1, 3));
+        assertEquals(List.of(5, 70),
+                List.of(coordinator.scheduling().replicas(), coordinator.scheduling().splitAbove()));
     }
 
     @Test

@@ -37,10 +37,7 @@ import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.raft.admin.RaftAdminService;
 import io.nokv.raft.node.RaftNode;
-import io.nokv.raft.region.KeyRange;
-import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
-import io.nokv.raft.region.RegionEpoch;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RaftStoreOptions;
@@ -318,6 +315,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 .withListener(new EngineLog(run -> scheduler.execute("log", run))).engine();
         if (config.cluster().isGateway()) {
             options = options.withMemtableBytes(1 << 20).withBlockCacheBytes(1 << 20).withRowCacheBytes(0);
+        } else {
+            options = options.fittedTo(directory.toFile().getTotalSpace());
         }
         try {
             raft = RaftNode.open(DataDirectory.ENGINE, LocalKv.optionsOf(options, filter), ports);
@@ -337,14 +336,10 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         if (closing || store != null) {
             return;
         }
-        NodeIdentity identity = membership.identity();
         opened.register(raft::stop);
         RaftStore opening = raft.start(regionOptions(), new WriteApplier(), new Regions());
-        if (!identity.began()) {
-            List<Peer> founders = identity.members().keySet().stream().sorted().map(id -> new Peer(id, id)).toList();
-            opening.bootstrap(new RegionDescriptor(NodeRegions.FIRST, KeyRange.ALL, RegionEpoch.FIRST, founders))
-                    .await();
-            membership.begun();
+        if (!membership.identity().began()) {
+            membership.found(opening);
         }
         store = opening;
         control.start(opening);

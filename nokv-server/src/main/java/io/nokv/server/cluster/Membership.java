@@ -7,11 +7,17 @@ import io.nokv.base.port.Ports;
 import io.nokv.control.members.Member;
 import io.nokv.control.members.MemberList;
 import io.nokv.control.node.RootFollower;
+import io.nokv.control.schedule.Scheduling;
 import io.nokv.lsm.Engine;
 import io.nokv.proto.cluster.v1.GetNodeRequest;
 import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.JoinResponse;
 import io.nokv.proto.cluster.v1.Node;
+import io.nokv.raft.region.KeyRange;
+import io.nokv.raft.region.Peer;
+import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.raft.region.RegionEpoch;
+import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.transport.StoreAddresses;
 import io.nokv.server.config.ClusterSection;
 import java.util.ArrayList;
@@ -263,8 +269,13 @@ final class Membership implements StoreAddresses, AutoCloseable {
         return waitsFor;
     }
 
-    /** The founder takes part from now on. */
-    void begun() {
+    /** Creates the root if this founder is one of its first voters. The others get replicas from the coordinator. */
+    void found(RaftStore store) {
+        List<Peer> voters = identity.members().keySet().stream().sorted()
+                .limit(Scheduling.replicasFor(identity.members().size())).map(id -> new Peer(id, id)).toList();
+        if (voters.stream().anyMatch(voter -> voter.storeId() == id())) {
+            store.bootstrap(new RegionDescriptor(NodeRegions.FIRST, KeyRange.ALL, RegionEpoch.FIRST, voters)).await();
+        }
         keep(stored -> stored.begun(stored.cluster()));
     }
 

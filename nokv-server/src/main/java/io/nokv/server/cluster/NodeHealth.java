@@ -107,7 +107,8 @@ final class NodeHealth implements AutoCloseable {
         }
         ReplicaLayout own = regions.layout();
         int factor = regions.replicationFactor();
-        if (own.isWhole() && (factor == Scheduling.EVERY_NODE || membership.size() <= factor)) {
+        if (own.isWhole() && (factor == Scheduling.EVERY_NODE || membership.members().present().stream()
+                .filter(member -> member.state().votes()).count() <= factor)) {
             return firstUnserved(now, own);
         }
         if (factor == Scheduling.EVERY_NODE && !membership.isGateway()) {

@@ -38,7 +38,7 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
 
     public static final int USUAL_PORT = 7_300;
     /** The founders all vote in the root at first. Further nodes join. */
-    private static final int MOST_MEMBERS = 63;
+    private static final int MOST_MEMBERS = 1_000;
     private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{0,64}");
     private static final int MOST_NODE = 1_000;
 

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.cluster;
 
+import io.nokv.control.schedule.Scheduling;
 import io.nokv.proto.cluster.v1.Node;
 import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.server.cli.support.CommandFailure;
@@ -94,7 +95,7 @@ public final class ClusterCommand implements Runnable {
         @Option(names = "--nodes", paramLabel = "N", defaultValue = "3", description = "How many nodes a new cluster gets: 1 to 15; default: 3.")
         private int count;
 
-        @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "How many nodes hold each region: 3 to 7, or all. Default: as the cluster is set.")
+        @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "How many nodes hold each region: 3 to 7, or all. Default: 3 for a new cluster.")
         private Integer replicas;
 
         Up(Terminal terminal) {
@@ -108,7 +109,9 @@ public final class ClusterCommand implements Runnable {
                         "a cluster on one machine has 1 to " + MAX_NODES + " nodes, not " + count);
             }
             LocalCluster cluster = cluster();
-            cluster.make(count);
+            if (cluster.make(count) && replicas == null && count > Scheduling.DEFAULT.replicas()) {
+                replicas = Scheduling.DEFAULT.replicas();
+            }
             ClusterSection section = members();
             for (int number : List.copyOf(section.members().keySet())) {
                 cluster.start(number, terminal.err());

@@ -55,10 +55,10 @@ final class LocalCluster {
         return directory.resolve("node-" + number);
     }
 
-    /** Writes configurations for {@code count} nodes, unless there is a cluster already. */
-    void make(int count) throws IOException {
+    /** Writes configurations for {@code count} nodes, unless there is a cluster already. Returns whether it did. */
+    boolean make(int count) throws IOException {
         if (Files.exists(configFile(1))) {
-            return;
+            return false;
         }
         NokvConfig usual = NokvConfig.defaults();
         Set<Integer> taken = new HashSet<>();
@@ -87,6 +87,7 @@ final class LocalCluster {
             Files.writeString(configFile(number),
                     JsonMapper.builder().build().writerWithDefaultPrettyPrinter().writeValueAsString(config) + "\n");
         }
+        return true;
     }
 
     private static Map<String, Integer> ports(int port, int replicaPort) {

@@ -134,7 +134,7 @@ final class RegionCommands {
         @Option(names = "--resume", description = "Ends the pause and all cancellations.")
         private boolean resume;
 
-        @Option(names = "--split-above", paramLabel = "COMMITS", description = "A region with more commits a second is split between directories; 0, as in a new cluster: never.")
+        @Option(names = "--split-above", paramLabel = "COMMITS", description = "A region with more commits a second may be split between directories; eight reads count as one commit. 0: never.")
         private Integer splitAbove;
 
         @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "How many nodes hold each region: 3 to 7, or all.")

@@ -74,6 +74,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
     private final AutoMerge autoMerge;
     private final StoreHeartbeats heartbeats;
     private final StoreInbox inbox;
+    private final SpaceReclaimer reclaimer;
     private final LogRoom logRoom;
     private final DeviceRoom deviceRoom;
     private final Backpressure backpressure;
@@ -100,6 +101,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
         this.archives = new Archives(setup, counters, executionLog, health, table, apply, snapshots, this::read);
         this.autoMerge = new AutoMerge(setup, rules, counters, executionLog, table, topology);
         this.heartbeats = new StoreHeartbeats(setup, table, messenger);
+        this.reclaimer = new SpaceReclaimer(setup, table, counters);
         MergeResponder merges = new MergeResponder(setup, messenger, apply);
         this.inbox = new StoreInbox(setup, counters, health, table, messenger, heartbeats, merges);
     }
@@ -160,6 +162,7 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
                     loops.forEach(EventLoop::tickLater);
                     heartbeats.tick();
                     autoMerge.tick();
+                    reclaimer.tick();
                     logRoom.tick();
                     deviceRoom.tick();
                 } finally {

@@ -295,6 +295,7 @@ class RegionsTest {
     @Tag(Tier.SLOW)
     void membersComeAndGoWithAllRegions() {
         split("b");
+        replicateEverywhere();
         int joined = cluster.join();
         cluster.awaitRole(joined, MemberRole.MEMBER_ROLE_FOLLOWER);
         assertEquals(List.of(), regionsWithoutVoteOf(joined), "it votes in all regions, or is not called a follower");
@@ -307,6 +308,10 @@ class RegionsTest {
             assertTrue(region.getMembersList().contains((long) joined), region::toString);
         }
         aBackupIsOneDatabase();
+    }
+
+    private void replicateEverywhere() {
+        CapturedRun.of("cluster", "operators", "--replicas", "all", "--addr", cluster.address(1)).expect(0);
     }
 
     private List<RegionDescriptor> regionsWithoutVoteOf(long node) {
@@ -430,6 +435,7 @@ class RegionsTest {
     @Test
     void aNodeWithoutALeaderAnswersWhoAcceptsStaleness() throws SQLException {
         split("b");
+        replicateEverywhere();
         ClusterNode last = cluster.node(cluster.join(true));
         TestCluster.awaitReads(last);
         String url = "jdbc:nokv://" + last.jdbcAddress() + "/b?statementTimeoutMillis=500&maxStalenessMillis=";

@@ -16,6 +16,7 @@ import io.nokv.proto.cluster.v1.Freshness;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.proto.cluster.v1.RootEvent;
 import io.nokv.proto.cluster.v1.RootPageMode;
+import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.proto.cluster.v1.WatchRootEventsRequest;
 import io.nokv.proto.cluster.v1.WatchRootEventsResponse;
 import io.nokv.raft.region.RegionDescriptor;
@@ -61,6 +62,7 @@ class RootEventsTest {
                 Nodes connections = new Nodes(InsecureChannelCredentials.create())) {
             cluster = started;
             nodes = connections;
+            cluster.ask(node -> node.setScheduling(SetSchedulingRequest.newBuilder().setReplicas(0).build()));
             spare = cluster.join(true);
             cluster.awaitRole(spare, MemberRole.MEMBER_ROLE_SPARE);
             stream = nodes.rootEvents(cluster.address(1))

@@ -134,7 +134,7 @@ class SchedulingTest {
         assertTrue(run("split none:/d1").expect(ExitCode.FAILED).err().contains("there is no mount none"));
         assertTrue(run("split default:d1").expect(ExitCode.USAGE).err().contains("begins with '/'"));
         assertTrue(run("operators --region-size 1K").expect(ExitCode.FAILED).err().contains("64 KiB to 1 TiB"));
-        assertTrue(run("drain 1 --replicas").expect(ExitCode.FAILED).err().contains("every node holds every region"));
+        assertTrue(run("drain 1 --replicas").expect(ExitCode.FAILED).err().contains("each region needs 3 replicas"));
     }
 
     private void aDrainedNodeLeadsNothingWhenTheCommandReturns() {
@@ -155,7 +155,6 @@ class SchedulingTest {
     }
 
     private void aNodeWithoutReplicasServesClients() throws SQLException {
-        run("operators --replicas 3").expect(0);
         ClusterNode spare = cluster.node(cluster.join(true));
         assertEquals(List.of("9"), query(spare, "SELECT count(*) FROM entries"));
         assertEquals(List.of("4"), query(spare, "SELECT subject FROM root_events WHERE detail LIKE '%SPARE%'"));
@@ -199,7 +198,7 @@ class SchedulingTest {
     @Test
     @Tag(Tier.SLOW)
     void regionsSplitSpreadAndSurviveLossAndRemovalUnderLoad() throws Exception {
-        run("operators --replicas 3 --region-size 64K --restore-after 5s").expect(0);
+        run("operators --region-size 64K --restore-after 5s").expect(0);
         AtomicBoolean over = new AtomicBoolean();
         created = CompletableFuture.supplyAsync(() -> {
             int count = 0;

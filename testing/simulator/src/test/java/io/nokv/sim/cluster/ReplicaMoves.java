@@ -44,12 +44,14 @@ final class ReplicaMoves {
 
     private void changed(RegionDescriptor region) {
         RegionDescriptor before = settled.get(region.id());
-        if (Replicas.isJoint(region) || (before != null && region.epoch().confVersion() <= before.epoch().confVersion())) {
+        if (Replicas.isJoint(region)
+                || (before != null && region.epoch().confVersion() <= before.epoch().confVersion())) {
             return;
         }
         settled.put(region.id(), region);
         if (before != null) {
-            region.peers().stream().filter(peer -> before.peer(peer.id()) == null).forEach(peer -> empty.add(peer.id()));
+            region.peers().stream().filter(peer -> before.peer(peer.id()) == null)
+                    .forEach(peer -> empty.add(peer.id()));
             rule(!enforced || completeVoters(region) >= completeVoters(before), "the completeness of voters",
                     before + " becomes " + region);
             moves += Replicas.voters(region).containsAll(Replicas.voters(before)) ? 0 : 1;
