@@ -11,7 +11,6 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.RequestId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -83,11 +82,9 @@ final class PressedQuota {
             for (long number = 0;; number++) {
                 Mutation.Create create = new Mutation.Create(mount, directories.get(random.nextInt(DIRECTORIES)),
                         FileName.of(seed + "-" + number), FILE);
-                RequestId id = new RequestId(random.nextLong(), random.nextLong());
-                // A rejection is not stored under the request id, and an unanswered attempt may still commit. So the create is repeated until it succeeds.
                 while (true) {
                     boolean isFinal = deleters.get() == 0;
-                    if (tryCreate(client, create, id)) {
+                    if (tryCreate(client, create)) {
                         break;
                     }
                     if (isFinal) {
@@ -116,9 +113,9 @@ final class PressedQuota {
         }
     }
 
-    private static boolean tryCreate(RetryingClient client, Mutation create, RequestId id) {
+    private static boolean tryCreate(RetryingClient client, Mutation create) {
         try {
-            client.call(namespace -> namespace.apply(create, id));
+            client.apply(create);
             return true;
         } catch (NamespaceException e) {
             if (e.reason() != Reason.QUOTA_EXCEEDED) {

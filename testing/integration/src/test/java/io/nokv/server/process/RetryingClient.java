@@ -1,5 +1,6 @@
 package io.nokv.server.process;
 
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
@@ -32,14 +33,15 @@ final class RetryingClient implements AutoCloseable {
     }
 
     <T> T call(Function<Namespace, T> call) {
-        while (true) {
+        // After a lost answer the server stores a rejection under the request id, so that the earlier attempt cannot commit later.
+        for (CallContext context = CallContext.current();; context = context.asRetry()) {
             if (client == null) {
                 client = NamespaceClient
                         .connect(NamespaceClientOptions.of("127.0.0.1", ports.get(random.nextInt(ports.size())))
                                 .withMaxAttempts(1).withDeadline(DEADLINE));
             }
             try {
-                return call.apply(client);
+                return context.call(() -> call.apply(client));
             } catch (NamespaceException e) {
                 switch (e.reason()) {
                     case UNKNOWN_OUTCOME, OVERLOADED, CLOSED, TIMEOUT, CANCELLED, IO_ERROR, CONFLICT, NO_SPACE -> {

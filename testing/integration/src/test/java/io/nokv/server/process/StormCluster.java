@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -42,7 +41,7 @@ final class StormCluster implements AutoCloseable {
     private static final String DISK_BYTES = "1500m";
     private static final long ANSWER_MILLIS = 30_000;
     /** A cluster that is not whole by then never will be. */
-    private static final long WHOLE_NANOS = TimeUnit.MINUTES.toNanos(3);
+    private static final long WHOLE_NANOS = 60 * RetryingClient.DEADLINE.toNanos();
     private static final int MOST_TURNS = 1_000;
     private static final Set<MemberRole> VOTERS = Set.of(MemberRole.MEMBER_ROLE_LEADER,
             MemberRole.MEMBER_ROLE_FOLLOWER);
