@@ -5,7 +5,6 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.sql.pathlist.PathEntry;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -53,14 +52,6 @@ final class Directory {
         this.parent = parent;
         this.path = path;
         this.depth = parent == null ? 0 : parent.depth + 1;
-    }
-
-    static FileName lastName(byte[] path) {
-        int start = path.length;
-        while (start > 0 && path[start - 1] != '/') {
-            start--;
-        }
-        return FileName.of(Arrays.copyOfRange(path, start, path.length));
     }
 
     String pathOf(FileName name) {

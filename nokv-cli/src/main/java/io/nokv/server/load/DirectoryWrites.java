@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.sql.pathlist.PathEntry;
 import io.nokv.sql.pathlist.PathField;
+import io.nokv.sql.pathlist.TreePaths;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -56,7 +57,7 @@ final class DirectoryWrites {
         List<Entry> found = parent.empty
                 ? null
                 : context.namespace().batchLookup(context.mount(), parent.inode,
-                        children.stream().map(child -> Directory.lastName(child.path)).toList(), 0);
+                        children.stream().map(child -> TreePaths.lastName(child.path)).toList(), 0);
         for (int i = 0; i < children.size(); i++) {
             Directory child = children.get(i);
             Entry stored = found == null ? null : found.get(i);
@@ -78,7 +79,7 @@ final class DirectoryWrites {
 
     private void create(Directory directory, @Nullable Entry replaced, EntryWriter writer) {
         Directory parent = requireNonNull(directory.parent);
-        FileName name = Directory.lastName(directory.path);
+        FileName name = TreePaths.lastName(directory.path);
         if (replaced != null) {
             writer.remove(parent, replaced);
         }

@@ -6,6 +6,8 @@ import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.sql.pathlist.PathEntry;
 import io.nokv.sql.pathlist.PathField;
@@ -47,12 +49,27 @@ final class EntryWriter {
         if (stored.attributes().isDirectory()) {
             DiskUsage usage = context.namespace().du(mount, stored.inode(), 0);
             entries = usage.files() + usage.directories();
-            batch.add(new Mutation.RemoveSubtree(mount, parent.inode, stored.name()), null);
+            if (!context.options().dryRun()) {
+                removeDirectory(stored);
+            }
         } else {
             batch.add(new Mutation.Unlink(mount, parent.inode, stored.name()), null);
         }
         parent.changed = true;
         context.counters().addDeletion(parent.pathOf(stored.name()), entries);
+    }
+
+    private void removeDirectory(Entry stored) {
+        try {
+            context.namespace().apply(new Mutation.RemoveSubtree(mount, stored.parent(), stored.name()), null);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.UNSUPPORTED) {
+                throw e;
+            }
+            // A user with a uid needs the permission for each entry, and cannot use the trash.
+            TargetDirectory.removeEntries(context.namespace(), mount, stored.inode());
+            context.namespace().apply(new Mutation.RemoveDir(mount, stored.parent(), stored.name()), null);
+        }
     }
 
     /** Returns whether a field that the entry gives has another stored value. The access and change times are not compared. */

@@ -3,7 +3,7 @@ package io.nokv.server.load;
 import io.nokv.sql.input.InputException;
 import io.nokv.sql.input.InputFile;
 import io.nokv.sql.input.InputOptions;
-import io.nokv.sql.input.ScratchSpace;
+import io.nokv.sql.input.TempDirectory;
 import io.nokv.sql.pathlist.ListReader;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -21,11 +21,11 @@ public final class ListFiles {
     private static final String S3 = "s3://";
 
     private final ListReader reader;
-    private final ScratchSpace scratch;
+    private final TempDirectory scratch;
     private final InputStream standardInput;
     private final ObjectStore objects;
 
-    public ListFiles(ListReader reader, ScratchSpace scratch, InputStream standardInput, ObjectStore objects) {
+    public ListFiles(ListReader reader, TempDirectory scratch, InputStream standardInput, ObjectStore objects) {
         this.reader = reader;
         this.scratch = scratch;
         this.standardInput = standardInput;

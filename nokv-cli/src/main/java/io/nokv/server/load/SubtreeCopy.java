@@ -6,7 +6,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.trees.Node;
 import io.nokv.server.trees.Trees;
-import io.nokv.sql.input.ScratchSpace;
+import io.nokv.sql.input.TempDirectory;
 import io.nokv.sql.pathlist.PathEntry;
 import io.nokv.sql.pathlist.PathField;
 import io.nokv.sql.pathlist.PathList;
@@ -20,7 +20,7 @@ public final class SubtreeCopy {
     /** Copies the latest version of a directory to a place where nothing is, and returns the number of names created. */
     public static long run(Namespace from, String fromMount, byte[] fromPath, Namespace to, String toMount,
             byte[] toPath) {
-        try (PathList list = new PathList(ScratchSpace.system(), PathList.SORT_BYTES, rejection -> {
+        try (PathList list = new PathList(TempDirectory.system(), PathList.SORT_BYTES, rejection -> {
             throw new NamespaceException(Reason.ALREADY_EXISTS, rejection.message());
         })) {
             Trees.export(from, List.of(fromMount), fromPath, 0, node -> list.add(toMount, entry(node)));

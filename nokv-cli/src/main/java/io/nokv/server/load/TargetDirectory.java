@@ -216,13 +216,14 @@ public final class TargetDirectory {
     }
 
     private void discard() {
-        removeEntries(inode);
+        removeEntries(namespace, mount, inode);
         namespace.transact(List.of(hidden == null
                 ? new MayFail(new Mutation.RemoveXattr(mount, inode, PROGRESS))
                 : new Mutation.RemoveDir(mount, parent, hidden)), null);
     }
 
-    private void removeEntries(long directory) {
+    /** Deletes everything below a directory, entry by entry. */
+    static void removeEntries(Namespace namespace, String mount, long directory) {
         while (true) {
             NamePage page = namespace.readDir(mount, directory, null, STEPS, 0);
             if (page.items().isEmpty()) {
@@ -231,7 +232,7 @@ public final class TargetDirectory {
             List<Mutation> steps = new ArrayList<>();
             for (NamePage.Item item : page.items()) {
                 if (item.type() == FileType.DIRECTORY) {
-                    removeEntries(item.inode());
+                    removeEntries(namespace, mount, item.inode());
                     steps.add(new Mutation.RemoveDir(mount, directory, item.name()));
                 } else {
                     steps.add(new Mutation.Unlink(mount, directory, item.name()));

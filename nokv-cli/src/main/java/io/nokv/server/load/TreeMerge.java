@@ -9,6 +9,7 @@ import io.nokv.server.load.Directory.Segment;
 import io.nokv.server.load.LinkWrites.Link;
 import io.nokv.sql.pathlist.PathEntry;
 import io.nokv.sql.pathlist.PathList;
+import io.nokv.sql.pathlist.TreePaths;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -83,11 +84,11 @@ public final class TreeMerge implements Consumer<PathEntry>, AutoCloseable {
         if (entry.isDirectory()) {
             openDirectory(entry.path, entry);
         } else if (entry.linkTo != null) {
-            FileName name = Directory.lastName(entry.path);
+            FileName name = TreePaths.lastName(entry.path);
             window.links.add(new Link(open.element(), name, entry));
             keep(name);
         } else {
-            add(new Child(Directory.lastName(entry.path), entry), weight(entry));
+            add(new Child(TreePaths.lastName(entry.path), entry), weight(entry));
         }
         window.weight += weight(entry);
         if (window.weight >= windowWeight) {
@@ -128,7 +129,7 @@ public final class TreeMerge implements Consumer<PathEntry>, AutoCloseable {
     }
 
     private void openDirectory(byte[] path, @Nullable PathEntry entry) {
-        keep(Directory.lastName(path));
+        keep(TreePaths.lastName(path));
         Directory directory = new Directory(open.element(), path);
         directory.entry = entry;
         window.opened.add(directory);

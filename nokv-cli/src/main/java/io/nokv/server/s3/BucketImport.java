@@ -10,7 +10,7 @@ import io.nokv.server.load.LoadOptions;
 import io.nokv.server.load.TargetDirectory;
 import io.nokv.server.load.TreeMerge;
 import io.nokv.sql.input.InputException;
-import io.nokv.sql.input.ScratchSpace;
+import io.nokv.sql.input.TempDirectory;
 import io.nokv.sql.pathlist.ObjectKeys;
 import io.nokv.sql.pathlist.PathEntry;
 import io.nokv.sql.pathlist.PathField;
@@ -40,7 +40,7 @@ public final class BucketImport {
     private final Namespace namespace;
     private final LoadOptions options;
     private final LoadCounters counters;
-    private final ScratchSpace scratch;
+    private final TempDirectory scratch;
     private final Consumer<Rejection> rejects;
     private final Consumer<String> notices;
 
@@ -51,7 +51,7 @@ public final class BucketImport {
     private boolean sorted = true;
 
     public BucketImport(S3Connection s3, S3Address source, Namespace namespace, LoadOptions options,
-            LoadCounters counters, ScratchSpace scratch, Consumer<Rejection> rejects, Consumer<String> notices) {
+            LoadCounters counters, TempDirectory scratch, Consumer<Rejection> rejects, Consumer<String> notices) {
         this.s3 = s3;
         this.source = source.asFolder();
         this.namespace = namespace;

@@ -242,6 +242,11 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public boolean isAdministrator() {
+            return session.isAdministrator();
+        }
+
+        @Override
         public String mount() {
             return session.mount();
         }

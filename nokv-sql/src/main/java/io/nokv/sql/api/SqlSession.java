@@ -51,6 +51,8 @@ public interface SqlSession extends AutoCloseable {
         for (int i = 0; i < counts.length; i++) {
             try (SqlResult result = execute(statement, rows.get(i), statementId, 0, timeoutMillis)) {
                 counts[i] = result.updateCount();
+            } catch (SqlFailure e) {
+                throw e.inBatchRow(i);
             }
         }
         return counts;
@@ -109,6 +111,11 @@ public interface SqlSession extends AutoCloseable {
     boolean inTransaction();
 
     String mount();
+
+    /** Returns whether the user is a superuser, or the database has no users. */
+    default boolean isAdministrator() {
+        return false;
+    }
 
     /** Tables, columns, keys and functions, for DatabaseMetaData. */
     SqlCatalog catalog();

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.DirectChange;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
@@ -104,6 +105,9 @@ final class Session implements SqlSession {
     public SqlResult execute(PreparedSql statement, List<Object> parameters, long statementId, long maxRows,
             long timeoutMillis) {
         requireOpen();
+        if (statement instanceof DirectChange change) {
+            return inTime(timeoutMillis, () -> changeDirectly(change, statementId, timeoutMillis));
+        }
         if (statement instanceof PreparedUserStatement prepared) {
             return changeUsers(prepared.statement());
         }
@@ -182,6 +186,26 @@ final class Session implements SqlSession {
             return new UpdateResult(0);
         } catch (RuntimeException e) {
             throw SqlErrors.of(e);
+        }
+    }
+
+    private SqlResult changeDirectly(DirectChange change, long statementId, long timeoutMillis) {
+        if (isReadOnly()) {
+            throw SqlState.READ_ONLY_TRANSACTION.failure("cannot change files in a read-only transaction");
+        }
+        int mark = savepoint();
+        detachResults();
+        try (Execution execution = new Execution(namespace, txn, engine.ports(), terms(timeoutMillis), new Object[0],
+                OuterSlots.NONE)) {
+            running.put(statementId, execution);
+            long count = change.apply(txn, execution::tick, engine.ports().clock().wallMillis());
+            dirty |= count != 0;
+            return new UpdateResult(count);
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            txn.rollbackTo(mark);
+            throw SqlErrors.of(e);
+        } finally {
+            running.remove(statementId);
         }
     }
 
@@ -531,6 +555,11 @@ final class Session implements SqlSession {
     @Override
     public boolean inTransaction() {
         return block || txn != null;
+    }
+
+    @Override
+    public boolean isAdministrator() {
+        return administers.getAsBoolean();
     }
 
     @Override

@@ -94,6 +94,10 @@ public final class Cells {
         return JsonRows.parse(text);
     }
 
+    public static String toJson(Object value) {
+        return json(value).toString();
+    }
+
     private static JsonNode json(@Nullable Object value) {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
         return switch (value) {

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 record DelimitedLayout(byte delimiter, long headerLine) {
     private static final byte[] DELIMITERS = {',', '\t', ';', '|'};
     private static final int MAX_SAMPLE_ROWS = 30;
+    /** A longer cell is data, so no header follows it. */
+    private static final int MAX_NAME_CHARS = 1_000;
 
     /** The first rows of the input, split at one candidate delimiter. */
     private record Sample(byte delimiter, List<Row> rows) {
@@ -83,6 +85,9 @@ record DelimitedLayout(byte delimiter, long headerLine) {
                 List<String> cells = cells(row);
                 boolean plausible = cells.size() > 1 || row.line() == sample.rows.getFirst().line()
                         || (table && !pathsBefore);
+                if (cells.stream().anyMatch(cell -> cell.length() > MAX_NAME_CHARS)) {
+                    break;
+                }
                 if (plausible && known.isHeader(cells)) {
                     if (cells.size() > bestWidth) {
                         best = new DelimitedLayout(sample.delimiter, row.line());

@@ -46,6 +46,7 @@ final class DelimitedRecords {
 
     private Row split(long number) {
         List<@Nullable Object> values = new ArrayList<>();
+        long recordBytes = 0;
         do {
             int start = position;
             skipSpaces();
@@ -53,6 +54,10 @@ final class DelimitedRecords {
                 byte[] text = quoted(quote, number, values.size() + 1);
                 values.add(text.length == 0 ? null : text);
                 skipSpaces();
+                recordBytes += text.length;
+                if (recordBytes > options.maxLineBytes()) {
+                    throw new InputException("line " + number + ": the row exceeds the limit of " + options.maxLineBytes() + " bytes");
+                }
                 if (position < line.length && line[position] != delimiter) {
                     return Row.malformed(number, "column " + values.size() + " continues after its closing quote; "
                             + "double the quotes inside a value, or disable quoting with "
@@ -64,6 +69,9 @@ final class DelimitedRecords {
                 }
                 byte[] text = Arrays.copyOfRange(line, start, position);
                 values.add(Arrays.equals(text, nullText) ? null : Cells.unquoted(text, spaces));
+            }
+            if (values.size() > RowSource.MAX_COLUMNS) {
+                return Row.malformed(number, "the row has more than " + RowSource.MAX_COLUMNS + " columns");
             }
         } while (position++ < line.length);
         return new Row(number, values);
@@ -87,7 +95,7 @@ final class DelimitedRecords {
             if (position == line.length) {
                 text.writeBytes(lines.lineEnd());
                 byte[] next = lines.next();
-                if (next == null || text.size() > TextLines.MAX_LINE_BYTES) {
+                if (next == null || text.size() > options.maxLineBytes()) {
                     throw new InputException("line " + number + ", column " + column + ": the quote is never closed;"
                             + " close it, or disable quoting with " + options.example("quote", ""));
                 }

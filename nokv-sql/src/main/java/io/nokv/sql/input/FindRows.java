@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** The rows that {@code find -printf FORMAT} wrote. The format is compiled to a regular expression over the bytes of a record. */
 final class FindRows implements RowSource {
     private static final Pattern TOKEN = Pattern.compile("(?s)%([-#0 +]*)(\\d*)([ABCT].|.)|\\\\([0-7]{1,3}|.)|.");
+    private static final int MAX_LINES_PER_RECORD = 32;
     private static final String ANY = ".*";
     private static final String DIGITS = "\\d+";
     private static final String WORD = "\\S+?";
@@ -81,6 +82,9 @@ final class FindRows implements RowSource {
         if (last == 0 || lines.count('\r') < lines.count('\n')) {
             lines.terminateWith((byte) last);
         }
+        if (linesPerRecord > MAX_LINES_PER_RECORD) {
+            throw new InputException("the format of find has more than " + MAX_LINES_PER_RECORD + " terminators");
+        }
         String expression = regex.toString();
         greedy = Pattern.compile(expression, Pattern.DOTALL);
         reluctant = expression.indexOf("(.*)") == expression.lastIndexOf("(.*)")
@@ -143,12 +147,20 @@ final class FindRows implements RowSource {
         for (int i = 1; i < linesPerRecord && (line = lines.next()) != null; i++) {
             record.append(new String(line, ISO_8859_1)).append(terminator);
         }
-        Matcher match = greedy.matcher(record);
+        try {
+            return parse(record.toString(), number);
+        } catch (BoundedText.Exhausted _) {
+            return Row.malformed(number, "the line has too many separators of the format " + format);
+        }
+    }
+
+    private Row parse(String record, long number) {
+        Matcher match = greedy.matcher(new BoundedText(record));
         if (!match.matches()) {
-            return Row.malformed(number, Cells.show(record.toString().stripTrailing().getBytes(ISO_8859_1))
+            return Row.malformed(number, Cells.show(record.stripTrailing().getBytes(ISO_8859_1))
                     + " does not match the format " + format + "; if names contain line breaks, end it with \\0");
         }
-        if (reluctant != null && isAmbiguous(match, reluctant.matcher(record))) {
+        if (reluctant != null && isAmbiguous(match, reluctant.matcher(new BoundedText(record)))) {
             return Row.malformed(number, "a name contains the separator of the format " + format
                     + ", so the line is ambiguous; separate the fields with \\0");
         }

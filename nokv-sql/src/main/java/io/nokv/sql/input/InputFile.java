@@ -71,6 +71,10 @@ public final class InputFile implements AutoCloseable {
                 && (start.contains("\"fileFormat\"") || start.contains("\"files\""));
     }
 
+    public boolean isParquet() {
+        return start.startsWith("PAR1") && (start.length() == 4 || start.charAt(4) < ' ' || start.charAt(4) > '~');
+    }
+
     /** Returns the decompressed bytes. */
     public InputStream stream() {
         return in;
@@ -83,11 +87,10 @@ public final class InputFile implements AutoCloseable {
      * @param file the same bytes with random access, or null. Without it a Parquet file is copied to {@code scratch}.
      */
     public RowSource rows(String name, @Nullable FileChannel file, InputOptions options, KnownColumns known,
-            ScratchSpace scratch) {
+            TempDirectory scratch) {
         try {
             InputFormat format = options.format();
-            boolean parquet = start.startsWith("PAR1") && (start.length() == 4 || start.charAt(4) < ' '
-                    || start.charAt(4) > '~');
+            boolean parquet = isParquet();
             if (format == InputFormat.PARQUET
                     || (parquet && (format == InputFormat.AUTO || format == InputFormat.S3_INVENTORY))) {
                 if (file == null || compressed) {

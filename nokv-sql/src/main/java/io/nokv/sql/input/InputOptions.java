@@ -63,6 +63,11 @@ public final class InputOptions {
         return new InputOptions(changed, sql);
     }
 
+    /** Returns the limit of a line. The command leaves room for 1 MiB of escaped attributes; a server shares its memory. */
+    int maxLineBytes() {
+        return sql ? 1 << 20 : 16 << 20;
+    }
+
     /** Returns the name of an option as the user writes it. */
     public String name(String option) {
         return sql ? option.toUpperCase(Locale.ROOT) : "--" + option.replace('_', '-');

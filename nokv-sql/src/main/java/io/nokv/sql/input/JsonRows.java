@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class JsonRows implements RowSource {
     private static final JsonFactory JSON = JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .build();
-    private static final int MAX_COLUMNS = 10_000;
 
     private final TextLines lines;
     private final List<String> columns = new ArrayList<>();

@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A sequence of rows with named columns. */
 public interface RowSource extends AutoCloseable {
+    int MAX_COLUMNS = 10_000;
+
     InputFormat format();
 
     /** Returns the column names. In JSON Lines the list grows when a row has a new field. */

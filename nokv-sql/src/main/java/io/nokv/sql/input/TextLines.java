@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * bytes and read errors are reported at the line that contains them.
  */
 final class TextLines {
-    /** Leaves room for the 1 MiB of extended attributes of an inode when every byte is escaped. */
-    static final int MAX_LINE_BYTES = 16 << 20;
-
     private static final int SAMPLE_BYTES = 1 << 18;
     private static final int ENCODING_SAMPLE_BYTES = 64;
     private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(UTF_8);
@@ -133,8 +130,8 @@ final class TextLines {
                 end++;
             }
             length = end - position;
-            if (length > MAX_LINE_BYTES) {
-                throw error("the line exceeds the limit of " + MAX_LINE_BYTES + " bytes", null);
+            if (length > options.maxLineBytes()) {
+                throw error("the line exceeds the limit of " + options.maxLineBytes() + " bytes", null);
             }
             if (end < limit) {
                 return take(end, true);

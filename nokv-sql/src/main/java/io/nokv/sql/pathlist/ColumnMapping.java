@@ -29,11 +29,16 @@ final class ColumnMapping {
     private static final Set<String> BASE_NAMES = Set.of("filename", "file", "name");
     private static final Set<String> KEY_NAMES = Set.of("key", "objectkey", "s3key");
 
+    /** Columns of the tables {@code files} and {@code entries} that the database computes. */
+    private static final Set<String> COMPUTED_COLUMNS = Set.of("depth", "parent", "name", "name_bytes", "extension", "created_at", "version");
+
     /** A column with a field, with an attribute, or with neither if it is ignored. */
     record Column(String name, @Nullable PathField field, @Nullable XattrName attribute) {}
 
     private final RowSource source;
     private final InputOptions options;
+    /** Whether the file has all columns of the table {@code files}. Its text then has escapes. */
+    final boolean isSqlTable;
     private final List<Column> columns = new ArrayList<>();
     /** The normalized name of the column that supplies each field. */
     private final Map<PathField, String> chosen = new EnumMap<>(PathField.class);
@@ -42,6 +47,7 @@ final class ColumnMapping {
         this.source = source;
         this.options = options;
         List<String> names = source.columns();
+        this.isSqlTable = names.containsAll(List.of("path", "parent", "link_count", "created_at", "version"));
         for (Map.Entry<String, String> pair : options.mapping()) {
             int index = require("map", pair.getValue());
             if (!ATTRIBUTE_NAME.matcher(pair.getKey()).matches()) {
@@ -77,7 +83,7 @@ final class ColumnMapping {
                         : names.contains(normalize(column));
             }
         }
-        if (cells.stream().anyMatch(cell -> cell.matches("[./~].*/.*|/.*|\\./.*"))) {
+        if (cells.stream().anyMatch(cell -> cell.startsWith("/") || cell.startsWith("./"))) {
             return false;
         }
         long known = cells.stream().filter(cell -> PathField.of(cell) != null).count();
@@ -128,6 +134,7 @@ final class ColumnMapping {
     private boolean isIgnored(int index) {
         String name = source.columns().get(index);
         return name.equals("-") || (index == 0 && name.isEmpty()) || name.startsWith("__index_level_")
+                || (isSqlTable && COMPUTED_COLUMNS.contains(name))
                 || options.ignored().stream().anyMatch(reference -> refersTo(reference, index));
     }
 

@@ -56,7 +56,7 @@ final class EntryParser {
     EntryParser(RowSource source, ColumnMapping mapping, InputOptions options, List<Row> sample) {
         this.mapping = mapping;
         this.options = options;
-        this.escaped = Objects.requireNonNullElse(options.escaped(), source.hasEscapes());
+        this.escaped = Objects.requireNonNullElse(options.escaped(), source.hasEscapes() || mapping.isSqlTable);
         this.decimalCommas = source.mayHaveDecimalCommas();
         this.hdfs = source.format() == InputFormat.HDFS;
         this.paths = new PathValues(source.format(), mapping.hasObjectKeys(), options);

@@ -2,7 +2,7 @@ package io.nokv.sql.pathlist;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.sql.input.ScratchSpace;
+import io.nokv.sql.input.TempDirectory;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class ExternalSorter implements AutoCloseable {
         byte[] value();
     }
 
-    private final ScratchSpace scratch;
+    private final TempDirectory scratch;
     private final int memoryBytes;
     private final List<Long> runEnds = new ArrayList<>();
     private ByteBuffer pairs = ByteBuffer.allocate(MIN_READ_BYTES);
@@ -46,7 +46,7 @@ final class ExternalSorter implements AutoCloseable {
     private int count;
     private @Nullable FileChannel file;
 
-    ExternalSorter(ScratchSpace scratch, int memoryBytes) {
+    ExternalSorter(TempDirectory scratch, int memoryBytes) {
         this.scratch = scratch;
         this.memoryBytes = memoryBytes;
     }
@@ -124,6 +124,7 @@ final class ExternalSorter implements AutoCloseable {
             if (file == null) {
                 file = scratch.create();
             }
+            scratch.checkSize(file.position() + pairs.position());
             OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), MAX_READ_BYTES);
             for (int i = 0; i < count; i++) {
                 int offset = offsets[i];

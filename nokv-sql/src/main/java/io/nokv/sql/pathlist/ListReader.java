@@ -91,7 +91,7 @@ public final class ListReader {
                 break;
             }
             sample.add(row);
-            chars += row.values().stream().filter(Objects::nonNull).mapToLong(value -> Cells.text(value).length())
+            chars += row.values().size() + row.values().stream().filter(Objects::nonNull).mapToLong(value -> Cells.text(value).length())
                     .sum();
         }
         return sample;

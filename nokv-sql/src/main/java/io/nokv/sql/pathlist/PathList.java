@@ -3,7 +3,7 @@ package io.nokv.sql.pathlist;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.sql.input.InputException;
-import io.nokv.sql.input.ScratchSpace;
+import io.nokv.sql.input.TempDirectory;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -38,7 +38,7 @@ public final class PathList implements AutoCloseable {
     private @Nullable PathEntry pending;
 
     /** @param rejects receives each row that cannot be loaded; it may throw to end the work */
-    public PathList(ScratchSpace scratch, int sortBytes, Consumer<Rejection> rejects) {
+    public PathList(TempDirectory scratch, int sortBytes, Consumer<Rejection> rejects) {
         this.byPath = new ExternalSorter(scratch, sortBytes);
         this.links = new HardLinks(new ExternalSorter(scratch, sortBytes), this::sort, this::place);
         this.rejects = rejects;

@@ -1,11 +1,20 @@
 package io.nokv.sql.pathlist;
 
 import io.nokv.fsmeta.api.FileName;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** The rules for the paths that a tree can hold. */
 public final class TreePaths {
     private TreePaths() {}
+
+    public static FileName lastName(byte[] path) {
+        int start = path.length;
+        while (start > 0 && path[start - 1] != '/') {
+            start--;
+        }
+        return FileName.of(Arrays.copyOfRange(path, start, path.length));
+    }
 
     /** Returns why a tree cannot hold a path, or null if it can. The path is not empty, and has no leading or trailing slash. */
     public static @Nullable String problem(byte[] path) {

@@ -10,26 +10,23 @@ import io.nokv.sql.parse.CopyStatement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /** COPY FROM STDIN: rows of a client as an INSERT for each, some at a time. */
-final class CopyIn {
-    private static final int AT_ONCE = 500;
-
+final class CopyIn implements CopyReceiver {
     private final PreparedSql insert;
     private final CopyRows rows;
     private final boolean binary;
-    private final ToLongFunction<List<List<Object>>> execute;
-    private final List<List<Object>> waiting = new ArrayList<>();
-    private long inserted;
+    private final CopyBatches batches;
 
     /** @param execute inserts rows and tells how many; @param mostBytes of a line */
     CopyIn(CopyStatement statement, SqlCatalog catalog, PreparedSql insert, int mostBytes,
             ToLongFunction<List<List<Object>>> execute) {
         this.insert = insert;
-        this.execute = execute;
         this.binary = CopyFormat.isBinary(statement.options());
+        this.batches = new CopyBatches(columns(statement, catalog), execute, binary ? "row" : "line");
         if (binary) {
             this.rows = new CopyTuples(this::tuple, mostBytes);
             return;
@@ -49,7 +46,7 @@ final class CopyIn {
                 + columns.stream().map(_ -> "?").collect(Collectors.joining(", ")) + ")";
     }
 
-    private static List<String> columns(CopyStatement statement, SqlCatalog catalog) {
+    static List<String> columns(CopyStatement statement, SqlCatalog catalog) {
         if (!statement.columns().isEmpty()) {
             return statement.columns();
         }
@@ -64,67 +61,52 @@ final class CopyIn {
         throw new SqlFailure("42P01", "UNDEFINED_TABLE", "relation \"" + name + "\" does not exist", null);
     }
 
-    int columns() {
+    @Override
+    public int columns() {
         return insert.parameters().size();
     }
 
-    boolean isBinary() {
+    @Override
+    public boolean isBinary() {
         return binary;
     }
 
-    void add(byte[] data) {
+    @Override
+    public void add(byte[] data) {
         rows.add(data);
     }
 
     /** The client must know the types of the columns. */
     private void tuple(List<byte[]> fields) {
-        requireColumns(fields.size());
-        List<Object> values = new ArrayList<>(fields.size());
-        for (int i = 0; i < fields.size(); i++) {
-            values.add(ParameterReader.read(fields.get(i), PostgresType.of(insert.parameters().get(i)).oid(), true,
-                    i + 1));
-        }
-        add(values);
-    }
-
-    private void requireColumns(int count) {
-        if (count != columns()) {
-            throw new SqlFailure("22P04", "BAD_COPY_FORMAT", (count < columns()
-                    ? "missing data"
-                    : "extra data after last expected column") + " in line " + rows.number() + " of COPY", null);
-        }
+        add(fields.size(),
+                i -> ParameterReader.read(fields.get(i), PostgresType.of(insert.parameters().get(i)).oid(), true, i + 1));
     }
 
     private void row(List<String> fields) {
-        requireColumns(fields.size());
-        List<Object> values = new ArrayList<>(fields.size());
-        for (int i = 0; i < fields.size(); i++) {
-            String text = fields.get(i);
-            values.add(text != null && insert.parameters().get(i) == Column.Type.VARBINARY
-                    ? ParameterReader.bytes(text)
-                    : text);
-        }
-        add(values);
+        add(fields.size(), i -> fields.get(i) != null && insert.parameters().get(i) == Column.Type.VARBINARY
+                ? ParameterReader.bytes(fields.get(i))
+                : fields.get(i));
     }
 
-    private void add(List<Object> values) {
-        waiting.add(values);
-        if (waiting.size() == AT_ONCE) {
-            flush();
+    private void add(int count, IntFunction<Object> fields) {
+        if (count != columns()) {
+            throw batches.at(rows.number(), count < columns() ? count : null, new SqlFailure("22P04", "BAD_COPY_FORMAT",
+                    count < columns() ? "missing data" : "extra data after last expected column", null));
         }
+        List<Object> values = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            try {
+                values.add(fields.apply(i));
+            } catch (SqlFailure e) {
+                throw batches.at(rows.number(), i, e);
+            }
+        }
+        batches.add(rows.number(), values);
     }
 
-    private void flush() {
-        if (!waiting.isEmpty()) {
-            inserted += execute.applyAsLong(waiting);
-            waiting.clear();
-        }
-    }
-
-    /** How many rows there were. */
-    long end() {
+    @Override
+    public long end() {
         rows.end();
-        flush();
-        return inserted;
+        return batches.flush();
     }
 }

@@ -101,7 +101,12 @@ final class CopyLines implements CopyRows {
     private void line() {
         byte[] bytes = line.toByteArray();
         line.reset();
-        String text = MessageReader.utf8(bytes, 0, bytes.length);
+        String text;
+        try {
+            text = MessageReader.utf8(bytes, 0, bytes.length);
+        } catch (SqlFailure e) {
+            throw new SqlFailure(e.sqlState(), e.reason(), "line " + number() + ": " + e.getMessage(), e);
+        }
         if (text.equals("\\.")) {
             ended = true;
         } else if (headerWanted) {
@@ -112,7 +117,8 @@ final class CopyLines implements CopyRows {
         } else {
             rows.accept(format.csv() ? ofCsv(text) : ofText(text));
         }
-        number++;
+        // A quoted value may span lines.
+        number += 1 + (text.indexOf('\n') < 0 ? 0 : text.chars().filter(c -> c == '\n').count());
     }
 
     private List<String> ofText(String text) {

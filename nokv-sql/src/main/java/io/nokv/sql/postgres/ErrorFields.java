@@ -50,6 +50,13 @@ final class ErrorFields {
         return fields;
     }
 
+    static Map<Character, String> notice(String message) {
+        Map<Character, String> fields = warning("00000", message);
+        fields.put('S', "NOTICE");
+        fields.put('V', "NOTICE");
+        return fields;
+    }
+
     /** In characters from 1; 0 when the text has no such place. */
     private static int position(String sql, int line, int column) {
         int start = 0;

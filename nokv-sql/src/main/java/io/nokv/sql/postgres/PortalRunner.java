@@ -1,5 +1,8 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.sql.api.DirectChange;
+import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.error.SqlState;
@@ -27,7 +30,7 @@ final class PortalRunner {
     record Suspended() implements Outcome {}
 
     /** The client now sends the rows of COPY FROM. */
-    record Copying(CopyIn rows) implements Outcome {}
+    record Copying(CopyReceiver rows) implements Outcome {}
 
     static final boolean[] TEXT = {};
     static final boolean[] BINARY = {true};
@@ -275,12 +278,37 @@ final class PortalRunner {
     // ---- COPY -------------------------------------------------------------------------------------------------
 
     private Outcome copyIn(CopyStatement statement) {
-        Statement insert = preparer.insertOf(statement);
-        transaction.requireWritable("COPY FROM");
-        CopyIn rows = new CopyIn(statement, preparer.sql().catalog(), Objects.requireNonNull(insert.prepared()),
-                StatementParser.MAX_BYTES, batch -> transaction.insert(insert, batch));
+        CopyReceiver rows = CopyPathList.matches(statement, preparer.sql().catalog())
+                ? pathList(statement)
+                : tableRows(statement);
         Reply.copyBegins(out.buffer(), 'G', rows.columns(), rows.isBinary());
         return new Copying(rows);
+    }
+
+    private CopyReceiver pathList(CopyStatement statement) {
+        transaction.requireWritable("COPY FROM");
+        return new CopyPathList(statement, preparer.sql().mount(), transaction.settings().zone(), preparer.sql().isAdministrator(), this::change, notice -> {
+            if (transaction.settings().sendsNotices()) {
+                Reply.fields(out.buffer(), 'N', ErrorFields.notice(notice));
+            }
+        });
+    }
+
+    private long change(DirectChange change) {
+        return transaction.insert(new Statement(change.sql(), "COPY", null, change, List.of(), Preparer.NO_TYPES, null),
+                List.of(List.of()));
+    }
+
+    private CopyReceiver tableRows(CopyStatement statement) {
+        Statement insert = preparer.insertOf(statement);
+        transaction.requireWritable("COPY FROM");
+        PreparedSql prepared = Objects.requireNonNull(insert.prepared());
+        SqlCatalog catalog = preparer.sql().catalog();
+        return CopyRecords.matches(statement.options())
+                ? new CopyRecords(statement.options(), CopyIn.columns(statement, catalog), prepared.parameters(),
+                        preparer.sql().isAdministrator(), batch -> transaction.insert(insert, batch))
+                : new CopyIn(statement, catalog, prepared, StatementParser.MAX_BYTES,
+                        batch -> transaction.insert(insert, batch));
     }
 
     private Outcome copyOut(CopyStatement statement, Portal portal, boolean last) {

@@ -44,7 +44,7 @@ final class PostgresSession implements AutoCloseable {
     private int scriptOffset;
     private boolean severalStatements;
     /** Null unless the client is sending rows. */
-    private volatile CopyIn copying;
+    private volatile CopyReceiver copying;
     private boolean copyOfScript;
     /** The number of ReadyForQuery messages so far. */
     private final AtomicLong completed = new AtomicLong();
@@ -215,7 +215,7 @@ final class PostgresSession implements AutoCloseable {
     /** @param offset the number of characters before the statement in the client's message */
     private void fail(Throwable failure, String text, int offset) {
         script.clear();
-        copying = null;
+        endCopy();
         transaction.fail();
         Map<Character, String> fields = ErrorFields.of(failure, "ERROR", text);
         fields.computeIfPresent('P', (_, position) -> Integer.toString(Integer.parseInt(position) + offset));
@@ -343,10 +343,18 @@ final class PostgresSession implements AutoCloseable {
 
     // ---- COPY FROM STDIN --------------------------------------------------------------------------------------
 
-    private void beginCopy(CopyIn rows, boolean ofScript) {
+    private void beginCopy(CopyReceiver rows, boolean ofScript) {
         copying = rows;
         copyOfScript = ofScript;
         out.send();
+    }
+
+    private void endCopy() {
+        CopyReceiver ended = copying;
+        copying = null;
+        if (ended != null) {
+            ended.close();
+        }
     }
 
     private void copy(Request request) {
@@ -355,7 +363,7 @@ final class PostgresSession implements AutoCloseable {
                 case Request.CopyData r -> copying.add(r.data());
                 case Request.CopyDone _ -> {
                     String tag = "COPY " + copying.end();
-                    copying = null;
+                    endCopy();
                     if (copyOfScript) {
                         completeSimple(tag);
                     } else {
@@ -499,6 +507,7 @@ final class PostgresSession implements AutoCloseable {
     /** Rolls back the open transaction. */
     @Override
     public void close() {
+        endCopy();
         portals.closeIf(_ -> true);
         sql.close();
     }

@@ -167,6 +167,10 @@ final class Settings {
         return get("in_hot_standby").equals("on");
     }
 
+    boolean sendsNotices() {
+        return sendsWarnings() && !get("client_min_messages").equals("warning");
+    }
+
     boolean sendsWarnings() {
         return !get("client_min_messages").equals("error");
     }

@@ -6,7 +6,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.sql.input.InputException;
 import io.nokv.sql.input.InputFile;
 import io.nokv.sql.input.InputOptions;
-import io.nokv.sql.input.ScratchSpace;
+import io.nokv.sql.input.TempDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,11 +30,11 @@ record ParsedList(List<String> entries, List<String> errors, List<String> notice
         }
         List<String> entries = new ArrayList<>();
         List<String> errors = new ArrayList<>();
-        try (PathList list = new PathList(ScratchSpace.system(), 1 << 16, row -> errors.add(row.message()));
+        try (PathList list = new PathList(TempDirectory.system(), 1 << 16, row -> errors.add(row.message()));
                 InputFile input = new InputFile(new ByteArrayInputStream(file))) {
             InputOptions options = new InputOptions(values, false);
             ListReader reader = new ListReader(list, "m", () -> {});
-            reader.read(input.rows("-", null, options, ListReader.knownColumns(options), ScratchSpace.system()), "",
+            reader.read(input.rows("-", null, options, ListReader.knownColumns(options), TempDirectory.system()), "",
                     options);
             reader.finish();
             list.mounts().forEach(mount -> list.read(mount, entry -> entries.add(show(entry))));

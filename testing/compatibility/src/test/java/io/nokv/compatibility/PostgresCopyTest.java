@@ -2,6 +2,7 @@ package io.nokv.compatibility;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -95,6 +96,67 @@ class PostgresCopyTest {
             byte[] bytes = first.getBytes(StandardCharsets.UTF_8);
             given.writeToCopy(bytes, 0, bytes.length);
             given.cancelCopy();
+            assertEquals("a b c", rows(c, "SELECT name FROM entries WHERE parent = " + data + " ORDER BY name"));
+        }
+    }
+
+    private static SQLException failure(Connection connection, String sql, String data) {
+        return assertThrows(SQLException.class,
+                () -> connection.unwrap(PGConnection.class).getCopyAPI().copyIn(sql, new StringReader(data)));
+    }
+
+    private static void assertFailure(SQLException failure, String sqlState, String message) {
+        assertEquals(sqlState, failure.getSQLState(), failure.getMessage());
+        assertTrue(failure.getMessage().contains(message), failure.getMessage());
+    }
+
+    @Test
+    void anErrorNamesTheLineAndTheColumn() throws SQLException {
+        String valid = data + ",\"two\nlines\",1\n"
+                + IntStream.range(3, 737).mapToObj(i -> data + ",f" + i + ",1\n").collect(Collectors.joining());
+        try (Connection c = connect()) {
+            assertFailure(failure(c, INTO + "CSV", valid + data + ",x,n/a\n"), "22P02", "line 737, column \"size\": 'n/a'");
+            assertFailure(failure(c, INTO + "CSV", data + ",x,1\n" + data + ",a,1\n"), "23505", "line 2: ");
+            assertFailure(failure(c, INTO + "CSV", data + ",x\n"), "22P04", "line 1, column \"size\": missing data");
+            assertFailure(failure(c, INTO + "(FORMAT jsonl)", "{\"parent\":" + data + ",\"name\":\"x\",\"size\":\"big\"}"),
+                    "22P02", "line 1, column \"size\": ");
+        }
+    }
+
+    @Test
+    void aListOfPathsGetsItsParentsAndAttributes() throws SQLException, IOException {
+        try (Connection c = connect()) {
+            c.setAutoCommit(false);
+            CopyManager copies = c.unwrap(PGConnection.class).getCopyAPI();
+            assertEquals(4, copies.copyIn("COPY files FROM STDIN (FORMAT csv, HEADER, PATH '/data/set', TIME_ZONE 'UTC')",
+                    new StringReader("""
+                            Title
+                            Size;Path;Label;Modified;Inode
+                            2;b/2.jpg;cat;20.12.2026;7
+                            1;a/x/1.jpg;;;
+                            ;b/;pets;21.12.2026;
+                            ;link;;;7
+                            \\.
+                            """)));
+            assertEquals(1, copies.copyIn("COPY files (path, label) FROM STDIN", new StringReader("/data/set/t\\tb\tdog\n")));
+            assertEquals("a:0:3 x:0:2 1.jpg:1:1 b:0:2 2.jpg:2:2 link:2:2 t\tb:0:1",
+                    rows(c, "SELECT name || ':' || size || ':' || link_count FROM SUBTREE('/data/set') ORDER BY path"));
+            assertEquals("cat dog pets", rows(c, "SELECT text FROM xattrs WHERE name = 'user.label' ORDER BY 1"));
+            assertEquals("1797811200000000000", rows(c, "SELECT mtime_ns FROM inodes WHERE inode = INODE_OF('/data/set/b')"));
+            c.rollback();
+        }
+    }
+
+    @Test
+    void aListThatFailsLeavesNothing() throws SQLException {
+        String copy = "COPY files FROM STDIN";
+        try (Connection c = connect()) {
+            assertFailure(failure(c, copy, "/data/0/new\n/data/b\n"), "23505", "line 2: /data/b: ");
+            assertFailure(failure(c, copy, "/data/0/new\n/data/b/f\n"), "NSNDR", "line 2: ");
+            assertFailure(failure(c, copy, "/data/0/new\n/data//f\n"), "NSNAM", "line 2: ");
+            assertFailure(failure(c, copy, "path,mtime\nx,01/02/2026\n"), "22P02", "line 2, column \"mtime\": ");
+            assertFailure(failure(c, copy + " (FORMAT xml)", ""), "22023", "FORMAT");
+            assertFailure(failure(c, copy + " (FORMAT parquet)", "PAR1"), "22P04", "Parquet");
             assertEquals("a b c", rows(c, "SELECT name FROM entries WHERE parent = " + data + " ORDER BY name"));
         }
     }

@@ -3,7 +3,7 @@ package io.nokv.server.cli.transfer;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.load.LoadOptions;
-import io.nokv.sql.input.ScratchSpace;
+import io.nokv.sql.input.TempDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -40,10 +40,10 @@ final class WriteArguments {
         return new LoadOptions(sync, delete, dryRun, batch, inFlight);
     }
 
-    ScratchSpace scratch() {
+    TempDirectory scratch() {
         if (temporary != null && !(Files.isDirectory(temporary) && Files.isWritable(temporary))) {
             throw new CommandFailure(ExitCode.USAGE, "--temp-dir " + temporary + " is not a writable directory");
         }
-        return temporary == null ? ScratchSpace.system() : new ScratchSpace(temporary);
+        return temporary == null ? TempDirectory.system() : new TempDirectory(temporary, Long.MAX_VALUE);
     }
 }

@@ -15,7 +15,7 @@ import io.nokv.server.trees.JsonLines;
 import io.nokv.server.trees.RandomTree;
 import io.nokv.server.trees.Trees;
 import io.nokv.sql.input.InputOptions;
-import io.nokv.sql.input.ScratchSpace;
+import io.nokv.sql.input.TempDirectory;
 import io.nokv.sql.pathlist.ListReader;
 import io.nokv.sql.pathlist.PathList;
 import io.nokv.testing.TestSeed;
@@ -72,9 +72,9 @@ class ListLoadTest {
 
     private static LoadCounters load(Namespace into, String file, String mount, String path, LoadOptions options) {
         LoadCounters counters = new LoadCounters();
-        try (PathList list = new PathList(ScratchSpace.system(), 1 << 12, row -> fail(row.message()))) {
+        try (PathList list = new PathList(TempDirectory.system(), 1 << 12, row -> fail(row.message()))) {
             ListReader reader = new ListReader(list, mount, () -> {});
-            new ListFiles(reader, ScratchSpace.system(), new ByteArrayInputStream(file.getBytes(UTF_8)), _ -> fail())
+            new ListFiles(reader, TempDirectory.system(), new ByteArrayInputStream(file.getBytes(UTF_8)), _ -> fail())
                     .read(List.of("-"), new InputOptions(Map.of(), false));
             reader.finish();
             new ListLoad(into, options, counters, _ -> {}).run(list, mount, mount, path.getBytes(UTF_8));

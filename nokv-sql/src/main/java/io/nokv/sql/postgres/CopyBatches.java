@@ -1,0 +1,63 @@
+package io.nokv.sql.postgres;
+
+import io.nokv.sql.api.SqlFailure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Executes the INSERT of a COPY for batches of rows. An error names the line and the column instead of the parameter. */
+final class CopyBatches {
+    private static final int BATCH = 500;
+    private static final Pattern PARAMETER = Pattern.compile("parameter (\\d+): ");
+
+    private final List<String> columns;
+    private final ToLongFunction<List<List<Object>>> execute;
+    private final String unit;
+    private final List<List<Object>> rows = new ArrayList<>();
+    private final long[] numbers = new long[BATCH];
+    private long inserted;
+
+    /**
+     * @param execute inserts rows and returns their number
+     * @param unit "line" or "row"
+     */
+    CopyBatches(List<String> columns, ToLongFunction<List<List<Object>>> execute, String unit) {
+        this.columns = columns;
+        this.execute = execute;
+        this.unit = unit;
+    }
+
+    void add(long number, List<Object> values) {
+        numbers[rows.size()] = number;
+        rows.add(values);
+        if (rows.size() == BATCH) {
+            flush();
+        }
+    }
+
+    /** Inserts the waiting rows, and returns the number of all rows. */
+    long flush() {
+        try {
+            inserted += rows.isEmpty() ? 0 : execute.applyAsLong(rows);
+        } catch (SqlFailure e) {
+            throw e.batchRow() < 0 ? e : at(numbers[e.batchRow()], null, e);
+        }
+        rows.clear();
+        return inserted;
+    }
+
+    /** Returns the failure with its place in the input. */
+    SqlFailure at(long number, @Nullable Integer column, SqlFailure failure) {
+        String message = String.valueOf(failure.getMessage());
+        Matcher parameter = PARAMETER.matcher(message);
+        boolean named = parameter.lookingAt();
+        Integer index = named ? (Integer) (Integer.parseInt(parameter.group(1)) - 1) : column;
+        return new SqlFailure(failure.sqlState(), failure.reason(),
+                unit + " " + number + (index == null ? "" : ", column \"" + columns.get(index) + "\"") + ": "
+                        + (named ? message.substring(parameter.end()) : message),
+                failure);
+    }
+}

@@ -1,0 +1,173 @@
+package io.nokv.sql.postgres;
+
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.sql.api.DirectChange;
+import io.nokv.sql.api.SqlCatalog;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.input.InputException;
+import io.nokv.sql.input.InputFile;
+import io.nokv.sql.input.InputFormat;
+import io.nokv.sql.input.InputOptions;
+import io.nokv.sql.input.RowSource;
+import io.nokv.sql.parse.CopyStatement;
+import io.nokv.sql.pathlist.ListInserter;
+import io.nokv.sql.pathlist.ListReader;
+import io.nokv.sql.pathlist.PathList;
+import io.nokv.sql.pathlist.Rejection;
+import io.nokv.sql.pathlist.TreePaths;
+import java.io.IOException;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+
+/** COPY into the table {@code files}: a list of paths in any format of {@code nokv load}, inserted in the session's transaction. */
+final class CopyPathList implements CopyReceiver {
+    private static final int SORT_BYTES = 4 << 20;
+    private static final Set<String> POSTGRES_OPTIONS = Set.of("format", "header", "delimiter", "null", "quote", "escape");
+    private static final Set<InputFormat> BINARY_FORMATS = Set.of(InputFormat.PARQUET, InputFormat.FIND, InputFormat.S3_INVENTORY);
+
+    private final CopyStatement statement;
+    private final String mount;
+    private final byte[] prefix;
+    private final InputOptions options;
+    /** The options of PostgreSQL's own tokenizer; it is used if {@link #postgresRows}. */
+    private final Map<String, String> rowOptions = new HashMap<>();
+    private final boolean postgresRows;
+    private final boolean binary;
+    private final boolean administrator;
+    private final ToLongFunction<DirectChange> execute;
+    private final Consumer<String> notices;
+    private final CopySpool spool = new CopySpool();
+
+    CopyPathList(CopyStatement statement, String mount, ZoneId zone, boolean administrator, ToLongFunction<DirectChange> execute,
+            Consumer<String> notices) {
+        this.statement = statement;
+        this.mount = mount;
+        this.administrator = administrator;
+        this.execute = execute;
+        this.notices = notices;
+        Map<String, String> values = new HashMap<>(statement.options());
+        prefix = prefix(values.getOrDefault("path", "/"));
+        values.remove("path");
+        String format = values.getOrDefault("format", values.containsKey("printf") ? "find" : "text").toLowerCase(Locale.ROOT);
+        boolean utf8 = values.getOrDefault("encoding", "utf8").replace("-", "").equalsIgnoreCase("utf8");
+        postgresRows = !statement.columns().isEmpty() && utf8 && (format.equals("text") || format.equals("csv"));
+        if (postgresRows) {
+            POSTGRES_OPTIONS.stream().filter(values::containsKey).forEach(name -> rowOptions.put(name, values.remove(name)));
+            CopyFormat _ = CopyFormat.of(rowOptions);
+        } else if (format.equals("text")) {
+            values.remove("format");
+        }
+        for (String name : values.keySet()) {
+            if (!InputOptions.NAMES.contains(name)) {
+                throw SqlState.SYNTAX_ERROR.failure("option \"" + name + "\" not recognized for a list of paths");
+            }
+        }
+        if (!statement.columns().isEmpty()) {
+            values.put("columns", String.join(",", statement.columns()));
+        }
+        values.putIfAbsent("time_zone", zone.getId());
+        try {
+            options = new InputOptions(values, true);
+        } catch (InputException e) {
+            throw SqlState.INVALID_PARAMETER.failure(e.getMessage());
+        }
+        binary = format.equals("auto") || BINARY_FORMATS.contains(options.format());
+    }
+
+    /** Returns whether a statement copies a list of paths. A temporary table may hide {@code files}, and binary rows are inserted as they are. */
+    static boolean matches(CopyStatement statement, SqlCatalog catalog) {
+        String table = statement.source().replaceAll("[\"\\s]", "").toLowerCase(Locale.ROOT);
+        boolean hidden = catalog.tables().stream()
+                .anyMatch(other -> other.name().equalsIgnoreCase("files") && other.type().contains("TEMPORARY"));
+        boolean qualified = table.equalsIgnoreCase(catalog.schema() + ".files")
+                || catalog.twins().stream().anyMatch(schema -> table.equalsIgnoreCase(schema + ".files"));
+        return (qualified || (table.equals("files") && !hidden))
+                && !statement.options().getOrDefault("format", "").equalsIgnoreCase("binary");
+    }
+
+    private static byte[] prefix(String path) {
+        byte[] prefix = NameEscapes.unescape(path.replaceAll("^/|/$", ""));
+        if (!path.startsWith("/") || (prefix.length > 0 && TreePaths.problem(prefix) != null)) {
+            throw SqlState.INVALID_PARAMETER.failure("PATH must be a directory such as '/data', but is '" + path + "'");
+        }
+        return prefix;
+    }
+
+    @Override
+    public int columns() {
+        return statement.columns().size();
+    }
+
+    @Override
+    public boolean isBinary() {
+        return binary;
+    }
+
+    @Override
+    public void add(byte[] data) {
+        spool.add(data);
+    }
+
+    @Override
+    public long end() {
+        return execute.applyAsLong(new DirectChange() {
+            @Override
+            public String sql() {
+                return "COPY files FROM STDIN";
+            }
+
+            @Override
+            public long apply(NamespaceTxn txn, Runnable tick, long nowMillis) {
+                return insert(txn, tick, nowMillis);
+            }
+        });
+    }
+
+    private long insert(NamespaceTxn txn, Runnable tick, long nowMillis) {
+        try (PathList list = new PathList(CopySpool.DIRECTORY, SORT_BYTES, CopyPathList::reject);
+                InputFile input = spool.open(options, binary, administrator)) {
+            if (input.isInventoryManifest()) {
+                throw SqlState.NOT_SUPPORTED.failure("COPY cannot open the files that a manifest names; use nokv load,"
+                        + " or copy each data file with FORMAT s3_inventory");
+            }
+            RowSource rows = postgresRows
+                    ? new CopyTextRows(input.stream(), statement.columns(), rowOptions)
+                    : input.rows("", spool.file(), options, ListReader.knownColumns(options), CopySpool.DIRECTORY);
+            ListReader reader = new ListReader(list, mount, tick);
+            reader.read(rows, "", options);
+            if (reader.truncatedAt() != 0) {
+                throw new InputException("the export is truncated: it ends at line " + reader.truncatedAt()
+                        + "; use IGNORE 'last' to copy it as it is");
+            }
+            reader.finish();
+            ListInserter.insert(list, txn, prefix, nowMillis * 1_000_000, tick);
+            list.notices().forEach(notices);
+            return list.size();
+        } catch (InputException e) {
+            throw CopySpool.failure(e);
+        } catch (IOException e) {
+            throw CopySpool.failure(e);
+        }
+    }
+
+    private static void reject(Rejection row) {
+        throw switch (row.kind()) {
+            case MALFORMED -> new SqlFailure("22P04", "BAD_COPY_FORMAT", row.message(), null);
+            case INVALID_VALUE -> SqlState.INVALID_TEXT.failure(row.message());
+            case INVALID_PATH -> SqlState.INVALID_NAME.failure(row.message());
+            case CONFLICT -> SqlState.ALREADY_EXISTS.failure(row.message());
+        };
+    }
+
+    @Override
+    public void close() {
+        spool.close();
+    }
+}

@@ -1,0 +1,18 @@
+package io.nokv.sql.postgres;
+
+/** The consumer of the data of one COPY FROM STDIN. */
+interface CopyReceiver extends AutoCloseable {
+    /** Returns the number of columns that the client is told. */
+    int columns();
+
+    /** Returns whether the client must send the data without interpreting it as lines. */
+    boolean isBinary();
+
+    void add(byte[] data);
+
+    /** Processes the rest of the data, and returns the number of rows. */
+    long end();
+
+    @Override
+    default void close() {}
+}

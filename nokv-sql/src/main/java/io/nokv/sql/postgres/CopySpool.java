@@ -1,0 +1,80 @@
+package io.nokv.sql.postgres;
+
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.input.InputException;
+import io.nokv.sql.input.InputFile;
+import io.nokv.sql.input.InputFormat;
+import io.nokv.sql.input.InputOptions;
+import io.nokv.sql.input.TempDirectory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The data of a COPY in a temporary file, for formats that cannot be read as they arrive. */
+final class CopySpool implements AutoCloseable {
+    static final TempDirectory DIRECTORY = new TempDirectory(TempDirectory.system().directory(), 256L << 20);
+
+    /** The line with which psql ends the data of a script. */
+    private static final Pattern END_MARKER = Pattern.compile("(?:\\A|\\n)(\\\\\\.\\r?\\n?)\\z");
+    private static final int END_MARKER_BYTES = 5;
+
+    private @Nullable FileChannel file;
+
+    FileChannel file() throws IOException {
+        if (file == null) {
+            file = DIRECTORY.create();
+        }
+        return file;
+    }
+
+    void add(byte[] data) {
+        try {
+            DIRECTORY.checkSize(file().position() + data.length);
+            Channels.newOutputStream(file()).write(data);
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    /** Opens the data. Parquet needs an administrator, because a damaged file can make the library allocate any amount of memory. */
+    InputFile open(InputOptions options, boolean binary, boolean administrator) throws IOException {
+        long size = file().size();
+        ByteBuffer tail = ByteBuffer.allocate(END_MARKER_BYTES);
+        int length = Math.max(0, file().read(tail, Math.max(0, size - END_MARKER_BYTES)));
+        Matcher marker = END_MARKER.matcher(new String(tail.array(), 0, length, StandardCharsets.ISO_8859_1));
+        if (!binary && marker.find()) {
+            file().truncate(size - marker.group(1).length());
+        }
+        InputFile input = new InputFile(Channels.newInputStream(file().position(0)));
+        if (!administrator && (options.format() == InputFormat.PARQUET || input.isParquet())) {
+            input.close();
+            throw SqlState.NOT_PERMITTED.failure("only a superuser may send Parquet to COPY; use CSV, or nokv load");
+        }
+        return input;
+    }
+
+    static SqlFailure failure(IOException cause) {
+        return SqlState.IO_ERROR.failure("cannot use a temporary file for COPY: " + cause);
+    }
+
+    static SqlFailure failure(InputException cause) {
+        return new SqlFailure("22P04", "BAD_COPY_FORMAT", cause.getMessage(), cause);
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (file != null) {
+                file.close();
+            }
+        } catch (IOException _) {
+            // The file has no name and is no longer needed.
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.nokv.server.load;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.config.NokvConfig;
+import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.testing.Tier;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyManager;
+
+/** Checks that {@code nokv load} and COPY have the rights of their user. */
+@Tag(Tier.INTEGRATION)
+class LoadRightsTest {
+    @TempDir
+    private Path directory;
+
+    private CapturedRun loadAsAda(StandaloneServer server, String list, String... options) throws IOException {
+        Path password = Files.writeString(directory.resolve("password"), "secret");
+        return CapturedRun.withInput(list, Stream.concat(Stream.of("load", "-", "--addr", server.grpcAddress(), "--user",
+                "ada", "--password-file", password.toString()), Stream.of(options)).toArray(String[]::new));
+    }
+
+    private static String value(Statement statement, String query) throws SQLException {
+        try (ResultSet rows = statement.executeQuery(query)) {
+            rows.next();
+            return rows.getString(1);
+        }
+    }
+
+    @Test
+    void aUserWithAGrantAndAUidWritesOnlyBelowTheGrant() throws Exception {
+        try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
+                NokvConfig.defaults().withPorts(null, 0, 0, 0));
+                Connection first = DriverManager.getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default");
+                Statement setup = first.createStatement()) {
+            CopyManager copies = first.unwrap(PGConnection.class).getCopyAPI();
+            copies.copyIn("COPY files FROM STDIN", new StringReader("path,uid\n/home/ada/,1000\n/other/,1000\n"));
+            Path parquet = directory.resolve("list.parquet");
+            CapturedRun.of("sql", "jdbc:nokv://" + server.jdbcAddress() + "/default", "-o", parquet.toString(), "-e",
+                    "SELECT 'p' AS path, INODE_OF('/other') AS parent, 'q' AS name").expect(0);
+            copies.copyIn("COPY files FROM STDIN (FORMAT parquet, PATH '/other')", Files.newInputStream(parquet));
+            copies.copyIn("COPY entries (name, parent) FROM STDIN (FORMAT parquet)", Files.newInputStream(parquet));
+            setup.execute("CREATE USER root PASSWORD 'secret' SUPERUSER");
+
+            String url = "jdbc:postgresql://" + server.postgresAddress() + "/default";
+            try (Connection root = DriverManager.getConnection(url, "root", "secret");
+                    Statement admin = root.createStatement()) {
+                admin.execute("CREATE USER ada PASSWORD 'secret'");
+                admin.execute("ALTER USER ada UID 1000 GID 100");
+                admin.execute("GRANT ALL ON DIRECTORY '/home/ada' TO ada");
+
+                loadAsAda(server, "old/deep/f\nkept\n", "--path", "/home/ada/set").expect(0);
+                loadAsAda(server, "kept\n", "--path", "/home/ada/set", "--sync", "--delete").expect(0);
+                loadAsAda(server, "f\n", "--path", "/other/set").expect(1);
+                loadAsAda(server, "f\n", "--sync", "--delete").expect(1);
+                try (Connection ada = DriverManager.getConnection(url, "ada", "secret")) {
+                    CopyManager own = ada.unwrap(PGConnection.class).getCopyAPI();
+                    assertEquals(1, own.copyIn("COPY files FROM STDIN", new StringReader("/home/ada/d/copied\n")));
+                    SQLException denied = assertThrows(SQLException.class,
+                            () -> own.copyIn("COPY files FROM STDIN", new StringReader("/home/ada/lost\n/other/f\n")));
+                    assertTrue(denied.getMessage().contains("line 2"), denied.getMessage());
+                    byte[] bytes = Files.readAllBytes(parquet);
+                    assertEquals("42501", assertThrows(SQLException.class,
+                            () -> own.copyIn("COPY files FROM STDIN (FORMAT auto, PATH '/home/ada')",
+                                    new ByteArrayInputStream(bytes))).getSQLState());
+                }
+                assertEquals("/home/ada/d/copied 1000,/home/ada/set/kept 1000,/other/p 0,/other/q 0", value(admin,
+                        "SELECT string_agg(path || ' ' || uid, ',' ORDER BY path) FROM SUBTREE('/') WHERE type = 'FILE'"));
+            }
+        }
+    }
+}
