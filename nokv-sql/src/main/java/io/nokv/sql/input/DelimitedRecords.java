@@ -56,7 +56,8 @@ final class DelimitedRecords {
                 skipSpaces();
                 recordBytes += text.length;
                 if (recordBytes > options.maxLineBytes()) {
-                    throw new InputException("line " + number + ": the row exceeds the limit of " + options.maxLineBytes() + " bytes");
+                    throw new InputException(
+                            "line " + number + ": the row exceeds the limit of " + options.maxLineBytes() + " bytes");
                 }
                 if (position < line.length && line[position] != delimiter) {
                     return Row.malformed(number, "column " + values.size() + " continues after its closing quote; "

@@ -30,7 +30,8 @@ final class ColumnMapping {
     private static final Set<String> KEY_NAMES = Set.of("key", "objectkey", "s3key");
 
     /** Columns of the tables {@code files} and {@code entries} that the database computes. */
-    private static final Set<String> COMPUTED_COLUMNS = Set.of("depth", "parent", "name", "name_bytes", "extension", "created_at", "version");
+    private static final Set<String> COMPUTED_COLUMNS = Set.of("depth", "parent", "name", "name_bytes", "extension",
+            "created_at", "version");
 
     /** A column with a field, with an attribute, or with neither if it is ignored. */
     record Column(String name, @Nullable PathField field, @Nullable XattrName attribute) {}

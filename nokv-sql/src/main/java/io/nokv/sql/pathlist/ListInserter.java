@@ -1,14 +1,12 @@
 package io.nokv.sql.pathlist;
 
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
-import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import java.util.ArrayDeque;
@@ -78,7 +76,8 @@ public final class ListInserter {
         boolean isTop = entry.path.length == 0;
         entry.path = withPrefix(entry.path);
         if (entry.get(PathField.LIMIT_BYTES, 0) != 0 || entry.get(PathField.LIMIT_INODES, 0) != 0) {
-            throw at(entry, new NamespaceException(Reason.UNSUPPORTED, "a quota cannot be set in a transaction; use nokv load"));
+            throw at(entry, new NamespaceException(Reason.UNSUPPORTED,
+                    "a quota cannot be set in a transaction; use nokv load"));
         }
         if (entry.path.length == 0) {
             return;
@@ -86,20 +85,19 @@ public final class ListInserter {
         while (!entry.isBelow(open.element().path)) {
             closeDirectory();
         }
-        for (int i = open.element().path.length + 1; i < entry.path.length; i++) {
-            if (entry.path[i] == '/') {
-                openDirectory(Arrays.copyOf(entry.path, i), entry, false, true);
-            }
+        if (isTop && openExisting(entry.path, entry)) {
+            return;
         }
+        openParent(entry.path, entry);
         long parent = open.element().inode;
         if (entry.isDirectory()) {
-            openDirectory(entry.path, entry, true, isTop);
+            createDirectory(entry.path, entry, true);
         } else if (entry.linkTo == null) {
-            waiting.add(new Step(new Mutation.Create(mount, parent, TreePaths.lastName(entry.path), entry.newInode(nowNs)), entry));
+            waiting.add(new Step(
+                    new Mutation.Create(mount, parent, TreePaths.lastName(entry.path), entry.newInode(nowNs)), entry));
         } else {
             flush();
-            byte[] first = NameEscapes.unescape("/" + NameEscapes.escape(withPrefix(entry.linkTo)));
-            long inode = txn.lookupPath(mount, first, false).inode();
+            long inode = lookUp(withPrefix(entry.linkTo), false).inode();
             apply(new Step(new Mutation.Link(mount, inode, parent, TreePaths.lastName(entry.path)), entry));
         }
         if (waiting.size() >= BATCH) {
@@ -107,23 +105,50 @@ public final class ListInserter {
         }
     }
 
-    /** @param described whether {@code entry} is the directory itself, and not an entry below it */
-    private void openDirectory(byte[] path, PathEntry entry, boolean described, boolean mayExist) {
-        Directory parent = open.element();
-        FileName name = TreePaths.lastName(path);
-        Entry stored = parent.created || !mayExist
-                ? null
-                : txn.batchLookup(mount, List.of(new EntryKey(parent.inode, name))).getFirst();
-        if (stored != null && !stored.attributes().isDirectory()) {
-            throw at(entry, new NamespaceException(Reason.NOT_A_DIRECTORY, "/" + NameEscapes.escape(path) + " is not a directory"));
+    /** Searches from the parent upwards, because a user may have rights in a directory without seeing its ancestors. */
+    private void openParent(byte[] path, PathEntry entry) {
+        int known = open.element().path.length;
+        int slash = path.length - 1;
+        while (slash > known && (path[slash] != '/' || !openExisting(Arrays.copyOf(path, slash), entry))) {
+            slash--;
         }
-        if (stored != null) {
+        for (int i = slash + 1; i < path.length; i++) {
+            if (path[i] == '/') {
+                createDirectory(Arrays.copyOf(path, i), entry, false);
+            }
+        }
+    }
+
+    /** Opens a directory that existed before the statement, and returns false if there is none. */
+    private boolean openExisting(byte[] path, PathEntry entry) {
+        if (open.element().created) {
+            return false;
+        }
+        try {
+            Entry stored = lookUp(path, true);
+            if (!stored.attributes().isDirectory()) {
+                throw new NamespaceException(Reason.NOT_A_DIRECTORY,
+                        "/" + NameEscapes.escape(path) + " is not a directory");
+            }
             open.push(new Directory(path, stored.inode(), false, null));
-            return;
+            return true;
+        } catch (NamespaceException e) {
+            if (e.reason() == Reason.NOT_FOUND) {
+                return false;
+            }
+            throw at(entry, e);
         }
+    }
+
+    private Entry lookUp(byte[] path, boolean followLast) {
+        return txn.lookupPath(mount, NameEscapes.unescape("/" + NameEscapes.escape(path)), followLast);
+    }
+
+    /** Creates and opens a directory: {@code entry} itself if it is {@code described}, else a parent of it. */
+    private void createDirectory(byte[] path, PathEntry entry, boolean described) {
         NewInode inode = described ? entry.newInode(nowNs) : NewInode.directory(0755);
-        long created = apply(new Step(new Mutation.Create(mount, parent.inode, name, inode), entry)).entry().inode();
-        open.push(new Directory(path, created, true, described ? entry : null));
+        Mutation create = new Mutation.Create(mount, open.element().inode, TreePaths.lastName(path), inode);
+        open.push(new Directory(path, apply(new Step(create, entry)).entry().inode(), true, described ? entry : null));
     }
 
     /** Creating entries has changed the times of the directory. */
@@ -136,7 +161,8 @@ public final class ListInserter {
 
     private void addAttributes(long inode, PathEntry entry, List<Step> steps) {
         entry.xattrs.forEach(xattr -> steps.add(
-                new Step(new Mutation.SetXattr(mount, inode, xattr.name(), xattr.value(), Mutation.XattrMode.ANY), entry)));
+                new Step(new Mutation.SetXattr(mount, inode, xattr.name(), xattr.value(), Mutation.XattrMode.ANY),
+                        entry)));
         Long mtime = entry.isDirectory() && entry.has(PathField.MTIME) ? entry.get(PathField.MTIME, 0) : null;
         Long ctime = entry.has(PathField.CTIME) && (entry.isDirectory() || !entry.xattrs.isEmpty())
                 ? entry.get(PathField.CTIME, 0)

@@ -91,8 +91,9 @@ public final class ListReader {
                 break;
             }
             sample.add(row);
-            chars += row.values().size() + row.values().stream().filter(Objects::nonNull).mapToLong(value -> Cells.text(value).length())
-                    .sum();
+            chars += row.values().size()
+                    + row.values().stream().filter(Objects::nonNull).mapToLong(value -> Cells.text(value).length())
+                            .sum();
         }
         return sample;
     }

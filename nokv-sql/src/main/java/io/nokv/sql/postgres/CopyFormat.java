@@ -56,7 +56,8 @@ record CopyFormat(boolean csv, boolean header, char delimiter, String nothing, c
         String format = options.getOrDefault("format", "text").toLowerCase(Locale.ROOT);
         boolean csv = format.equals("csv");
         if (!csv && !format.equals("text")) {
-            throw refused("0A000", "NOT_SUPPORTED", "COPY has no format " + format + "; use text, csv or binary, or for COPY FROM parquet or jsonl");
+            throw refused("0A000", "NOT_SUPPORTED",
+                    "COPY has no format " + format + "; use text, csv or binary, or for COPY FROM parquet or jsonl");
         }
         if (!csv && (options.containsKey("quote") || options.containsKey("escape")
                 || options.containsKey("force_quote"))) {

@@ -79,7 +79,8 @@ final class CopyIn implements CopyReceiver {
     /** The client must know the types of the columns. */
     private void tuple(List<byte[]> fields) {
         add(fields.size(),
-                i -> ParameterReader.read(fields.get(i), PostgresType.of(insert.parameters().get(i)).oid(), true, i + 1));
+                i -> ParameterReader.read(fields.get(i), PostgresType.of(insert.parameters().get(i)).oid(), true,
+                        i + 1));
     }
 
     private void row(List<String> fields) {

@@ -29,8 +29,10 @@ import java.util.function.ToLongFunction;
 /** COPY into the table {@code files}: a list of paths in any format of {@code nokv load}, inserted in the session's transaction. */
 final class CopyPathList implements CopyReceiver {
     private static final int SORT_BYTES = 4 << 20;
-    private static final Set<String> POSTGRES_OPTIONS = Set.of("format", "header", "delimiter", "null", "quote", "escape");
-    private static final Set<InputFormat> BINARY_FORMATS = Set.of(InputFormat.PARQUET, InputFormat.FIND, InputFormat.S3_INVENTORY);
+    private static final Set<String> POSTGRES_OPTIONS = Set.of("format", "header", "delimiter", "null", "quote",
+            "escape");
+    private static final Set<InputFormat> BINARY_FORMATS = Set.of(InputFormat.PARQUET, InputFormat.FIND,
+            InputFormat.S3_INVENTORY);
 
     private final CopyStatement statement;
     private final String mount;
@@ -45,7 +47,8 @@ final class CopyPathList implements CopyReceiver {
     private final Consumer<String> notices;
     private final CopySpool spool = new CopySpool();
 
-    CopyPathList(CopyStatement statement, String mount, ZoneId zone, boolean administrator, ToLongFunction<DirectChange> execute,
+    CopyPathList(CopyStatement statement, String mount, ZoneId zone, boolean administrator,
+            ToLongFunction<DirectChange> execute,
             Consumer<String> notices) {
         this.statement = statement;
         this.mount = mount;
@@ -55,11 +58,13 @@ final class CopyPathList implements CopyReceiver {
         Map<String, String> values = new HashMap<>(statement.options());
         prefix = prefix(values.getOrDefault("path", "/"));
         values.remove("path");
-        String format = values.getOrDefault("format", values.containsKey("printf") ? "find" : "text").toLowerCase(Locale.ROOT);
+        String format = values.getOrDefault("format", values.containsKey("printf") ? "find" : "text")
+                .toLowerCase(Locale.ROOT);
         boolean utf8 = values.getOrDefault("encoding", "utf8").replace("-", "").equalsIgnoreCase("utf8");
         postgresRows = !statement.columns().isEmpty() && utf8 && (format.equals("text") || format.equals("csv"));
         if (postgresRows) {
-            POSTGRES_OPTIONS.stream().filter(values::containsKey).forEach(name -> rowOptions.put(name, values.remove(name)));
+            POSTGRES_OPTIONS.stream().filter(values::containsKey)
+                    .forEach(name -> rowOptions.put(name, values.remove(name)));
             CopyFormat _ = CopyFormat.of(rowOptions);
         } else if (format.equals("text")) {
             values.remove("format");

@@ -32,7 +32,8 @@ final class CopyRecords implements CopyReceiver {
     CopyRecords(Map<String, String> options, List<String> columns, List<Column.Type> types, boolean administrator,
             ToLongFunction<List<List<Object>>> execute) {
         if (options.size() > 1) {
-            throw SqlState.SYNTAX_ERROR.failure("COPY of the format " + options.get("format") + " takes no further option");
+            throw SqlState.SYNTAX_ERROR
+                    .failure("COPY of the format " + options.get("format") + " takes no further option");
         }
         this.columns = columns;
         this.types = types;

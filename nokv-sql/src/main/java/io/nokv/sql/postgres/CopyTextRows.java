@@ -34,7 +34,9 @@ final class CopyTextRows implements RowSource {
 
     private void add(List<String> fields) {
         ready.add(new Row(lines.number(), new ArrayList<>(fields),
-                fields.size() == columns.size() ? null : "expected " + columns.size() + " columns, but found " + fields.size()));
+                fields.size() == columns.size()
+                        ? null
+                        : "expected " + columns.size() + " columns, but found " + fields.size()));
     }
 
     @Override

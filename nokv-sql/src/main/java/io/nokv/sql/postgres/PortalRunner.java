@@ -287,11 +287,12 @@ final class PortalRunner {
 
     private CopyReceiver pathList(CopyStatement statement) {
         transaction.requireWritable("COPY FROM");
-        return new CopyPathList(statement, preparer.sql().mount(), transaction.settings().zone(), preparer.sql().isAdministrator(), this::change, notice -> {
-            if (transaction.settings().sendsNotices()) {
-                Reply.fields(out.buffer(), 'N', ErrorFields.notice(notice));
-            }
-        });
+        return new CopyPathList(statement, preparer.sql().mount(), transaction.settings().zone(),
+                preparer.sql().isAdministrator(), this::change, notice -> {
+                    if (transaction.settings().sendsNotices()) {
+                        Reply.fields(out.buffer(), 'N', ErrorFields.notice(notice));
+                    }
+                });
     }
 
     private long change(DirectChange change) {

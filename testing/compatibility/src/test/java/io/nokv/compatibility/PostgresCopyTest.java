@@ -115,10 +115,12 @@ class PostgresCopyTest {
         String valid = data + ",\"two\nlines\",1\n"
                 + IntStream.range(3, 737).mapToObj(i -> data + ",f" + i + ",1\n").collect(Collectors.joining());
         try (Connection c = connect()) {
-            assertFailure(failure(c, INTO + "CSV", valid + data + ",x,n/a\n"), "22P02", "line 737, column \"size\": 'n/a'");
+            assertFailure(failure(c, INTO + "CSV", valid + data + ",x,n/a\n"), "22P02",
+                    "line 737, column \"size\": 'n/a'");
             assertFailure(failure(c, INTO + "CSV", data + ",x,1\n" + data + ",a,1\n"), "23505", "line 2: ");
             assertFailure(failure(c, INTO + "CSV", data + ",x\n"), "22P04", "line 1, column \"size\": missing data");
-            assertFailure(failure(c, INTO + "(FORMAT jsonl)", "{\"parent\":" + data + ",\"name\":\"x\",\"size\":\"big\"}"),
+            assertFailure(
+                    failure(c, INTO + "(FORMAT jsonl)", "{\"parent\":" + data + ",\"name\":\"x\",\"size\":\"big\"}"),
                     "22P02", "line 1, column \"size\": ");
         }
     }
@@ -128,21 +130,24 @@ class PostgresCopyTest {
         try (Connection c = connect()) {
             c.setAutoCommit(false);
             CopyManager copies = c.unwrap(PGConnection.class).getCopyAPI();
-            assertEquals(4, copies.copyIn("COPY files FROM STDIN (FORMAT csv, HEADER, PATH '/data/set', TIME_ZONE 'UTC')",
-                    new StringReader("""
-                            Title
-                            Size;Path;Label;Modified;Inode
-                            2;b/2.jpg;cat;20.12.2026;7
-                            1;a/x/1.jpg;;;
-                            ;b/;pets;21.12.2026;
-                            ;link;;;7
-                            \\.
-                            """)));
-            assertEquals(1, copies.copyIn("COPY files (path, label) FROM STDIN", new StringReader("/data/set/t\\tb\tdog\n")));
+            assertEquals(4,
+                    copies.copyIn("COPY files FROM STDIN (FORMAT csv, HEADER, PATH '/data/set', TIME_ZONE 'UTC')",
+                            new StringReader("""
+                                    Title
+                                    Size;Path;Label;Modified;Inode
+                                    2;b/2.jpg;cat;20.12.2026;7
+                                    1;a/x/1.jpg;;;
+                                    ;b/;pets;21.12.2026;
+                                    ;link;;;7
+                                    \\.
+                                    """)));
+            assertEquals(1,
+                    copies.copyIn("COPY files (path, label) FROM STDIN", new StringReader("/data/set/t\\tb\tdog\n")));
             assertEquals("a:0:3 x:0:2 1.jpg:1:1 b:0:2 2.jpg:2:2 link:2:2 t\tb:0:1",
                     rows(c, "SELECT name || ':' || size || ':' || link_count FROM SUBTREE('/data/set') ORDER BY path"));
             assertEquals("cat dog pets", rows(c, "SELECT text FROM xattrs WHERE name = 'user.label' ORDER BY 1"));
-            assertEquals("1797811200000000000", rows(c, "SELECT mtime_ns FROM inodes WHERE inode = INODE_OF('/data/set/b')"));
+            assertEquals("1797811200000000000",
+                    rows(c, "SELECT mtime_ns FROM inodes WHERE inode = INODE_OF('/data/set/b')"));
             c.rollback();
         }
     }

@@ -33,8 +33,9 @@ class LoadRightsTest {
 
     private CapturedRun loadAsAda(StandaloneServer server, String list, String... options) throws IOException {
         Path password = Files.writeString(directory.resolve("password"), "secret");
-        return CapturedRun.withInput(list, Stream.concat(Stream.of("load", "-", "--addr", server.grpcAddress(), "--user",
-                "ada", "--password-file", password.toString()), Stream.of(options)).toArray(String[]::new));
+        return CapturedRun.withInput(list,
+                Stream.concat(Stream.of("load", "-", "--addr", server.grpcAddress(), "--user",
+                        "ada", "--password-file", password.toString()), Stream.of(options)).toArray(String[]::new));
     }
 
     private static String value(Statement statement, String query) throws SQLException {
@@ -48,7 +49,8 @@ class LoadRightsTest {
     void aUserWithAGrantAndAUidWritesOnlyBelowTheGrant() throws Exception {
         try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
                 NokvConfig.defaults().withPorts(null, 0, 0, 0));
-                Connection first = DriverManager.getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default");
+                Connection first = DriverManager
+                        .getConnection("jdbc:postgresql://" + server.postgresAddress() + "/default");
                 Statement setup = first.createStatement()) {
             CopyManager copies = first.unwrap(PGConnection.class).getCopyAPI();
             copies.copyIn("COPY files FROM STDIN", new StringReader("path,uid\n/home/ada/,1000\n/other/,1000\n"));
@@ -79,7 +81,8 @@ class LoadRightsTest {
                     byte[] bytes = Files.readAllBytes(parquet);
                     assertEquals("42501", assertThrows(SQLException.class,
                             () -> own.copyIn("COPY files FROM STDIN (FORMAT auto, PATH '/home/ada')",
-                                    new ByteArrayInputStream(bytes))).getSQLState());
+                                    new ByteArrayInputStream(bytes)))
+                            .getSQLState());
                 }
                 assertEquals("/home/ada/d/copied 1000,/home/ada/set/kept 1000,/other/p 0,/other/q 0", value(admin,
                         "SELECT string_agg(path || ' ' || uid, ',' ORDER BY path) FROM SUBTREE('/') WHERE type = 'FILE'"));
