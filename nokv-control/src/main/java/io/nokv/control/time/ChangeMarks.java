@@ -47,8 +47,8 @@ public final class ChangeMarks {
         return outdated;
     }
 
-    /** Adopts what the timestamp service has marked. */
-    void learn(Timestamp newFloor, Map<Long, Timestamp> changed) {
+    /** Adopts marks that another process has set. */
+    public void learn(Timestamp newFloor, Map<Long, Timestamp> changed) {
         boolean moved = newFloor.isAfter(floor) || !changed.isEmpty();
         floor = Timestamp.max(floor, newFloor);
         changed.forEach((topic, version) -> marks.merge(topic, version, Timestamp::max));

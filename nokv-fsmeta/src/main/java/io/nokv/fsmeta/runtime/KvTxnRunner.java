@@ -21,7 +21,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The transactional store, in a local directory as a rule. Thread-safe. Views are thread-safe, too; transactions are not. */
-public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner {
+public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, SharedPostgresTxnRunner {
     private record Kept(long version, String holder) {}
 
     private final TransactionalStore kv;

@@ -141,6 +141,14 @@ public interface TxnRunner extends AutoCloseable {
     }
 
     /**
+     * Returns a small number that no other process of the store has, if each process commits its own transactions. Rows that most commits change
+     * are then best kept once for each number. Returns -1 if commits are grouped by region instead.
+     */
+    default int writerNumber() {
+        return -1;
+    }
+
+    /**
      * Returns the first of {@code count} consecutive numbers, at least {@code floor}, from a counter in the memory of the leader of {@code key}. A new
      * leader may repeat the numbers of a node that it cannot reach, so the caller must detect duplicates. Only for a {@linkplain #isDistributed distributed} store.
      */

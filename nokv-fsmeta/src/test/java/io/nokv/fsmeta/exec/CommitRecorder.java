@@ -32,14 +32,27 @@ final class CommitRecorder extends ForwardingTxnRunner {
         }
     }
 
-    final ThreadLocal<Object> call = new ThreadLocal<>();
+    final ThreadLocal<Object> call;
     /** Calls that are answered early commit on another thread, to which their very context follows them. */
-    final Map<CallContext, Object> asynchronous = Collections.synchronizedMap(new IdentityHashMap<>());
-    private final Queue<Recorded> commits = new ConcurrentLinkedQueue<>();
-    private final ReadWriteLock committing = new ReentrantReadWriteLock();
+    final Map<CallContext, Object> asynchronous;
+    private final Queue<Recorded> commits;
+    private final ReadWriteLock committing;
 
     CommitRecorder(TxnRunner store) {
         super(store);
+        this.call = new ThreadLocal<>();
+        this.asynchronous = Collections.synchronizedMap(new IdentityHashMap<>());
+        this.commits = new ConcurrentLinkedQueue<>();
+        this.committing = new ReentrantReadWriteLock();
+    }
+
+    /** Creates a recorder for another server of the same store, which adds to the record of {@code first}. */
+    CommitRecorder(TxnRunner store, CommitRecorder first) {
+        super(store);
+        this.call = first.call;
+        this.asynchronous = first.asynchronous;
+        this.commits = first.commits;
+        this.committing = first.committing;
     }
 
     /** By version; a commit that only checks rows may have the version of the one before it. */

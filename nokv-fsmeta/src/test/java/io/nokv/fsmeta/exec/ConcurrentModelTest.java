@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,36 +88,52 @@ class ConcurrentModelTest {
     private static void run(TestStore store, int executors, Entropy entropy, Set<String> seen) throws Exception {
         try (NamespaceUnderTest fs = NamespaceUnderTest.spread(ports -> new CommitRecorder(store.open(ports)),
                 executors)) {
-            CommitRecorder recorder = (CommitRecorder) fs.runner;
-            ModelClient.Shared shared = new ModelClient.Shared(fs, seen);
-            long seed = entropy.nextLong();
-            List<Watcher> watchers = prepare(new ModelClient(shared, 0, new SeededEntropy(seed - 1)));
-            TreeCopy copy = new TreeCopy(fs.namespace(), MOUNT, ROOT);
-            CountDownLatch working = new CountDownLatch(ModelClient.CLIENTS);
-            Together.run(ModelClient.CLIENTS + watchers.size() + 1, i -> {
-                if (i < ModelClient.CLIENTS) {
-                    work(new ModelClient(shared, i, new SeededEntropy(seed + i)), seed, working);
-                }
-                int watcher = i - ModelClient.CLIENTS;
-                while (watcher >= 0 && working.getCount() > 0) {
-                    if (watcher == watchers.size()) {
-                        copy.follow(20);
-                    } else {
-                        watchers.get(watcher).listen();
-                    }
+            run(fs, entropy, seen, CALLS_EACH, null);
+        }
+    }
+
+    /** @param fault runs beside the clients, who go on until it has returned; null for none */
+    static void run(NamespaceUnderTest fs, Entropy entropy, Set<String> seen, int calls,
+            Consumer<ModelClient.Shared> fault)
+            throws Exception {
+        CommitRecorder recorder = (CommitRecorder) fs.runner;
+        ModelClient.Shared shared = new ModelClient.Shared(fs, seen);
+        long seed = entropy.nextLong();
+        List<Watcher> watchers = prepare(new ModelClient(shared, 2, new SeededEntropy(seed - 1)));
+        TreeCopy copy = new TreeCopy(fs.node(2), MOUNT, ROOT);
+        CountDownLatch working = new CountDownLatch(ModelClient.CLIENTS);
+        CountDownLatch faults = new CountDownLatch(fault == null ? 0 : 1);
+        Together.run(ModelClient.CLIENTS + watchers.size() + 1 + (int) faults.getCount(), i -> {
+            if (i < ModelClient.CLIENTS) {
+                work(new ModelClient(shared, i, new SeededEntropy(seed + i)), seed, calls, working, faults);
+            }
+            int watcher = i - ModelClient.CLIENTS;
+            if (watcher > watchers.size()) {
+                try {
+                    fault.accept(shared);
+                } finally {
+                    faults.countDown();
                 }
                 return null;
-            });
-            recorder.frozen(() -> {
-                shared.history.check();
-                watchers.forEach(watcher -> watcher.compare(shared.history));
-                copy.follow(0);
-                compare(shared.history.at(Long.MAX_VALUE), copy, ROOT);
-            });
-            assertEquals(List.of(), fs.namespace().checkUsage(MOUNT, false, _ -> {}).differences());
-            fs.stop();
-            assertEquals(List.of(), Fsck.findings(recorder.latest(), 10));
-        }
+            }
+            while (watcher >= 0 && working.getCount() > 0) {
+                if (watcher == watchers.size()) {
+                    copy.follow(20);
+                } else {
+                    watchers.get(watcher).listen();
+                }
+            }
+            return null;
+        });
+        recorder.frozen(() -> {
+            shared.history.check();
+            watchers.forEach(watcher -> watcher.compare(shared.history));
+            copy.follow(0);
+            compare(shared.history.at(Long.MAX_VALUE), copy, ROOT);
+        });
+        assertEquals(List.of(), fs.namespace().checkUsage(MOUNT, false, _ -> {}).differences());
+        fs.stop();
+        assertEquals(List.of(), Fsck.findings(recorder.latest(), 10));
     }
 
     /** Makes two directories, and watches them and the root. */
@@ -132,14 +149,20 @@ class ConcurrentModelTest {
     }
 
     /** Authorities and quotas refuse much, so some runs have none. */
-    private static void work(ModelClient client, long seed, CountDownLatch working) {
+    private static void work(ModelClient client, long seed, int calls, CountDownLatch working, CountDownLatch faults) {
         try {
-            for (int i = 0; i < CALLS_EACH; i++) {
+            for (int i = 0; i < calls; i++) {
+                if (faults.getCount() > 0) {
+                    i = Math.min(i, calls * 2 / 3);
+                }
                 boolean alone = client.oneIn(100);
                 Lock turn = alone ? client.shared.turns.writeLock() : client.shared.turns.readLock();
                 turn.lock();
                 try {
-                    if (alone) {
+                    client.namespace = client.shared.fs.node(client.number);
+                    if (!client.shared.hasLeader) {
+                        new ModelChanges(client).one();
+                    } else if (alone) {
                         client.namespace.sync(MOUNT);
                         new ModelServices(client).restore(true);
                         new ModelJobs(client).changeGroup(true);
@@ -166,7 +189,7 @@ class ConcurrentModelTest {
             client.moveBoundary();
         }
         ModelJobs jobs = new ModelJobs(client);
-        if (client.number == 1 && client.oneIn(15)) {
+        if (client.number == 1 && client.oneIn(15) && client.shared.passesTime) {
             jobs.passTime();
             return;
         }

@@ -34,7 +34,11 @@ final class ModelClient {
     static final class Shared {
         final NamespaceUnderTest fs;
         /** The executor that leads the mounts' sessions and background work. */
-        final NamespaceExecutor namespace;
+        volatile NamespaceExecutor namespace;
+        /** False while the leader is being replaced. */
+        volatile boolean hasLeader = true;
+        /** False if the leader changes in this run, which resets the TTLs of sessions. */
+        volatile boolean passesTime = true;
         final CommitRecorder recorder;
         final ModelHistory history;
         /** How calls ended: "Rename done", "Rename FENCED". */
@@ -57,13 +61,20 @@ final class ModelClient {
             namespace.registerMount(beside);
             this.clock = fs.clock;
             this.recorder = (CommitRecorder) fs.runner;
-            this.history = new ModelHistory(namespace, recorder);
+            this.history = new ModelHistory(fs.node(2), recorder);
             this.seen = seen;
         }
     }
 
+    /** Ends a call whose server was killed. The call is not in the history, so it must have changed nothing. */
+    static final class Killed extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
     final Shared shared;
-    final NamespaceExecutor namespace;
+    volatile NamespaceExecutor namespace;
+    /** Whether the client's server is about to be killed. */
+    boolean isDoomed;
     final ModelHistory history;
     final int number;
     private final Entropy random;
@@ -167,6 +178,9 @@ final class ModelClient {
         try {
             call.answer = context.call(action);
         } catch (NamespaceException e) {
+            if (isDoomed && (e.reason() == Reason.OVERLOADED || e.reason() == Reason.UNKNOWN_OUTCOME)) {
+                throw new Killed();
+            }
             call.answer = e.reason();
             call.message = e.getMessage();
         } finally {

@@ -121,6 +121,8 @@ record ModelJobs(ModelClient client) {
         client.namespace.purgeMount(mount);
         client.namespace.registerMount(mount + "x");
         client.shared.beside = mount + "x";
+        // The leader learns of the purge with its next read version.
+        client.shared.namespace.readVersion();
         client.shared.namespace.awaitReclaimed();
         assertEquals(List.of(), client.namespace.readDir(mount, ROOT, null, 10, 0).items());
         assertEquals(new Quota(mount, ROOT, 0, 0, 0, 0), client.namespace.quota(mount, ROOT));

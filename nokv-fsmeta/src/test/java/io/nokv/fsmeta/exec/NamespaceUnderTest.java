@@ -21,6 +21,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,13 +40,38 @@ public final class NamespaceUnderTest implements AutoCloseable {
     public final TxnRunner runner;
     private final ThreadScheduler scheduler = new ThreadScheduler(1);
     private final ExecutorOptions options;
-    /** Null unless there are several executors. */
+    /** Null unless several executors share one store. */
     public final SpreadStore spread;
     private final NamespaceExecutor[] executors;
     private final Map<Integer, Object> incarnations = new ConcurrentHashMap<>();
     private final AtomicInteger turn = new AtomicInteger();
 
+    /** The store of each executor, if they are servers with stores of their own. */
+    private final List<? extends TxnRunner> servers;
+
+    private NamespaceUnderTest(Function<Ports, List<? extends TxnRunner>> stores) {
+        this.ports = new Ports(clock, new SeededEntropy(1), scheduler, null);
+        this.servers = stores.apply(ports);
+        this.runner = servers.getLast();
+        this.options = ExecutorOptions.DEFAULT.withTrashMillis(FOR_EVER_MILLIS);
+        this.spread = null;
+        this.executors = new NamespaceExecutor[servers.size()];
+        crash();
+        namespace().registerMount(MOUNT);
+    }
+
+    /** Opens an executor over each of the stores, which share one database. {@link #runner} is the last; the caller closes the others. */
+    static NamespaceUnderTest ofServers(Function<Ports, List<? extends TxnRunner>> stores) {
+        return new NamespaceUnderTest(stores);
+    }
+
+    /** Makes {@link #node} return the last executor instead of this one, which stays open. */
+    void avoid(int node) {
+        executors[node] = executors[executors.length - 1];
+    }
+
     private NamespaceUnderTest(Function<Ports, TxnRunner> store, ExecutorOptions options, int nodes) {
+        this.servers = List.of();
         this.ports = new Ports(clock, new SeededEntropy(1), scheduler, null);
         this.runner = store.apply(ports);
         this.options = options;
@@ -109,7 +135,8 @@ public final class NamespaceUnderTest implements AutoCloseable {
 
     /** Replaces one executor without closing it. The old one is notified of no further change, and so starts no background work. */
     public NamespaceExecutor crash(int node) {
-        TxnRunner store = spread == null ? runner : spread.node(node);
+        TxnRunner own = servers.isEmpty() ? runner : servers.get(node);
+        TxnRunner store = spread == null ? own : spread.node(node);
         Object incarnation = new Object();
         incarnations.put(node, incarnation);
         TxnRunner mortal = (TxnRunner) Proxy.newProxyInstance(getClass().getClassLoader(),

@@ -15,8 +15,11 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -29,10 +32,18 @@ public final class InstalledPostgres implements AutoCloseable {
     private static final String DRIVER = "org.postgresql.Driver";
     private static final int MOST_ATTEMPTS = 10;
     private static final AtomicInteger DATABASES = new AtomicInteger();
+    private static final String EMPTY_STORE = """
+            DELETE FROM nokv.rows; DELETE FROM nokv.past; DELETE FROM nokv.leftovers; DELETE FROM nokv.changes;
+            DELETE FROM nokv.openings; DELETE FROM nokv.marks; DELETE FROM nokv.claims;
+            UPDATE nokv.writers SET owner = '', batch = 0, version = 0, logged = 0;
+            UPDATE nokv.store SET leader = '', token = 0, batch = 0, timestamps = 0, safe_point = 0, forgotten = 0;
+            DELETE FROM nokv.servers""";
     private static InstalledPostgres shared;
 
     private final Path binaries;
     private final Path directory;
+    private final Deque<PostgresAddress> unused = new ArrayDeque<>();
+    private final IdentityHashMap<Object, PostgresAddress> borrowed = new IdentityHashMap<>();
     private int port;
     private Process server;
 
@@ -209,6 +220,26 @@ public final class InstalledPostgres implements AutoCloseable {
             throw new IllegalStateException(e);
         }
         return PostgresAddress.parse("postgresql://postgres@127.0.0.1:" + port + "/" + name);
+    }
+
+    /** Returns a database with no store or an empty one, until {@code user} calls {@link #release}. Reusing it is much cheaper than creating it. */
+    synchronized PostgresAddress emptyDatabase(Object user) {
+        PostgresAddress address = unused.isEmpty() ? database() : unused.pop();
+        borrowed.put(user, address);
+        return address;
+    }
+
+    /** Takes back the database of {@code user}, who has closed its connections. Idempotent. */
+    synchronized void release(Object user) {
+        PostgresAddress address = borrowed.remove(user);
+        if (address != null) {
+            try {
+                execute(address.database(), EMPTY_STORE);
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
+            }
+            unused.push(address);
+        }
     }
 
     /** Kills the server and deletes its files. Idempotent. */

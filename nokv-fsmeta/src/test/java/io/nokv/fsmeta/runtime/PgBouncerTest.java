@@ -1,10 +1,21 @@
 package io.nokv.fsmeta.runtime;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.port.Ports;
+import io.nokv.base.system.SystemClock;
+import io.nokv.base.system.SystemEntropy;
+import io.nokv.base.system.ThreadScheduler;
+import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.postgres.PostgresAddress;
+import io.nokv.kv.postgres.SharedOptions;
+import io.nokv.kv.postgres.SharedPostgresKv;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import io.nokv.testing.Tools;
@@ -31,8 +42,8 @@ class PgBouncerTest {
     private Path directory;
     private int port;
 
-    /** The pool has one session, which all clients share. */
-    private Process startPooler() throws IOException {
+    /** Starts a pool of {@code sessions}, which all clients share. */
+    private Process startPooler(int sessions) throws IOException {
         Path users = Files.writeString(directory.resolve("users"), "\"postgres\" \"\"\n");
         for (int attempt = 0; attempt < 10; attempt++) {
             port = InstalledPostgres.freePort();
@@ -48,8 +59,8 @@ class PgBouncerTest {
                     auth_file = %s
                     logfile = %s
                     pool_mode = transaction
-                    default_pool_size = 1
-                    """.formatted(postgres.port(), port, users, log));
+                    default_pool_size = %d
+                    """.formatted(postgres.port(), port, users, log, sessions));
             Process pooler = postgres.begin(PGBOUNCER.toString(), config.toString());
             Await.until("PgBouncer to start", () -> !pooler.isAlive() || Files.readString(log).contains("process up"));
             if (pooler.isAlive()) {
@@ -60,9 +71,36 @@ class PgBouncerTest {
     }
 
     @Test
+    void activeServersCommitThroughThePool() throws Exception {
+        Tools.require("PgBouncer", Files.isExecutable(PGBOUNCER));
+        Process pooler = startPooler(6);
+        PostgresAddress address = PostgresAddress
+                .parse("postgresql://postgres@127.0.0.1:" + port + "/" + postgres.database().database());
+        try (ThreadScheduler scheduler = new ThreadScheduler(1);
+                TxnRunner one = join(address, scheduler);
+                TxnRunner other = join(address, scheduler)) {
+            IntStream.range(0, 20).parallel().forEach(i -> {
+                try (Txn txn = (i % 2 == 0 ? one : other).begin()) {
+                    txn.put(RelayedStore.key("pooled" + i), new byte[1]);
+                    assertInstanceOf(CommitOutcome.Committed.class, txn.commit());
+                }
+                assertNotNull((i % 2 == 0 ? other : one).latest().get(RelayedStore.key("pooled" + i)));
+            });
+        } finally {
+            pooler.destroyForcibly().waitFor();
+        }
+    }
+
+    private static TxnRunner join(PostgresAddress address, ThreadScheduler scheduler) {
+        return new SharedPostgresTxnRunner(SharedPostgresKv.open(address, null,
+                new SharedOptions("a test", "127.0.0.1:1", 600_000, null), KvOptions.defaults(),
+                new Ports(new SystemClock(), new SystemEntropy(), scheduler, null), _ -> {}));
+    }
+
+    @Test
     void theStoreWorksAndLeavesNothingInThePooledSession() throws Exception {
         Tools.require("PgBouncer", Files.isExecutable(PGBOUNCER));
-        Process pooler = startPooler();
+        Process pooler = startPooler(1);
         try (RelayedStore store = new RelayedStore(postgres)) {
             String database = store.database.database();
             store.execute("ALTER DATABASE " + database + " SET synchronous_commit = off");

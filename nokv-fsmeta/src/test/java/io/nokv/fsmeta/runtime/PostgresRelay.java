@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,25 +24,28 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A loopback relay between the store and a test's PostgreSQL server that injects errors into requests. Thread-safe. */
 public final class PostgresRelay implements AutoCloseable {
     private static final byte[] READY = message('Z', new byte[]{'I'});
 
-    /** A point of the conversation, identified by a part of its statement. */
+    /** A point of the conversation, identified by a part of its statement. A request with several statements is at the first point that matches. */
     public enum Point {
-        COMMIT("WITH led AS"), LOOKUP("SET token = greatest"), TAKE("SET leader = $"), RELEASE("SET leader = ''"),
-        RENEWAL("SET until ="), WATERMARK("UPDATE nokv.store"), GARBAGE("DELETE FROM"), READ("nokv.rows"),
-        CHANGES("FROM nokv.changes"), STARTUP("\0"), OTHER("");
+        COMMIT("WITH led AS"), LOCK("excluded.version WHERE false"), LOOKUP("SET token = greatest|SET batch = batch"),
+        TAKE("SET leader = \\$"), RELEASE("SET leader = ''"), RENEWAL("SET until ="), WATERMARK("UPDATE nokv.store"),
+        GARBAGE("DELETE FROM"), READ("nokv.rows"), CHANGES("FROM nokv.changes"), AWAIT("FOR SHARE"), STARTUP("\0"),
+        OTHER("");
 
-        private final String text;
+        private final Pattern text;
 
         Point(String text) {
-            this.text = text;
+            this.text = Pattern.compile(text);
         }
 
         static Point of(String sql) {
-            return List.of(values()).stream().filter(point -> sql.contains(point.text)).findFirst().orElseThrow();
+            return Stream.of(values()).filter(point -> point.text.matcher(sql).find()).findFirst().orElseThrow();
         }
     }
 
@@ -130,6 +134,11 @@ public final class PostgresRelay implements AutoCloseable {
         inject(_ -> null);
     }
 
+    /** Cuts all open connections. */
+    public void disconnect() {
+        sockets.forEach(PostgresRelay::closeQuietly);
+    }
+
     /** Lets the server execute the delayed requests, and returns their number. */
     public int deliverDelayed() throws IOException {
         int count = 0;
@@ -215,7 +224,7 @@ public final class PostgresRelay implements AutoCloseable {
             if (type == 'P') {
                 statements.put(strings[0], Point.of(strings[1]));
             } else if (type == 'B') {
-                point = statements.getOrDefault(strings[1], Point.OTHER);
+                point = Collections.min(List.of(point, statements.getOrDefault(strings[1], Point.OTHER)));
             } else if (type == 'S' || type == 'Q') {
                 return point;
             }

@@ -96,6 +96,11 @@ public class ForwardingTxnRunner implements TxnRunner {
     }
 
     @Override
+    public int writerNumber() {
+        return store.writerNumber();
+    }
+
+    @Override
     public long claim(byte[] key, long floor, int count) {
         return store.claim(key, floor, count);
     }

@@ -1,8 +1,10 @@
 package io.nokv.kv.gc;
 
 import io.nokv.base.port.Clock;
+import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampOracle;
 import io.nokv.kv.layout.WriteRecord;
+import java.util.function.Supplier;
 
 /**
  * The time by which rows expire and history is dropped. It is that of the timestamps, until they jump forward because a clock
@@ -13,7 +15,7 @@ public final class Lifetimes {
     /** A step that is followed at once. */
     private static final long SMALL_MILLIS = 1_000;
 
-    private final TimestampOracle oracle;
+    private final Supplier<Timestamp> current;
     private final Clock clock;
     private final long holdMillis;
     private long millis;
@@ -27,10 +29,15 @@ public final class Lifetimes {
      * @param holdMillis how long a jump is held back, at least as long as anything is promised to live
      */
     public Lifetimes(TimestampOracle oracle, Clock clock, long lastMillis, long holdMillis) {
-        this.oracle = oracle;
+        this(oracle::current, clock, lastMillis, holdMillis);
+    }
+
+    /** Creates the time of a store without an oracle. {@code current} returns its newest version. */
+    public Lifetimes(Supplier<Timestamp> current, Clock clock, long lastMillis, long holdMillis) {
+        this.current = current;
         this.clock = clock;
         this.holdMillis = holdMillis;
-        this.millis = lastMillis == 0 ? oracle.current().millis() : lastMillis;
+        this.millis = lastMillis == 0 ? current.get().millis() : lastMillis;
         this.readNanos = clock.monotonicNanos();
         now();
     }
@@ -43,7 +50,7 @@ public final class Lifetimes {
     /** Called with every change and from time to time: a jump shows against the call before. */
     public synchronized long now() {
         // Timestamps stand still when nobody asks for one, and while the clock is behind them.
-        long latest = Math.max(oracle.current().millis(), clock.wallMillis());
+        long latest = Math.max(current.get().millis(), clock.wallMillis());
         long nanos = clock.monotonicNanos();
         long elapsed = (nanos - readNanos) / 1_000_000L;
         readNanos += elapsed * 1_000_000L;

@@ -7,7 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one batch at a time, each on top of its predecessor, and determines the outcome after every error. Not thread-safe. */
+/** Writes one batch at a time, and determines the outcome after every error. Not thread-safe. */
 final class BatchWriter {
     private static final System.Logger LOG = System.getLogger(BatchWriter.class.getName());
 
@@ -26,26 +26,26 @@ final class BatchWriter {
      */
     record Rejection(NokvException failure, boolean maySplit) {}
 
-    private final Connections connections;
-    private final Lease lease;
-    private final Ports ports;
-    /** The highest batch number that was sent. Each attempt gets a new one, so a number identifies the content. */
-    private long issued;
-    /** Whether the current attempt may have reached the database. */
-    private boolean sent;
-    private volatile long lastChange;
+    /** The steps of writing one batch. */
+    interface Attempt {
+        /** Makes one attempt. Runs {@code sending} before the statement with which the batch can take effect. */
+        void execute(Connection connection, Runnable sending) throws SQLException;
 
-    BatchWriter(Connections connections, Lease lease, Ports ports) {
-        this.connections = connections;
-        this.lease = lease;
-        this.ports = ports;
-        this.issued = lease.position().batch();
-        this.lastChange = lease.beginning().lastChange();
+        /** Ensures that the last attempt cannot take effect later, and returns whether it has taken effect. */
+        boolean resolve(Connection connection) throws SQLException;
+
+        /** Notes that the outcome of the last attempt stays unknown. */
+        default void markUnresolved() {}
     }
 
-    /** Returns the newest version that the database has acknowledged in its change log, or 0. Any thread may call this. */
-    long lastChange() {
-        return lastChange;
+    private final Connections connections;
+    private final Ports ports;
+    /** Whether the current attempt may have reached the database. */
+    private boolean sent;
+
+    BatchWriter(Connections connections, Ports ports) {
+        this.connections = connections;
+        this.ports = ports;
     }
 
     /**
@@ -55,13 +55,11 @@ final class BatchWriter {
      * @throws NokvException UNKNOWN_OUTCOME when the outcome cannot be looked up; any other code means that nothing was written
      */
     @Nullable
-    Rejection write(CommitBatch batch, long bytes) {
+    Rejection write(Attempt batch, long bytes) {
         boolean isLarge = bytes >= LARGE_BYTES;
         for (int attempt = 1;; attempt++) {
-            long number = ++issued;
-            SQLException error = send(batch, number, isLarge);
-            if (error == null || isCommitted(number, error)) {
-                lastChange = Math.max(lastChange, batch.lastChange());
+            SQLException error = send(batch, isLarge);
+            if (error == null || isCommitted(batch, error)) {
                 return null;
             }
             if (!PostgresFailure.isTransient(error) || attempt == (isLarge ? MAX_LARGE_ATTEMPTS : MAX_ATTEMPTS)) {
@@ -74,14 +72,14 @@ final class BatchWriter {
     }
 
     /** Returns null on success, or the error of a statement that may have reached the database. */
-    private @Nullable SQLException send(CommitBatch batch, long number, boolean isLarge) {
+    private @Nullable SQLException send(Attempt batch, boolean isLarge) {
         sent = false;
         try {
             connections.call(connection -> {
                 if (isLarge) {
                     connections.protect(connection);
                 }
-                execute(connection, batch, number);
+                execute(connection, batch);
                 return true;
             }, e -> !sent && PostgresFailure.isTransient(e));
             return null;
@@ -93,46 +91,36 @@ final class BatchWriter {
         }
     }
 
-    private void execute(Connection connection, CommitBatch batch, long number) throws SQLException {
-        lease.requireNotEnded();
-        Position predecessor = lease.position();
-        Query commit = batch.toQuery(number, lease.leader(), predecessor, lease.timestamps().load());
-        long sentNanos = ports.clock().bootNanos();
-        Query.Result<Boolean> result;
-        sent = true;
+    private void execute(Connection connection, Attempt batch) throws SQLException {
         try {
-            result = commit.execute(connection, _ -> true);
+            batch.execute(connection, () -> sent = true);
         } catch (RuntimeException | Error e) {
+            if (!sent || e instanceof NokvException) {
+                throw e;
+            }
             throw new SQLException(e.toString(), PostgresFailure.CONNECTION_FAILURE, e);
         }
-        if (result.rows().isEmpty()) {
-            lease.verify(predecessor, result);
-            // A delayed statement has raised the token, or the histories differ. The lookup distinguishes the two.
-            throw new SQLException("the database is not at " + predecessor,
-                    PostgresFailure.SERIALIZATION_FAILURE);
-        }
-        lease.committed(number, sentNanos);
     }
 
     /**
      * Looks the outcome up. An error that proves a rollback is trusted only if the lookup fails with the same error, as it does on a full disk, or
      * keeps failing.
      */
-    private boolean isCommitted(long number, SQLException error) {
+    private boolean isCommitted(Attempt batch, SQLException error) {
         boolean rolledBack = PostgresFailure.provesRollback(error);
         try {
-            boolean committed = connections.call(connection -> lease.resolve(connection, number),
+            boolean committed = connections.call(batch::resolve,
                     e -> !rolledBack || !error.getSQLState().equals(e.getSQLState()));
             LOG.log(rolledBack ? System.Logger.Level.DEBUG : System.Logger.Level.INFO,
-                    "batch " + number + (committed ? " was committed" : " was not committed") + " after the error "
+                    "a batch" + (committed ? " was committed" : " was not committed") + " after the error "
                             + PostgresFailure.describe(error));
             return committed;
         } catch (RuntimeException | Error e) {
             if (rolledBack) {
                 return false;
             }
-            lease.markUnresolved(number);
-            LOG.log(System.Logger.Level.WARNING, "cannot look up the outcome of batch " + number + " after the error "
+            batch.markUnresolved();
+            LOG.log(System.Logger.Level.WARNING, "cannot look up the outcome of a batch after the error "
                     + PostgresFailure.describe(error) + ": " + e.getMessage());
             throw new NokvException(FailureCode.UNKNOWN_OUTCOME,
                     "the commit may or may not have happened: " + e.getMessage(), e);

@@ -6,33 +6,35 @@ import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.percolator.CommittedRow;
 import io.nokv.kv.store.Annotation;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** What some commits write, as one statement that does all of it or nothing. Not thread-safe. */
 final class CommitBatch {
-    private static final String COMMIT = "WITH led AS (UPDATE nokv.store SET batch = ?, until = " + Lease.UNTIL
-            + ", timestamps = greatest(timestamps, ?) WHERE leader = ? AND token = ? AND batch = ? RETURNING batch),"
+    /** Follows an update named {@code led}, and writes only if that has changed a row. */
+    private static final String WRITES =
             // Older versions: those that the table has, and those that came and went within this batch.
-            + " older AS (INSERT INTO nokv.past (key, version, expires, value, replaced)"
-            + " SELECT r.key, r.version, r.expires, r.value, o.replaced FROM led,"
-            + " unnest(?::bytea[], ?::bigint[]) AS o (key, replaced) JOIN nokv.rows AS r ON r.key = o.key"
-            + " WHERE r.value IS NOT NULL UNION ALL SELECT p.key, p.version, p.expires, p.value, p.replaced FROM led,"
-            + " unnest(?::bytea[], ?::bigint[], ?::bigint[], ?::bytea[], ?::bigint[])"
-            + " AS p (key, version, expires, value, replaced)),"
-            + " written AS (INSERT INTO nokv.rows (key, version, base, expires, value)"
-            + " SELECT n.key, n.version, n.base, n.expires, n.value FROM led,"
-            + " unnest(?::bytea[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bytea[])"
-            + " AS n (key, version, base, expires, value) ON CONFLICT (key) DO UPDATE SET version = excluded.version,"
-            + " base = excluded.base, expires = excluded.expires, value = excluded.value),"
-            + " garbage AS (INSERT INTO nokv.leftovers (at, key) SELECT g.at, g.key FROM led,"
-            + " unnest(?::bigint[], ?::bytea[]) AS g (at, key) ON CONFLICT (at, key) DO NOTHING),"
-            + " told AS (INSERT INTO nokv.changes (version, annotation) SELECT c.version, c.annotation FROM led,"
-            + " unnest(?::bigint[], ?::bytea[]) AS c (version, annotation))"
-            + " SELECT batch FROM led";
+            " older AS (INSERT INTO nokv.past (key, version, expires, value, replaced)"
+                    + " SELECT r.key, r.version, r.expires, r.value, o.replaced FROM led,"
+                    + " unnest(?::bytea[], ?::bigint[]) AS o (key, replaced) JOIN nokv.rows AS r ON r.key = o.key"
+                    + " WHERE r.value IS NOT NULL UNION ALL SELECT p.key, p.version, p.expires, p.value, p.replaced FROM led,"
+                    + " unnest(?::bytea[], ?::bigint[], ?::bigint[], ?::bytea[], ?::bigint[])"
+                    + " AS p (key, version, expires, value, replaced)),"
+                    + " written AS (INSERT INTO nokv.rows (key, version, base, expires, value)"
+                    + " SELECT n.key, n.version, n.base, n.expires, n.value FROM led,"
+                    + " unnest(?::bytea[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bytea[])"
+                    + " AS n (key, version, base, expires, value) ON CONFLICT (key) DO UPDATE SET version = excluded.version,"
+                    + " base = excluded.base, expires = excluded.expires, value = excluded.value),"
+                    + " garbage AS (INSERT INTO nokv.leftovers (at, key) SELECT g.at, g.key FROM led,"
+                    + " unnest(?::bigint[], ?::bytea[]) AS g (at, key) ON CONFLICT (at, key) DO NOTHING),"
+                    + " told AS (INSERT INTO nokv.changes (version, annotation) SELECT c.version, c.annotation FROM led,"
+                    + " unnest(?::bigint[], ?::bytea[]) AS c (version, annotation))"
+                    + " SELECT batch FROM led";
 
     private record Told(long version, byte[] annotation) {}
 
@@ -93,21 +95,22 @@ final class CommitBatch {
     }
 
     /**
-     * Returns the statement that commits this batch as {@code number}. It writes, and returns a row, only if the database names {@code leader} and
-     * is exactly at {@code predecessor}.
+     * Returns the statement that commits this batch. It writes, and returns a row, only if {@code guard} changes a row.
      *
-     * @param timestamps upper bound of the timestamps issued so far
+     * @param guard an UPDATE of a table with the column {@code batch}
      */
-    Query toQuery(long number, String leader, Position predecessor, long timestamps) {
-        return new Query(COMMIT, number, timestamps, leader, predecessor.token(), predecessor.batch(),
-                bytes(replaced.entrySet(), Map.Entry::getKey), longs(replaced.entrySet(), Map.Entry::getValue),
+    Query toQuery(String guard, Object... guardParameters) {
+        Object[] writes = {bytes(replaced.entrySet(), Map.Entry::getKey),
+                longs(replaced.entrySet(), Map.Entry::getValue),
                 bytes(past, PastRow::key), longs(past, PastRow::version), longs(past, PastRow::expires),
                 bytes(past, PastRow::value), longs(past, PastRow::replaced),
                 bytes(rows.entrySet(), Map.Entry::getKey), longs(rows.values(), row -> row.commitTs().value()),
                 longs(rows.values(), row -> row.replacedAt().value()),
                 longs(rows.values(), WriteRecord::expiresAtMillis), bytes(rows.values(), WriteRecord::value),
                 longs(leftovers, Leftover::at), bytes(leftovers, Leftover::key),
-                longs(changes, Told::version), bytes(changes, Told::annotation));
+                longs(changes, Told::version), bytes(changes, Told::annotation)};
+        return new Query("WITH led AS (" + guard + " RETURNING batch)," + WRITES,
+                Stream.concat(Arrays.stream(guardParameters), Arrays.stream(writes)).toArray());
     }
 
     private static <T> byte[][] bytes(Collection<T> of, Function<T, byte[]> column) {

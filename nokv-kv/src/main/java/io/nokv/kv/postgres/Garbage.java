@@ -12,10 +12,11 @@ final class Garbage {
     private static final String AT_SAFE_POINT = " AND (SELECT safe_point FROM nokv.store) >= ?";
     private static final String FORGOTTEN = " AND (SELECT forgotten FROM nokv.store) >= ?";
 
-    /** A key that is written meanwhile gets a version above the safe point, so its row stays. */
+    /** A key that is written meanwhile gets a version above the safe point, so its row stays. Rows are locked in key order, as active servers lock them. */
     private static final String LEFTOVERS = "WITH due AS (DELETE FROM nokv.leftovers WHERE (at, key) IN (SELECT at, key"
             + " FROM nokv.leftovers WHERE at <= ? ORDER BY at LIMIT " + STEP + ")" + AT_SAFE_POINT + " RETURNING key),"
-            + " gone AS (DELETE FROM nokv.rows WHERE key = ANY (ARRAY(SELECT key FROM due)) AND version <= ?"
+            + " gone AS (DELETE FROM nokv.rows WHERE key = ANY (ARRAY(SELECT key FROM nokv.rows"
+            + " WHERE key = ANY (ARRAY(SELECT key FROM due)) AND version <= ? ORDER BY key FOR UPDATE)) AND version <= ?"
             + " AND (value IS NULL OR expires <> 0 AND expires <= ?) RETURNING 1) SELECT count(*) FROM due";
 
     private final Lease lease;
@@ -28,7 +29,8 @@ final class Garbage {
     void collect(Timestamp safePoint) {
         delete("nokv.past WHERE (key, version) IN (SELECT key, version FROM nokv.past WHERE replaced <= ?"
                 + " ORDER BY replaced LIMIT " + STEP + ")" + AT_SAFE_POINT, safePoint);
-        repeat(new Query(LEFTOVERS, safePoint.value(), safePoint.value(), safePoint.value(), safePoint.millis()));
+        repeat(new Query(LEFTOVERS, safePoint.value(), safePoint.value(), safePoint.value(), safePoint.value(),
+                safePoint.millis()));
     }
 
     /** Deletes the change log at and below {@code upTo}. */

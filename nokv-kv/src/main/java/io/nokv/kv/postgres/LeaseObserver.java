@@ -37,6 +37,15 @@ public final class LeaseObserver implements AutoCloseable {
      * @throws NokvException LOCKED, naming the holder, while the lease is held; another code when the database cannot be read
      */
     public void requireFree() {
+        require(false);
+    }
+
+    /** As {@link #requireFree}, for a server that joins the active servers if they hold the lease. */
+    public void requireFreeOrShared() {
+        require(true);
+    }
+
+    private void require(boolean joins) {
         if (connections == null) {
             connections = new Connections(address, password.get(), ports);
         }
@@ -55,7 +64,12 @@ public final class LeaseObserver implements AutoCloseable {
             graceEndNanos = now + Lease.PERIOD_NANOS;
         }
         for (Holder holder : state.rows()) {
-            if (!state.leader().isEmpty() && (!holder.isExpired || now - graceEndNanos < 0)) {
+            boolean isShared = ActiveServers.isGroup(state.leader());
+            boolean inGrace = now - graceEndNanos < 0;
+            if (joins && isShared && !holder.isExpired) {
+                return;
+            }
+            if (!state.leader().isEmpty() && (!holder.isExpired || inGrace)) {
                 throw new NokvException(FailureCode.LOCKED,
                         "the namespace in " + address + " is served by " + holder.place);
             }

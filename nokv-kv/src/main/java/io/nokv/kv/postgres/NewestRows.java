@@ -6,6 +6,8 @@ import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.percolator.KeyState;
 import io.nokv.kv.percolator.Mutation;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -49,11 +51,31 @@ final class NewestRows implements KeyState {
     private NewestRows read(Lease lease, Map<byte[], Boolean> wanted) {
         for (byte[][] keys : Query.chunks(wanted.keySet())) {
             Query query = new Query(NEWEST, keys, Arrays.stream(keys).map(wanted::get).toArray(Boolean[]::new));
-            lease.query(query, row -> Map.entry(row.getBytes(1),
-                    record(row.getLong(2), row.getLong(3), row.getLong(4), row.getBoolean(5), row.getBytes(6))))
+            lease.query(query, row -> Map.entry(row.getBytes(1), record(row)))
                     .forEach(row -> newest.put(row.getKey(), row.getValue()));
         }
         return this;
+    }
+
+    /** Adds to {@code script} a read of the keys of {@code mutations}. The result is complete when the script has run. */
+    static NewestRows read(Script script, List<Mutation> mutations, LongSupplier nowMillis) {
+        NewestRows rows = new NewestRows(nowMillis);
+        Map<byte[], Boolean> wanted = new TreeMap<>(Bytes.ORDER);
+        mutations.forEach(one -> wanted.merge(one.key(), one instanceof Mutation.Add, Boolean::logicalOr));
+        var _ = script.query(
+                new Query(NEWEST, wanted.keySet().toArray(byte[][]::new), wanted.values().toArray(Boolean[]::new)),
+                row -> rows.newest.put(row.getBytes(1), record(row)) == null);
+        return rows;
+    }
+
+    private static WriteRecord record(ResultSet row) throws SQLException {
+        return record(row.getLong(2), row.getLong(3), row.getLong(4), row.getBoolean(5), row.getBytes(6));
+    }
+
+    /** Returns the keys whose newest version is 0. Such a row only carries a lock. */
+    byte[][] placeholders() {
+        return newest.entrySet().stream().filter(row -> row.getValue().commitTs().equals(Timestamp.ZERO))
+                .map(Map.Entry::getKey).toArray(byte[][]::new);
     }
 
     /** A row of the table. */

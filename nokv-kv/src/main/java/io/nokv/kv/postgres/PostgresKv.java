@@ -3,13 +3,11 @@ package io.nokv.kv.postgres;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
-import io.nokv.base.port.Scheduler;
 import io.nokv.control.Fence;
 import io.nokv.control.time.ChangeMarks;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampOracle;
 import io.nokv.kv.KvOptions;
-import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.client.BackgroundWork;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
@@ -24,20 +22,19 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A transactional store in a PostgreSQL database, which this process leads. Thread-safe. Calls after {@link #close} are CLOSED. */
-public final class PostgresKv implements TransactionalStore {
+/** A transactional store in a PostgreSQL database, which this process serves alone. Thread-safe. Calls after {@link #close} are CLOSED. */
+public final class PostgresKv implements LeasedStore {
     private static final System.Logger LOG = System.getLogger(PostgresKv.class.getName());
 
     /** Rows that expire are promised no more than this. */
     private static final long LONGEST_TTL_MILLIS = 3_600_000;
 
     private final KvOptions options;
-    private final Ports ports;
     private final Connections connections;
     private final KnownRows known;
-    private final Lease lease;
+    private final ExclusiveLease lease;
     private final LeaseRenewer renewer;
-    private final BatchWriter writer;
+    private final ExclusiveCommits writer;
     private final TimestampOracle oracle;
     private final Lifetimes lifetimes;
     private final CommitSequencer sequencer;
@@ -47,19 +44,19 @@ public final class PostgresKv implements TransactionalStore {
     private final GroupCommit commits;
     private final ChangeMarks marks;
     private final BackgroundWork background;
+    private final PeriodicTasks tasks;
     private volatile Timestamp forgotten;
     private volatile boolean closed;
 
-    private PostgresKv(Connections connections, KnownRows known, Lease lease, KvOptions options, Ports ports) {
-        Lease.Beginning beginning = lease.beginning();
+    private PostgresKv(Connections connections, KnownRows known, ExclusiveLease lease, KvOptions options, Ports ports) {
+        ExclusiveLease.Beginning beginning = lease.beginning();
         this.connections = connections;
         this.known = known;
         this.lease = lease;
         this.options = options;
-        this.ports = ports;
         this.background = new BackgroundWork(ports.scheduler());
+        this.tasks = new PeriodicTasks(ports.scheduler(), background);
         this.renewer = new LeaseRenewer(connections, lease, background, ports);
-        this.writer = new BatchWriter(connections, lease, ports);
         this.oracle = TimestampOracle.open(lease.timestamps(), ports.clock(),
                 ports.scheduler(), options.timestampWindowMillis());
         this.lifetimes = new Lifetimes(oracle, ports.clock(), new Timestamp(beginning.timestamps()).millis(),
@@ -68,8 +65,9 @@ public final class PostgresKv implements TransactionalStore {
         this.safePoint = new SafePoint(lease.safePoint(), ports.scheduler());
         this.garbage = new Garbage(lease);
         this.marks = new ChangeMarks(oracle.current());
-        this.commits = new GroupCommit(known, lease, renewer, writer, sequencer, marks, () -> oracle.current().millis(),
-                ports);
+        this.writer = new ExclusiveCommits(new BatchWriter(connections, ports), known, lease, renewer, sequencer, marks,
+                () -> oracle.current().millis());
+        this.commits = new GroupCommit(writer, ports);
         this.forgetting = lease.forgotten();
         this.forgotten = new Timestamp(beginning.forgotten());
         noteOpening(new Timestamp(beginning.timestamps()), oracle.current());
@@ -89,16 +87,16 @@ public final class PostgresKv implements TransactionalStore {
     public static PostgresKv open(PostgresAddress address, String password, long cacheBytes, String place,
             KvOptions options, Ports ports, Consumer<String> whenLost) {
         Connections connections = new Connections(address, password, ports);
-        Lease lease = null;
+        ExclusiveLease lease = null;
         try {
             connections.call(connection -> {
                 Schema.prepare(connection);
                 return null;
             });
-            lease = Lease.take(connections, ports, place, whenLost);
+            lease = ExclusiveLease.take(connections, ports, place, whenLost);
             PostgresKv kv = new PostgresKv(connections, new KnownRows(cacheBytes), lease, options, ports);
-            kv.repeat(Lease.RENEWAL_NANOS, "postgres-lease", kv.renewer::renew);
-            kv.repeat(options.safePointIntervalMillis() * 1_000_000L, "postgres-garbage", kv::collectGarbage);
+            kv.tasks.repeat(ExclusiveLease.RENEWAL_NANOS, "postgres-lease", kv.renewer::renew);
+            kv.tasks.repeat(options.safePointIntervalMillis() * 1_000_000L, "postgres-garbage", kv::collectGarbage);
             return kv;
         } catch (RuntimeException | Error e) {
             try (connections) {
@@ -123,28 +121,6 @@ public final class PostgresKv implements TransactionalStore {
         }
     }
 
-    private void repeat(long nanos, String name, Runnable work) {
-        Scheduler.Timer timer = ports.scheduler().after(nanos, name, () -> {
-            if (closed) {
-                return;
-            }
-            background.run(name, () -> {
-                try {
-                    work.run();
-                } catch (NokvException e) {
-                    // The renewer logs outages.
-                    if (e.code() != FailureCode.OVERLOADED && e.code() != FailureCode.CLOSED) {
-                        LOG.log(System.Logger.Level.WARNING, name + " failed and will be retried: " + e.getMessage());
-                    }
-                }
-            });
-            repeat(nanos, name, work);
-        });
-        if (closed) {
-            timer.cancel();
-        }
-    }
-
     @Override
     public void requireOpen() {
         if (closed) {
@@ -153,12 +129,12 @@ public final class PostgresKv implements TransactionalStore {
         renewer.require();
     }
 
-    /** Returns why the store cannot serve requests now, or null when it can. Does not block. */
+    @Override
     public @Nullable String reasonNotReady() {
         return renewer.reasonNotReady();
     }
 
-    /** Returns whether the store stopped because another server took over. */
+    @Override
     public boolean wasTakenOver() {
         return lease.wasTakenOver();
     }
@@ -208,7 +184,7 @@ public final class PostgresKv implements TransactionalStore {
     @Override
     public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
         requireOpen();
-        return commits.commit(writes.readTs(), writes.mutations(), writes.annotation(), writes.topics());
+        return commits.commit(writes);
     }
 
     @Override
@@ -266,6 +242,7 @@ public final class PostgresKv implements TransactionalStore {
             return;
         }
         closed = true;
+        tasks.close();
         renewer.close();
         try {
             background.awaitIdle();

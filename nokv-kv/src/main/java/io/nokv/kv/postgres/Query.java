@@ -13,13 +13,12 @@ import java.util.List;
  * applies NoKV's settings to that transaction only, so nothing is left in a pooled session. Immutable.
  */
 final class Query {
-    /**
-     * Sequential scans are disabled because a plan is cached while a table grows. JIT compilation takes longer than these statements. An
-     * acknowledged commit must be durable. A database that does not know a setting keeps its behaviour.
-     */
-    private static final String PRELUDE = "SELECT leader, token, batch, pg_is_in_recovery(), "
-            + setting("enable_seqscan", "on", "off") + ", " + setting("jit", "on", "off") + ", "
-            + setting("synchronous_commit", "off", "on") + " FROM nokv.store; ";
+    /** Sequential scans are disabled because a plan is cached while a table grows. JIT compilation takes longer than these statements. */
+    static final String PLANNING = setting("enable_seqscan", "on", "off") + ", " + setting("jit", "on", "off");
+    /** An acknowledged commit must be durable. */
+    static final String DURABILITY = setting("synchronous_commit", "off", "on");
+
+    private static final String EXCLUSIVE = prelude("leader", "batch");
 
     /** Limit for the keys of one read, far below the message size limit of any supported database. */
     private static final int MAX_KEY_BYTES = 512 << 10;
@@ -40,13 +39,24 @@ final class Query {
     private final String sql;
     private final Object[] parameters;
 
-    /** Accepts parameters of type Long, String, byte[], byte[][], Long[] and Boolean[]. The statement must return a result set. */
+    /** Accepts parameters of type Long, String, byte[], byte[][], Long[] and Boolean[]. Outside a {@link Script} the statement must return a result set. */
     Query(String sql, Object... parameters) {
-        this.sql = PRELUDE + sql;
+        this.sql = sql;
         this.parameters = parameters;
     }
 
-    private static String setting(String name, String usual, String wanted) {
+    /** Returns a prelude that reads the lease holder and the number of the last batch with these expressions over {@code nokv.store}. */
+    static String prelude(String leader, String batch) {
+        return "SELECT " + leader + ", token, " + batch + ", pg_is_in_recovery(), " + PLANNING + ", " + DURABILITY
+                + " FROM nokv.store; ";
+    }
+
+    String sql() {
+        return sql;
+    }
+
+    /** Returns an expression that changes a setting for the transaction. A database that does not know the setting keeps its behaviour. */
+    static String setting(String name, String usual, String wanted) {
         return "CASE WHEN current_setting('" + name + "', true) = '" + usual + "' THEN set_config('" + name + "', '"
                 + wanted + "', true) END";
     }
@@ -72,30 +82,36 @@ final class Query {
     }
 
     <T> Result<T> execute(Connection connection, RowParser<T> parser) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            bind(connection, statement);
+        return execute(connection, EXCLUSIVE, parser);
+    }
+
+    <T> Result<T> execute(Connection connection, String prelude, RowParser<T> parser) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(prelude + sql)) {
+            bind(connection, statement, 1);
             statement.execute();
             requireReplicated(statement.getWarnings());
             return read(statement, parser);
         }
     }
 
-    private void bind(Connection connection, PreparedStatement statement) throws SQLException {
+    /** Binds the parameters from the index {@code first} on, and returns the next index. */
+    int bind(Connection connection, PreparedStatement statement, int first) throws SQLException {
         for (int i = 0; i < parameters.length; i++) {
             switch (parameters[i]) {
-                case Long number -> statement.setLong(i + 1, number);
-                case String text -> statement.setString(i + 1, text);
-                case byte[] bytes -> statement.setBytes(i + 1, bytes);
-                case byte[][] array -> statement.setArray(i + 1, connection.createArrayOf("bytea", array));
-                case Long[] array -> statement.setArray(i + 1, connection.createArrayOf("bigint", array));
-                case Boolean[] array -> statement.setArray(i + 1, connection.createArrayOf("boolean", array));
+                case Long number -> statement.setLong(first + i, number);
+                case String text -> statement.setString(first + i, text);
+                case byte[] bytes -> statement.setBytes(first + i, bytes);
+                case byte[][] array -> statement.setArray(first + i, connection.createArrayOf("bytea", array));
+                case Long[] array -> statement.setArray(first + i, connection.createArrayOf("bigint", array));
+                case Boolean[] array -> statement.setArray(first + i, connection.createArrayOf("boolean", array));
                 default -> throw new IllegalArgumentException("unsupported parameter " + parameters[i].getClass());
             }
         }
+        return first + parameters.length;
     }
 
     /** PostgreSQL reports success with a warning when the wait for a synchronous replica is cancelled. Such a commit is not durable yet. */
-    private static void requireReplicated(SQLWarning first) throws SQLException {
+    static void requireReplicated(SQLWarning first) throws SQLException {
         for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {
             if (String.valueOf(warning.getMessage()).contains("synchronous replication")) {
                 throw new SQLException(warning.getMessage(), "40003");

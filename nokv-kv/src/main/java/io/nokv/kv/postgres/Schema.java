@@ -11,8 +11,13 @@ import java.util.Set;
 
 /** The tables, which the first server makes. */
 final class Schema {
-    /** Format 1 has the same tables. Its rows are converted after this number is stored, which keeps earlier releases out. */
-    private static final int FORMAT = 2;
+    /**
+     * Formats 1 and 2 lack {@link #SHARED_TABLES}. The rows of format 1 are converted after this number is stored, which keeps earlier releases
+     * out.
+     */
+    private static final int FORMAT = 3;
+    /** Belongs to the update that takes the lease. Until then an earlier release can go on serving, and be restarted. */
+    static final String RAISE_FORMAT = "format = greatest(format, " + FORMAT + ")";
     /** What a server is told when another one makes the same at the same time: unique violation, duplicate schema, table, object. */
     private static final Set<String> MADE_MEANWHILE = Set.of("23505", "42P06", "42P07", "42710");
     private static final int MOST_ATTEMPTS = 10;
@@ -40,6 +45,23 @@ final class Schema {
                     batch bigint NOT NULL, timestamps bigint NOT NULL, safe_point bigint NOT NULL, forgotten bigint NOT NULL)""",
             "INSERT INTO nokv.store VALUES (1, " + FORMAT
                     + ", '', '', 0, now(), 0, 0, 0, 0) ON CONFLICT (id) DO NOTHING");
+
+    /** The tables of active servers. The rows of {@code writers} come last, and mark them as complete. */
+    private static final List<String> SHARED_TABLES = List.of(
+            """
+                    CREATE TABLE IF NOT EXISTS nokv.servers (id text PRIMARY KEY, joined bigint NOT NULL,
+                    place text NOT NULL, address text NOT NULL, until timestamptz NOT NULL, lifetime bigint NOT NULL,
+                    oldest bigint NOT NULL, safe_point bigint NOT NULL)""",
+            "CREATE TABLE IF NOT EXISTS nokv.marks (topic bigint PRIMARY KEY, version bigint NOT NULL)",
+            "CREATE INDEX IF NOT EXISTS marks_version ON nokv.marks (version ASC)",
+            """
+                    CREATE TABLE IF NOT EXISTS nokv.claims (key bytea PRIMARY KEY, next bigint NOT NULL,
+                    used timestamptz NOT NULL)""",
+            """
+                    CREATE TABLE IF NOT EXISTS nokv.writers (slot bigint NOT NULL, owner text NOT NULL,
+                    batch bigint NOT NULL, version bigint NOT NULL, logged bigint NOT NULL, PRIMARY KEY (slot ASC))""",
+            "INSERT INTO nokv.writers SELECT slot, '', 0, 0, 0 FROM generate_series(0, " + (VersionStripes.SLOTS - 1)
+                    + ") AS s (slot) ON CONFLICT (slot) DO NOTHING");
 
     private Schema() {}
 
@@ -69,22 +91,32 @@ final class Schema {
                     throw new NokvException(FailureCode.CORRUPTION, "nokv.rows has data but nokv.store is empty or"
                             + " missing; finish restoring the schema nokv before starting a server");
                 }
-                // YugabyteDB spreads rows by a hash of their key unless it is told their order. PostgreSQL does not know the word there.
-                boolean takesOrder = has(statement, "SELECT 1 WHERE version() LIKE '%-YB-%'");
-                for (String table : TABLES) {
-                    statement.execute(takesOrder ? table : table.replace(" ASC", ""));
-                }
+                create(statement, TABLES);
             }
-            if (has(statement, "SELECT 1 FROM nokv.store WHERE format = 1")) {
-                statement.execute("UPDATE nokv.store SET format = " + FORMAT + " WHERE format = 1");
-            }
+            int format;
             try (ResultSet found = statement.executeQuery("SELECT format FROM nokv.store")) {
                 found.next();
-                if (found.getInt(1) != FORMAT) {
-                    throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "the schema nokv is of format "
-                            + found.getInt(1) + ", and this program knows format " + FORMAT);
-                }
+                format = found.getInt(1);
             }
+            if (format < 1 || format > FORMAT) {
+                throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                        "the schema nokv is of format " + format + ", and this program knows format " + FORMAT);
+            }
+            if (!hasRows(statement, "writers")) {
+                if (format == FORMAT && hasData) {
+                    throw new NokvException(FailureCode.CORRUPTION, "nokv.rows has data but nokv.writers is empty or"
+                            + " missing; finish restoring the schema nokv before starting a server");
+                }
+                create(statement, SHARED_TABLES);
+            }
+        }
+    }
+
+    private static void create(Statement statement, List<String> tables) throws SQLException {
+        // YugabyteDB spreads rows by a hash of their key unless it is told their order. PostgreSQL does not know the word there.
+        boolean takesOrder = has(statement, "SELECT 1 WHERE version() LIKE '%-YB-%'");
+        for (String table : tables) {
+            statement.execute(takesOrder ? table : table.replace(" ASC", ""));
         }
     }
 

@@ -11,8 +11,11 @@ import io.nokv.fsmeta.txn.TxnRunner;
 final class CounterPlacement {
     private CounterPlacement() {}
 
-    /** Returns the first group of the mount whose counters are in the region of {@code directory}; group 0 if {@code directory} is 0. */
+    /** Returns the first group of the mount whose counters are in the region of {@code directory}; group 0 if {@code directory} is 0. A {@linkplain TxnRunner#writerNumber writer} has one group of its own. */
     static long groupFor(TxnRunner runner, long mount, long directory) {
+        if (runner.writerNumber() >= 0) {
+            return Keys.MOUNT_GROUP + runner.writerNumber();
+        }
         if (directory == 0 || !runner.isDistributed()) {
             return Keys.MOUNT_GROUP;
         }
@@ -26,7 +29,8 @@ final class CounterPlacement {
 
     /** Returns whether transactions no longer choose {@code group}, because its region was merged into another one. */
     static boolean isAbandoned(TxnRunner runner, long mount, long group) {
-        return group != Keys.MOUNT_GROUP && groupFor(runner, mount, Inodes.directory(group)) != group;
+        return group != Keys.MOUNT_GROUP && runner.writerNumber() < 0
+                && groupFor(runner, mount, Inodes.directory(group)) != group;
     }
 
     private static boolean isBefore(long mount, long group, byte[] key) {

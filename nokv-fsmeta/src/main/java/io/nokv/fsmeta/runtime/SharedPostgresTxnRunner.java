@@ -1,0 +1,40 @@
+package io.nokv.fsmeta.runtime;
+
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.postgres.SharedPostgresKv;
+
+/** A PostgreSQL store, as one of its active servers uses it. The store has no regions, and one server leads all keys. Thread-safe. */
+public final class SharedPostgresTxnRunner extends KvTxnRunner {
+    private final SharedPostgresKv kv;
+
+    /** Takes over {@code kv}: closing this closes it. */
+    public SharedPostgresTxnRunner(SharedPostgresKv kv) {
+        super(kv, null);
+        this.kv = kv;
+    }
+
+    @Override
+    public boolean isDistributed() {
+        return true;
+    }
+
+    @Override
+    public boolean leads(byte[] key) {
+        return kv.leads();
+    }
+
+    @Override
+    public int writerNumber() {
+        return kv.slot();
+    }
+
+    @Override
+    public long claim(byte[] key, long floor, int count) {
+        return kv.claim(key, floor, count);
+    }
+
+    @Override
+    public void awaitChanges(long after, long timeoutNanos) {
+        kv.awaitChanges(new Timestamp(after), timeoutNanos);
+    }
+}

@@ -1,0 +1,287 @@
+package io.nokv.kv.postgres;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Ports;
+import io.nokv.base.port.Promise;
+import io.nokv.control.rpc.Patience;
+import io.nokv.control.time.ChangeMarks;
+import io.nokv.control.time.Timestamp;
+import io.nokv.kv.KvOptions;
+import io.nokv.kv.client.BackgroundWork;
+import io.nokv.kv.client.CommitAnswer;
+import io.nokv.kv.client.RowReader;
+import io.nokv.kv.gc.SafePoint;
+import io.nokv.kv.mvcc.KeyCursor;
+import io.nokv.kv.store.CommitListener;
+import io.nokv.kv.store.CommittedChanges;
+import io.nokv.kv.store.WriteSet;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A transactional store in a PostgreSQL database that several active servers change at once. The servers coordinate through the database alone,
+ * and cache no rows. Thread-safe. Calls after {@link #close} are CLOSED.
+ */
+public final class SharedPostgresKv implements LeasedStore {
+    private static final System.Logger LOG = System.getLogger(SharedPostgresKv.class.getName());
+
+    /** How often an idle server learns of changed topics. */
+    private static final long TOPICS_NANOS = 200_000_000L;
+    /** How often a server with watchers checks for the commits of others. */
+    private static final long CHANGES_NANOS = 25_000_000L;
+    /** A version that is ahead of the database's clock by less is waited for, because a client may have made it from its own clock. */
+    private static final long SKEW_MILLIS = 1_000;
+
+    private final SharedLease lease;
+    private final BackgroundWork background;
+    private final PeriodicTasks tasks;
+    private final LeaseRenewer renewer;
+    private final ReadVersions versions;
+    private final SharedSafePoint safePoint;
+    private final Claims claims;
+    private final GroupCommit commits;
+    private final KnownRows noCache = new KnownRows(0);
+    private volatile @Nullable Supplier<Timestamp> oldestSnapshot;
+    private volatile boolean closed;
+
+    private SharedPostgresKv(SharedLease lease, KvOptions options) {
+        Ports ports = lease.ports;
+        this.lease = lease;
+        this.background = new BackgroundWork(ports.scheduler());
+        this.tasks = new PeriodicTasks(ports.scheduler(), background);
+        this.renewer = new LeaseRenewer(lease.connections, lease, background, ports);
+        this.versions = new ReadVersions(lease);
+        this.safePoint = new SharedSafePoint(lease, versions, options.retentionMillis());
+        this.claims = new Claims(lease);
+        this.commits = new GroupCommit(
+                new SharedCommits(new BatchWriter(lease.connections, ports), lease, renewer, versions), ports);
+        lease.onLeadership(versions.marks()::notifyListeners);
+    }
+
+    /**
+     * Joins the active servers of the store, and creates its tables if they do not exist.
+     *
+     * @param whenLost receives the reason when this store stops serving for good, because it was evicted or the database has lost commits. All calls
+     *        are OVERLOADED from then on. The owner must close the store and everything built on it, but not from within the callback
+     * @throws NokvException LOCKED while a server has the store alone, OVERLOADED when the database is unavailable, IO_ERROR when it rejects a
+     *         statement
+     */
+    public static SharedPostgresKv open(PostgresAddress address, @Nullable String password, SharedOptions shared,
+            KvOptions options, Ports ports, Consumer<String> whenLost) {
+        Connections connections = new Connections(address, password, ports);
+        SharedLease lease = null;
+        try {
+            connections.call(connection -> {
+                Schema.prepare(connection);
+                return true;
+            });
+            lease = SharedLease.join(connections, ports, shared, options.longestPromiseMillis(), whenLost);
+            SharedPostgresKv kv = new SharedPostgresKv(lease, options);
+            kv.startTasks(shared.renewalNanos(), options.safePointIntervalMillis() * 1_000_000L);
+            return kv;
+        } catch (RuntimeException | Error e) {
+            try (connections) {
+                if (lease != null) {
+                    lease.release();
+                }
+            } catch (NokvException notReleased) {
+                e.addSuppressed(notReleased);
+            }
+            throw e;
+        }
+    }
+
+    private void startTasks(long renewalNanos, long garbageNanos) {
+        tasks.repeat(renewalNanos, "postgres-lease", renewer::renew);
+        tasks.repeat(renewalNanos / 2, "postgres-eviction", lease::evictExpired);
+        tasks.repeat(TOPICS_NANOS, "postgres-topics", () -> versions.atLeast(Timestamp.ZERO));
+        tasks.repeat(garbageNanos, "postgres-garbage", this::collectGarbage);
+    }
+
+    /** Lets the safe point move. {@code oldest} reads the oldest version that a snapshot needs, or returns {@link Timestamp#MAX}. */
+    public void protectSnapshots(Supplier<Timestamp> oldest) {
+        oldestSnapshot = oldest;
+    }
+
+    /** Runs this server's part of a round of garbage collection. Also runs periodically. */
+    public void collectGarbage() {
+        requireOpen();
+        Supplier<Timestamp> oldest = oldestSnapshot;
+        if (oldest != null && lease.leads()) {
+            safePoint.collect(oldest);
+            claims.collect();
+        } else {
+            var _ = versions.fresh();
+            safePoint.report();
+        }
+    }
+
+    @Override
+    public void requireOpen() {
+        if (closed) {
+            throw new NokvException(FailureCode.CLOSED, "the store is closed");
+        }
+        renewer.require();
+    }
+
+    @Override
+    public @Nullable String reasonNotReady() {
+        return renewer.reasonNotReady();
+    }
+
+    /** Returns false: an evicted server can join again. */
+    @Override
+    public boolean wasTakenOver() {
+        return false;
+    }
+
+    /** Returns the id of this server in {@link #servers}. */
+    public String id() {
+        return lease.id();
+    }
+
+    /** Returns a small number that no other active server has. */
+    public int slot() {
+        return lease.slot();
+    }
+
+    /** Returns whether this server is the leader, which runs the background work. Does not block. */
+    public boolean leads() {
+        return !closed && lease.leads();
+    }
+
+    /** Returns the active servers as of the last renewal, the leader first. Does not block. */
+    public List<ActiveServer> servers() {
+        return lease.servers();
+    }
+
+    /** Reads the active servers from the database. */
+    public List<ActiveServer> readServers() {
+        requireOpen();
+        return lease.query(ActiveServer.ALL, ActiveServer::parse);
+    }
+
+    /** Returns the first of {@code count} numbers, at least {@code floor}, from the counter of {@code key}. A number is rarely repeated. */
+    public long claim(byte[] key, long floor, int count) {
+        requireOpen();
+        return claims.claim(key, floor, count);
+    }
+
+    @Override
+    public Timestamp readVersion() {
+        requireOpen();
+        return versions.fresh();
+    }
+
+    @Override
+    public RowReader readerAt(Timestamp version) {
+        requireOpen();
+        safePoint.local().check(version);
+        awaitReadable(version);
+        return readerAtReadVersion(version);
+    }
+
+    private void awaitReadable(Timestamp version) {
+        if (!version.isAfter(versions.settled())) {
+            return;
+        }
+        long aheadMillis = version.millis() - lease.now().millis();
+        if (aheadMillis > 0 && version.isAfter(versions.atLeast(Timestamp.ZERO))) {
+            if (aheadMillis > SKEW_MILLIS) {
+                throw NokvException.invalid("version " + version.value() + " is ahead of the store's clock at "
+                        + Timestamp.max(lease.now(), versions.settled()).value());
+            }
+            lease.ports.scheduler().pause(aheadMillis * 1_000_000);
+        }
+        var _ = versions.atLeast(version);
+    }
+
+    @Override
+    public RowReader readerAtReadVersion(Timestamp version) {
+        return new PostgresReader(lease, noCache, safePoint.local(), lease.lifetimes(), version);
+    }
+
+    @Override
+    public ChangeMarks marks() {
+        return versions.marks();
+    }
+
+    /** Never notifies {@code ordered}: nothing is visible before it is durable. */
+    @Override
+    public CommitAnswer commit(WriteSet writes, @Nullable Consumer<Timestamp> ordered) {
+        requireOpen();
+        return commits.commit(writes);
+    }
+
+    @Override
+    public SafePoint.Hold hold(Timestamp version, String holder) {
+        requireOpen();
+        return safePoint.local().hold(version, holder);
+    }
+
+    @Override
+    public Timestamp safePoint() {
+        return safePoint.local().get();
+    }
+
+    /** Returns the holds of this server. */
+    @Override
+    public List<SafePoint.Hold> holds() {
+        return safePoint.local().holds();
+    }
+
+    /** Pushes no commits; see {@link #awaitChanges}. */
+    @Override
+    public void listen(CommitListener listener) {}
+
+    @Override
+    public CommittedChanges changes(Timestamp after, Timestamp last) {
+        requireOpen();
+        awaitReadable(last);
+        return new PostgresChanges(lease, safePoint::forgotten, after, last);
+    }
+
+    /** Waits until {@link #changes} may have a commit above {@code after}, or the time is over. */
+    public void awaitChanges(Timestamp after, long timeoutNanos) {
+        Patience patience = new Patience(lease.ports, () -> closed, timeoutNanos);
+        while (true) {
+            requireOpen();
+            Promise<Void> logged = lease.writers().nextLogged();
+            if (lease.writers().logged() > after.value() || patience.isOver()) {
+                return;
+            }
+            if (!patience.await(logged, CHANGES_NANOS)) {
+                var _ = lease.readWriters();
+            }
+        }
+    }
+
+    /** Returns null: there is no index by version. */
+    @Override
+    public @Nullable KeyCursor changedKeys(byte[] from, byte[] to, Timestamp after, Timestamp last) {
+        return null;
+    }
+
+    /** Waits for background work and leaves the active servers. Idempotent. */
+    @Override
+    public void close() {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        tasks.close();
+        renewer.close();
+        try {
+            lease.beginClosing();
+            background.awaitIdle();
+            lease.release();
+        } catch (NokvException e) {
+            LOG.log(System.Logger.Level.DEBUG, "cannot release the lease; the other servers evict this one", e);
+        } finally {
+            lease.connections.close();
+        }
+    }
+}
