@@ -2,6 +2,8 @@ package io.nokv.server.access;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.ScramVerifier;
 import io.nokv.fsmeta.api.Users;
 import java.io.IOException;
@@ -28,6 +30,11 @@ public final class FirstUser {
             byte[] salt = new byte[ScramVerifier.SALT_BYTES];
             new SecureRandom().nextBytes(salt);
             users.create(NAME, ScramVerifier.of(PasswordFile.read(Path.of(passwordFile)), salt), true);
+        } catch (NamespaceException e) {
+            // Another server of the same database may have made it first.
+            if (e.reason() != Reason.ALREADY_EXISTS) {
+                throw e;
+            }
         } catch (IOException e) {
             throw new NokvException(FailureCode.INVALID_ARGUMENT, "\"adminPasswordFile\": " + e.getMessage(), e);
         }

@@ -16,6 +16,10 @@ public final class Exposure {
         String reached = isOpen(config.listen())
                 ? config.listen()
                 : config.cluster().hosts().stream().filter(Exposure::isOpen).findFirst().orElse(null);
+        String peerHost = config.store().peerAddress(config.listen()).getHostString();
+        if (reached == null && isOpen(peerHost)) {
+            reached = peerHost;
+        }
         if (reached != null) {
             throw NokvException.invalid("others than this machine can connect to " + reached
                     + ", and there is no TLS: name \"tls.certificate\" and \"tls.key\" in nokv.json, or allow it with"

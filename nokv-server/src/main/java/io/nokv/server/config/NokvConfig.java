@@ -65,7 +65,15 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
         users = users == null ? UsersSection.none() : users;
         if (store.isElsewhere() && !cluster.isAlone()) {
             throw new ConfigException("field \"store.url\" excludes a cluster: the database that it names replicates"
-                    + " the rows itself, and further servers on it stand by");
+                    + " the rows itself; \"store.active\" lets several servers serve it");
+        }
+        if (store.active() && store.peerAddress(listen).getHostString().matches("0\\.0\\.0\\.0|\\[?::0?\\]?")) {
+            throw new ConfigException("field \"store.peerAddress\" must be HOST:PORT with a host at which the other"
+                    + " active servers can reach this one, which " + store.peerAddress(listen).getHostString()
+                    + " is not");
+        }
+        if (store.active() && tls.isOn() && tls.authority().isEmpty()) {
+            throw new ConfigException("field \"tls.authority\" is missing: active servers verify each other by it");
         }
         if (tls.isOn() && tls.authority().isEmpty() && !cluster.isAlone()) {
             throw new ConfigException(

@@ -2,19 +2,33 @@ package io.nokv.server.config;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.kv.postgres.PostgresAddress;
+import java.net.InetSocketAddress;
 
 /**
  * A PostgreSQL database that has the namespace, in place of the data directory.
  *
  * @param url postgresql://USER@HOST:PORT/DATABASE, without a password; empty: the data directory has it
  * @param passwordFile with the password of that user in its first line
+ * @param active whether this server serves beside the other active servers of the database, instead of alone
+ * @param peerAddress HOST:PORT at which the other active servers reach this one; empty: the listen address and any free port
  */
-public record StoreSection(String url, String passwordFile) {
+public record StoreSection(String url, String passwordFile, Boolean active, String peerAddress) {
     public StoreSection {
         url = url == null ? "" : url;
         passwordFile = passwordFile == null ? "" : passwordFile;
         if (url.isEmpty() && !passwordFile.isEmpty()) {
             throw new ConfigException("field \"store.passwordFile\" needs \"store.url\"");
+        }
+        active = active != null && active;
+        peerAddress = peerAddress == null ? "" : peerAddress;
+        if (url.isEmpty() && active) {
+            throw new ConfigException("field \"store.active\" needs \"store.url\"");
+        }
+        if (!peerAddress.isEmpty()) {
+            if (!active) {
+                throw new ConfigException("field \"store.peerAddress\" needs \"store.active\"");
+            }
+            parsePeer(peerAddress);
         }
         if (!url.isEmpty()) {
             try {
@@ -23,6 +37,22 @@ public record StoreSection(String url, String passwordFile) {
                 throw new ConfigException("field \"store.url\" cannot be used: " + e.getMessage());
             }
         }
+    }
+
+    /** Creates the section of a server that has the database alone. */
+    public StoreSection(String url, String passwordFile) {
+        this(url, passwordFile, null, null);
+    }
+
+    private static InetSocketAddress parsePeer(String address) {
+        return address.matches(".+:0")
+                ? InetSocketAddress.createUnresolved(address.replaceAll("^\\[|\\]?:0$", ""), 0)
+                : ClusterSection.parse("store.peerAddress", address);
+    }
+
+    /** Returns where a server that listens at {@code listen} is reached by the other active servers. Port 0 stands for any free one. */
+    public InetSocketAddress peerAddress(String listen) {
+        return peerAddress.isEmpty() ? InetSocketAddress.createUnresolved(listen, 0) : parsePeer(peerAddress);
     }
 
     /** Whether the namespace is in another database. */

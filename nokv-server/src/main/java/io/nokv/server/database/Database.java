@@ -18,10 +18,14 @@ import io.nokv.fsmeta.fsck.Finding;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.fsck.FsckReport;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
+import io.nokv.fsmeta.runtime.SharedPostgresTxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.VersionFilter;
+import io.nokv.kv.postgres.ActiveServer;
+import io.nokv.kv.postgres.LeasedStore;
 import io.nokv.kv.postgres.PostgresKv;
+import io.nokv.kv.postgres.SharedPostgresKv;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineStats;
 import io.nokv.lsm.ManifestContents;
@@ -29,6 +33,8 @@ import io.nokv.lsm.Range;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.http.StatsGroup;
+import io.nokv.server.peer.ActiveNamespace;
+import io.nokv.server.peer.PeerOptions;
 import io.nokv.server.posix.ThreadPriority;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.Topology;
@@ -37,6 +43,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -52,8 +59,10 @@ public final class Database implements ServedDatabase, AutoCloseable {
     /** Null when the rows are in the database of somebody else. */
     private Engine engine;
     /** Null unless the rows are in a PostgreSQL database. */
-    private PostgresKv postgres;
+    private LeasedStore postgres;
     private NamespaceExecutor namespace;
+    /** The namespace for clients: the executor, or on an active server one that forwards some calls. */
+    private LocalNamespace served;
     private NokvSqlEngine sql;
 
     private Database(String shown, Ports ports) {
@@ -198,14 +207,34 @@ public final class Database implements ServedDatabase, AutoCloseable {
      */
     public static Database inPostgres(PostgresStore store, Path directory, DatabaseOptions options,
             Consumer<String> whenLost) {
-        Path absolute = directory.toAbsolutePath().normalize();
-        DataDirectory.prepare(absolute);
-        Database database = new Database(store.address().toString(), new RealVfs(absolute));
-        try {
+        return inPostgres(store, directory, database -> {
             database.postgres = store.open(options, database.ports, whenLost);
             database.transactions = new KvTxnRunner(database.postgres);
             database.opened.register(database.transactions);
             database.serve(options, false);
+        });
+    }
+
+    /** Opens a database in PostgreSQL as one of its active servers. LOCKED while another process serves it alone. */
+    public static Database inSharedPostgres(PostgresStore store, Path directory, DatabaseOptions options,
+            PeerOptions peers, Consumer<String> whenLost) {
+        return inPostgres(store, directory, database -> {
+            ActiveNamespace active = new ActiveNamespace(peers);
+            database.opened.register(active);
+            SharedPostgresKv kv = store.join(active.address(), options, database.ports, whenLost);
+            database.postgres = kv;
+            database.transactions = new SharedPostgresTxnRunner(kv);
+            database.opened.register(database.transactions);
+            database.serve(options, false, executor -> active.serve(kv, executor, database.ports));
+        });
+    }
+
+    private static Database inPostgres(PostgresStore store, Path directory, Consumer<Database> open) {
+        Path absolute = directory.toAbsolutePath().normalize();
+        DataDirectory.prepare(absolute);
+        Database database = new Database(store.address().toString(), new RealVfs(absolute));
+        try {
+            open.accept(database);
             database.namespace.copyWith(() -> {
                 throw new NamespaceException(Reason.UNSUPPORTED, "the rows are in " + store.address()
                         + ": back them up as PostgreSQL does, with pg_dump --schema=nokv or with copies of the whole server");
@@ -269,12 +298,17 @@ public final class Database implements ServedDatabase, AutoCloseable {
 
     /** Opens what works on {@link #transactions}. */
     private void serve(DatabaseOptions options, boolean fresh) {
+        serve(options, fresh, executor -> executor);
+    }
+
+    private void serve(DatabaseOptions options, boolean fresh, Function<NamespaceExecutor, LocalNamespace> forClients) {
         namespace = NamespaceExecutor.start(transactions, ports, options.namespace());
         opened.register(namespace);
+        served = forClients.apply(namespace);
         if (fresh || namespace.mountNames().isEmpty()) {
             namespace.registerMount(options.mount());
         }
-        sql = openSql(namespace, ports, null);
+        sql = openSql(served, ports, null);
         opened.register(sql);
     }
 
@@ -307,7 +341,7 @@ public final class Database implements ServedDatabase, AutoCloseable {
 
     @Override
     public LocalNamespace namespace() {
-        return namespace;
+        return served;
     }
 
     public SqlEngine sql() {
@@ -327,6 +361,16 @@ public final class Database implements ServedDatabase, AutoCloseable {
     /** Returns why the PostgreSQL store cannot serve requests now. Returns null when it can, and for other stores. Does not block. */
     public String reasonNotReady() {
         return postgres == null ? null : postgres.reasonNotReady();
+    }
+
+    /** Returns the active servers of the PostgreSQL store, the leader first. The list is empty unless this is one of them. */
+    public List<ActiveServer> activeServers() {
+        return postgres instanceof SharedPostgresKv kv ? kv.servers() : List.of();
+    }
+
+    /** Returns whether this server runs the background work. Of several active servers only one does. */
+    public boolean leads() {
+        return !(postgres instanceof SharedPostgresKv kv) || kv.leads();
     }
 
     /** Returns whether another server has taken over the PostgreSQL store. */

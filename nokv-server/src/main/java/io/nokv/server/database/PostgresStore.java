@@ -7,6 +7,8 @@ import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.kv.postgres.PostgresAddress;
 import io.nokv.kv.postgres.PostgresKv;
+import io.nokv.kv.postgres.SharedOptions;
+import io.nokv.kv.postgres.SharedPostgresKv;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.EngineStats;
@@ -52,6 +54,11 @@ public record PostgresStore(PostgresAddress address, String password) {
 
     PostgresKv open(DatabaseOptions options, Ports ports, Consumer<String> whenLost) {
         return PostgresKv.open(address, password, options.engine().rowCacheBytes(), here(), options.transactions(),
+                ports, whenLost);
+    }
+
+    SharedPostgresKv join(String peerAddress, DatabaseOptions options, Ports ports, Consumer<String> whenLost) {
+        return SharedPostgresKv.open(address, password, SharedOptions.of(here(), peerAddress), options.transactions(),
                 ports, whenLost);
     }
 

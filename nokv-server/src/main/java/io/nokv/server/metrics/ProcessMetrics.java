@@ -15,6 +15,14 @@ public final class ProcessMetrics {
         return text(false) + new Exposition().gauge("nokv_standby", "1 while another server holds the lease.", 1);
     }
 
+    /** Returns the metrics of one of several active servers on a PostgreSQL store. */
+    public static String activeText(int servers, boolean leads) {
+        return new Exposition().gauge("nokv_active_servers", "The active servers of the PostgreSQL store.", servers)
+                .gauge("nokv_active_leader", "1 at the active server that runs sessions and background work.",
+                        leads ? 1 : 0)
+                .toString();
+    }
+
     /** @param isReady what {@code /readyz} says */
     public static String text(boolean isReady) {
         return new Exposition().metric("nokv_build_info", "gauge", "1, with the versions of this server and its Java.")

@@ -1,6 +1,7 @@
 package io.nokv.server.standalone;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.kv.postgres.ActiveServer;
 import io.nokv.lsm.EngineStats;
 import io.nokv.server.access.FirstUser;
 import io.nokv.server.config.Exposure;
@@ -19,12 +20,14 @@ import io.nokv.server.http.StatsGroup;
 import io.nokv.server.log.EngineLog;
 import io.nokv.server.metrics.ProcessMetrics;
 import io.nokv.server.metrics.StoreMetrics;
+import io.nokv.server.peer.PeerOptions;
 import io.nokv.server.tls.ServerTls;
 import io.nokv.sql.api.SqlFailure;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -41,7 +44,7 @@ public final class StandaloneServer implements AutoCloseable {
     private final ExecutorService log = Executors.newSingleThreadExecutor(Thread.ofVirtual().name("log").factory());
     private volatile String notReady = "starting";
     private boolean closed;
-    private Database database;
+    private volatile Database database;
     private OperatorPort http;
     private ClientServers clients;
     private Console console;
@@ -84,11 +87,8 @@ public final class StandaloneServer implements AutoCloseable {
     private void open(Path directory, NokvConfig config, Consumer<String> whenLost) {
         Exposure.check(config);
         host = config.listen();
-        tls = config.tls().isOn() ? ServerTls.open(config.tls(), List::of) : null;
-        DatabaseOptions options = DatabaseOptions.of(config).withListener(new EngineLog(log));
-        database = config.store().isElsewhere()
-                ? Database.inPostgres(PostgresStore.of(config.store()), directory, options, whenLost)
-                : Database.open(directory, options);
+        tls = config.tls().isOn() ? ServerTls.open(config.tls(), this::peerHosts) : null;
+        database = openDatabase(directory, config, whenLost);
         FirstUser.make(database.namespace().users(), config.adminPasswordFile());
         if (Exposure.needsUsers(config) && database.namespace().users().isEmpty()) {
             throw NokvException.invalid("others than this machine can connect to " + host
@@ -100,8 +100,11 @@ public final class StandaloneServer implements AutoCloseable {
 
         Supplier<String> metrics = () -> {
             // Reading the usage of mounts would wait for a store that is unavailable.
-            String ofClients = clients.metrics(database.hasFiles() || reasonNotReady() == null);
+            String ofClients = clients.metrics(database.hasFiles() || (reasonNotReady() == null && database.leads()));
             return ProcessMetrics.text(reasonNotReady() == null)
+                    + (config.store().active()
+                            ? ProcessMetrics.activeText(database.activeServers().size(), database.leads())
+                            : "")
                     + (database.hasFiles() ? StoreMetrics.text(database.storeStats(), directory) : "") + ofClients;
         };
         console = Console.of(new ShownServer(this, config, directory, metrics));
@@ -114,6 +117,22 @@ public final class StandaloneServer implements AutoCloseable {
         notReady = null;
         // It takes as long as all the rest, and gRPC and HTTP do not need it.
         Thread.ofPlatform().daemon().name("nokv-sql-warm-up").start(this::warmUp);
+    }
+
+    private Database openDatabase(Path directory, NokvConfig config, Consumer<String> whenLost) {
+        DatabaseOptions options = DatabaseOptions.of(config).withListener(new EngineLog(log));
+        if (!config.store().isElsewhere()) {
+            return Database.open(directory, options);
+        }
+        PostgresStore store = PostgresStore.of(config.store());
+        return config.store().active()
+                ? Database.inSharedPostgres(store, directory, options, PeerOptions.of(config, tls), whenLost)
+                : Database.inPostgres(store, directory, options, whenLost);
+    }
+
+    /** Returns the hosts whose certificates count as those of active servers. */
+    private Collection<String> peerHosts() {
+        return database == null ? List.of() : database.activeServers().stream().map(ActiveServer::host).toList();
     }
 
     /** The one source of {@code /readyz}, {@code nokv_ready}, gRPC health and the console. Returns null when ready. Does not block. */

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The supervisor of a server whose namespace is in a PostgreSQL database. It stands by while another server holds the lease. When the store finds
+ * The supervisor of a server whose namespace is in a PostgreSQL database. It stands by while another server holds a lease that it cannot share. When the store finds
  * that cached state may differ from the database, it closes every layer and opens them again on the same ports. The HTTP port stays open
  * throughout. Thread-safe.
  */
@@ -173,7 +173,11 @@ public final class StoreServer implements AutoCloseable {
         }
         tryToListen();
         try {
-            lease.requireFree();
+            if (config.store().active()) {
+                lease.requireFreeOrShared();
+            } else {
+                lease.requireFree();
+            }
         } catch (NokvException e) {
             standBy(e);
             return;

@@ -27,11 +27,17 @@ public final class ServerOptions {
     @Option(names = "--insecure", description = "Lets others than this machine connect without TLS and without users.")
     private boolean insecure;
 
-    @Option(names = "--store", paramLabel = "URL", description = "Keeps the namespace in a PostgreSQL database, postgresql://USER@HOST:PORT/DATABASE, instead of the data directory. The password is in the variable NOKV_STORE_PASSWORD or in a file. Further servers on the same database stand by.")
+    @Option(names = "--store", paramLabel = "URL", description = "Keeps the namespace in a PostgreSQL database, postgresql://USER@HOST:PORT/DATABASE, instead of the data directory. The password is in the variable NOKV_STORE_PASSWORD or in a file. Further servers on the same database stand by, unless all have --store-active.")
     private String store;
 
     @Option(names = "--store-password-file", paramLabel = "FILE", description = "With --store: a file with the password in its first line.")
     private String storePasswordFile;
+
+    @Option(names = "--store-active", description = "With --store: serves at the same time as the other servers that have this option.")
+    private boolean storeActive;
+
+    @Option(names = "--store-peer-address", paramLabel = "HOST:PORT", description = "With --store-active: where the other active servers reach this one; default: the listen address and any free port.")
+    private String storePeerAddress;
 
     @Option(names = "--join", paramLabel = "HOST:PORT", split = ",", description = "Takes part in the cluster of these nodes, with an empty data directory: gets all rows, then votes. A directory that has joined goes on by itself.")
     private List<String> join;
@@ -53,6 +59,8 @@ public final class ServerOptions {
                 .flag("--memory", "memoryBytes", memory).flag("--insecure", "insecure", insecure ? true : null)
                 .flag("--store", "store.url", store)
                 .flag("--store-password-file", "store.passwordFile", storePasswordFile)
+                .flag("--store-active", "store.active", storeActive ? true : null)
+                .flag("--store-peer-address", "store.peerAddress", storePeerAddress)
                 .flag("--join", "cluster.join", join)
                 .flag("--gateway", "cluster.role", gateway ? "gateway" : null)
                 .flag("--spare", "cluster.spare", spare ? true : null)

@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.InsecureServerCredentials;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.FileLock;
@@ -28,9 +32,11 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.fsmeta.runtime.InstalledPostgres;
 import io.nokv.kv.postgres.PostgresAddress;
+import io.nokv.server.peer.PeerOptions;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -38,10 +44,11 @@ import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A PostgreSQL store of release 0.2.0 opens whole. The fixtures are the output of {@code pg_dump --schema=nokv --inserts}, after that release was
@@ -82,17 +89,39 @@ class PostgresUpgradeTest {
         return Database.inPostgres(new PostgresStore(address, null), directory, options(), _ -> {});
     }
 
+    private Database open(PostgresAddress address, boolean active) {
+        PeerOptions peers = new PeerOptions(InetSocketAddress.createUnresolved("127.0.0.1", 0),
+                InsecureServerCredentials.create(), InsecureChannelCredentials.create(), true);
+        return active
+                ? Database.inSharedPostgres(new PostgresStore(address, null), directory, options(), peers, _ -> {})
+                : open(address);
+    }
+
+    @Test
+    void aRunningServerOfTheLastReleaseKeepsItsFormat() throws Exception {
+        PostgresAddress address = restore("killed");
+        InstalledPostgres.shared().execute(address.database(), "UPDATE nokv.store SET until = 'infinity'");
+        for (boolean active : List.of(false, true)) {
+            assertEquals(FailureCode.LOCKED, assertThrows(NokvException.class, () -> open(address, active)).code());
+        }
+        assertEquals(1, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
+    }
+
+    /** The store is converted by one kind of server, and then changed by the other. */
     @ParameterizedTest
-    @ValueSource(strings = {"stopped", "killed"})
-    void aStoreOfTheLastReleaseOpensWhole(String dump) throws Exception {
+    @CsvSource({"stopped, false", "killed, true", "stopped, true", "killed, false"})
+    void aStoreOfTheLastReleaseOpensWhole(String dump, boolean active) throws Exception {
+        if (dump.equals("stopped") == active) {
+            Tier.requireAll();
+        }
         PostgresAddress address = restore(dump);
-        try (Database database = open(address)) {
+        try (Database database = open(address, active)) {
             assertWhole(database);
             assertRecentHistory(database.namespace());
         }
         // Release 0.2.0 accepts only format 1, so it cannot misread the converted rows.
-        assertEquals(2, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
-        try (Database database = open(address)) {
+        assertEquals(3, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
+        try (Database database = open(address, !active)) {
             assertWhole(database);
             assertChangeable(database);
         }

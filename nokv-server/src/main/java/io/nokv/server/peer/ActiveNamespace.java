@@ -1,0 +1,63 @@
+package io.nokv.server.peer;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Ports;
+import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.forward.ForwardingNamespace;
+import io.nokv.kv.postgres.SharedPostgresKv;
+import org.jspecify.annotations.Nullable;
+
+/** The namespace of one active server, connected to the others. Closing it leaves the store and the executor open. Thread-safe. */
+public final class ActiveNamespace implements AutoCloseable {
+    private final PeerOptions options;
+    private final PeerPort port;
+    private volatile @Nullable PeerCalls calls;
+
+    /**
+     * Starts to listen for the other servers.
+     *
+     * @throws NokvException IO_ERROR if the address cannot be used
+     */
+    public ActiveNamespace(PeerOptions options) {
+        this.options = options;
+        this.port = new PeerPort(options);
+    }
+
+    /** Returns the HOST:PORT with which this server joins. */
+    public String address() {
+        return port.address();
+    }
+
+    /** Connects an executor over {@code kv} with the other servers, and returns the namespace for clients. Call once. */
+    public LocalNamespace serve(SharedPostgresKv kv, NamespaceExecutor executor, Ports ports) {
+        PeerCalls peers = new PeerCalls(kv, executor, options.connecting(), ports);
+        calls = peers;
+        kv.marks().listen(peers::disconnectDeparted);
+        kv.protectSnapshots(() -> oldestSnapshot(executor));
+        executor.whenUsersChange(peers::reportChangedUsers);
+        port.serve(kv.id(), executor);
+        return new ForwardingNamespace(() -> executor, () -> true, peers, ports.entropy());
+    }
+
+    private static Timestamp oldestSnapshot(NamespaceExecutor executor) {
+        try {
+            return new Timestamp(executor.oldestSnapshot());
+        } catch (NamespaceException e) {
+            throw new NokvException(FailureCode.OVERLOADED, "cannot read the snapshots: " + e.getMessage(), e);
+        }
+    }
+
+    /** Idempotent. */
+    @Override
+    public void close() {
+        PeerCalls peers = calls;
+        if (peers != null) {
+            peers.close();
+        }
+        port.close();
+    }
+}
