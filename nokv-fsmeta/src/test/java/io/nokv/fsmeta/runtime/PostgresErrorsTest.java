@@ -33,10 +33,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Injects every error of PostgreSQL and CockroachDB at every point of the store's conversation. */
+/** Injects the errors of PostgreSQL and CockroachDB at every point of the store's conversation; with {@code --all} every one of them. */
 @Tag(Tier.INTEGRATION)
 class PostgresErrorsTest {
-    private final RelayedStore store = new RelayedStore(InstalledPostgres.shared());
+    private final RelayedStore store = new RelayedStore(InstalledPostgres.shared(), true);
     private int names;
 
     @AfterEach
@@ -60,7 +60,7 @@ class PostgresErrorsTest {
 
     /** Runs {@code action} once for each fault. It may fail only if {@code isHidden} rejects the fault, and never with an unknown outcome. */
     private void injectEach(Point point, Predicate<Fault> isHidden, Runnable action) {
-        for (Fault fault : faults(SqlStates.ALL, SqlStates.FATAL)) {
+        for (Fault fault : faults(SqlStates.ofTier(), SqlStates.FATAL)) {
             AtomicBoolean injected = store.relay.injectOnce(point, fault);
             try {
                 action.run();
@@ -88,7 +88,7 @@ class PostgresErrorsTest {
     @Test
     void theLookupOfAnOutcomeSurvivesErrors() {
         boolean commits = false;
-        for (Fault fault : faults(SqlStates.ALL, SqlStates.FATAL)) {
+        for (Fault fault : faults(SqlStates.ofTier(), SqlStates.FATAL)) {
             commits = !commits;
             Fault ambiguous = Fault.error(commits ? Timing.AFTER : Timing.BEFORE, "40003");
             AtomicInteger step = new AtomicInteger();

@@ -14,7 +14,6 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
-import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.runtime.PostgresRelay.Fault;
 import io.nokv.fsmeta.runtime.PostgresRelay.Point;
 import io.nokv.fsmeta.runtime.PostgresRelay.Timing;
@@ -41,6 +40,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,13 +50,31 @@ import org.junit.jupiter.api.Test;
 class PostgresOutageTest {
     private static final byte[] COUNTER = bytes("counter");
 
-    private final ThreadScheduler scheduler = new ThreadScheduler(2);
+    /** Shared by the tests that stop it. */
+    private static InstalledPostgres stoppable;
+
+    private final HurriedScheduler scheduler = new HurriedScheduler();
     private CompletableFuture<String> lost = new CompletableFuture<>();
     private long seed;
 
     @AfterEach
     void end() {
         scheduler.close();
+    }
+
+    @AfterAll
+    static void stopServer() {
+        if (stoppable != null) {
+            stoppable.close();
+            stoppable = null;
+        }
+    }
+
+    private static InstalledPostgres stoppable() {
+        if (stoppable == null) {
+            stoppable = InstalledPostgres.own();
+        }
+        return stoppable;
     }
 
     private KvTxnRunner open(PostgresAddress address, Clock clock) {
@@ -108,7 +126,7 @@ class PostgresOutageTest {
 
     @Test
     void aKilledDatabaseLosesNothingAndWritersGoOn() throws Exception {
-        InstalledPostgres postgres = InstalledPostgres.own();
+        InstalledPostgres postgres = stoppable();
         PostgresAddress address = postgres.database();
         AtomicReference<KvTxnRunner> current = new AtomicReference<>(open(address, new SystemClock()));
         try (Txn txn = current.get().begin()) {
@@ -123,7 +141,7 @@ class PostgresOutageTest {
                 int writer = i;
                 writers.add(pool.submit(() -> write(current::get, writer, stop, committed)));
             }
-            for (int kills = 0; kills < 3; kills++) {
+            for (int kills = 0; kills < Tier.size(1, 3); kills++) {
                 awaitCommits(committed, current, address);
                 postgres.kill();
                 postgres.start();
@@ -176,17 +194,19 @@ class PostgresOutageTest {
 
     @Test
     void whileTheDatabaseIsAwayCallsSaySoAndAfterwardsAllGoesOn() throws IOException {
-        InstalledPostgres postgres = InstalledPostgres.own();
+        InstalledPostgres postgres = stoppable();
         HurriedClock clock = new HurriedClock();
         PostgresAddress address = postgres.database();
         KvTxnRunner store = open(address, clock);
         put(store, "before");
         postgres.kill();
         clock.hurries.set(true);
+        scheduler.hurry(true);
         String message = failure(FailureCode.OVERLOADED, () -> store.latest().get(bytes("before"))).getMessage();
         assertTrue(message.startsWith(address + " does not answer: "), message);
         failure(FailureCode.OVERLOADED, () -> put(store, "meanwhile"));
         clock.hurries.set(false);
+        scheduler.hurry(false);
         postgres.start();
         Await.until("the store to be ready", () -> ((PostgresKv) store.store()).reasonNotReady() == null);
         assertNotNull(store.latest().get(bytes("before")));
@@ -197,7 +217,7 @@ class PostgresOutageTest {
 
     @Test
     void aSilentDatabaseFailsTheCallsInFlightAndAnUnknownOutcomeIsResolvedLater() throws Exception {
-        try (RelayedStore store = new RelayedStore(InstalledPostgres.shared());
+        try (RelayedStore store = new RelayedStore(InstalledPostgres.shared(), true);
                 ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
             View view = store.runner.latest();
             AtomicBoolean silent = new AtomicBoolean();
@@ -205,15 +225,20 @@ class PostgresOutageTest {
                 if (request.point() == Point.COMMIT && silent.compareAndSet(false, true)) {
                     return Fault.cut(Timing.DELAYED);
                 }
-                return silent.get() ? Fault.cut(Timing.SILENT) : null;
+                // A connection that gets no greeting takes its whole timeout.
+                boolean connects = request.point() == Point.STARTUP || request.point() == Point.OTHER;
+                return silent.get() && (!connects || Tier.size(0, 1) == 1) ? Fault.cut(Timing.SILENT) : null;
             });
             Future<?> commit = pool.submit(() -> failure(FailureCode.UNKNOWN_OUTCOME, () -> store.insert("unknown")));
             Await.until("the commit to be sent", silent::get);
+            store.scheduler.hurry(true);
             failure(FailureCode.OVERLOADED, () -> view.get(bytes("uncached")));
             commit.get();
             assertNotNull(store.kv.reasonNotReady());
             failure(FailureCode.OVERLOADED, () -> view.get(COUNTER));
+            store.scheduler.hurry(false);
             store.relay.heal();
+            store.relay.disconnect();
             Await.until("the store to serve", store::serves);
             assertEquals(1, store.relay.deliverDelayed());
             store.insert("after");
@@ -224,34 +249,33 @@ class PostgresOutageTest {
 
     @Test
     void aCancelledWaitForASynchronousReplicaIsNotAcknowledged() throws Exception {
-        try (InstalledPostgres postgres = InstalledPostgres.own()) {
-            // Only the transactions that ask for it wait for the replica, which does not exist.
-            postgres.execute("postgres", "ALTER SYSTEM SET synchronous_commit = local");
-            postgres.execute("postgres", "ALTER SYSTEM SET synchronous_standby_names = absent");
-            postgres.kill();
-            postgres.start();
-            try (RelayedStore store = new RelayedStore(postgres);
-                    ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
-                store.execute(
-                        """
-                                CREATE FUNCTION await_replica() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-                                PERFORM set_config('synchronous_commit', 'on', true); RETURN NEW; END $$;
-                                CREATE TRIGGER wait BEFORE INSERT ON nokv.rows FOR EACH ROW EXECUTE FUNCTION await_replica()""");
-                // The lookup is a later commit, so it is acknowledged only after the first one is replicated.
-                AtomicBoolean lookedUp = store.relay.injectOnce(Point.LOOKUP, null);
-                Future<?> commit = pool.submit(() -> store.insert("row"));
-                Await.until("the commit to wait for the replica", () -> store.count(
-                        "SELECT count(pg_cancel_backend(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") > 0);
-                commit.get();
-                assertTrue(lookedUp.get());
-                store.assertConsistent();
-            }
+        InstalledPostgres postgres = stoppable();
+        // Only the transactions that ask for it wait for the replica, which does not exist.
+        postgres.execute("postgres", "ALTER SYSTEM SET synchronous_commit = local");
+        postgres.execute("postgres", "ALTER SYSTEM SET synchronous_standby_names = absent");
+        postgres.kill();
+        postgres.start();
+        try (RelayedStore store = new RelayedStore(postgres);
+                ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
+            store.execute(
+                    """
+                            CREATE FUNCTION await_replica() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+                            PERFORM set_config('synchronous_commit', 'on', true); RETURN NEW; END $$;
+                            CREATE TRIGGER wait BEFORE INSERT ON nokv.rows FOR EACH ROW EXECUTE FUNCTION await_replica()""");
+            // The lookup is a later commit, so it is acknowledged only after the first one is replicated.
+            AtomicBoolean lookedUp = store.relay.injectOnce(Point.LOOKUP, null);
+            Future<?> commit = pool.submit(() -> store.insert("row"));
+            Await.until("the commit to wait for the replica", () -> store.count(
+                    "SELECT count(pg_cancel_backend(pid)) FROM pg_stat_activity WHERE wait_event = 'SyncRep'") > 0);
+            commit.get();
+            assertTrue(lookedUp.get());
+            store.assertConsistent();
         }
     }
 
     @Test
     void afterAnOutageAStandbyLeavesTheHolderTimeToRenew() throws SQLException {
-        try (RelayedStore store = new RelayedStore(InstalledPostgres.shared());
+        try (RelayedStore store = new RelayedStore(InstalledPostgres.shared(), true);
                 LeaseObserver standby = new LeaseObserver(store.relay.address(store.database), () -> null,
                         new Ports(store.clock, new SeededEntropy(1), scheduler, null))) {
             failure(FailureCode.LOCKED, standby::requireFree);

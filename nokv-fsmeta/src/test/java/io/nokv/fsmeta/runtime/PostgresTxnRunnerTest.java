@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 class PostgresTxnRunnerTest implements TxnRunnerConformance {
     private static final long CACHE_BYTES = 1 << 20;
     private static final long SEED = Long.getLong("nokv.seed", Long.getLong("nokv.seeds", new Random().nextLong()));
+    private static final AtomicInteger STORES = new AtomicInteger();
 
     @BeforeAll
     static void printSeed() {
@@ -73,18 +74,20 @@ class PostgresTxnRunnerTest implements TxnRunnerConformance {
         }
     }
 
-    /** A database of its own, with a clock that is moved by hand. */
+    /** An empty store, with a clock that is moved by hand. */
     static final class PostgresStore implements StoreUnderTest {
         private final ManualClock clock = new ManualClock();
         private final ThreadScheduler scheduler = new ThreadScheduler(1);
+        private final InstalledPostgres postgres;
         private final PostgresRelay relay;
         private final PostgresKv kv;
         private final KvTxnRunner runner;
 
         PostgresStore(InstalledPostgres postgres, long cacheBytes) {
-            PostgresAddress address = postgres.database();
+            PostgresAddress address = postgres.emptyDatabase(this);
+            this.postgres = postgres;
             relay = new PostgresRelay(postgres.port());
-            Random random = new Random(SEED + address.database().hashCode());
+            Random random = new Random(SEED + STORES.incrementAndGet());
             AtomicInteger requests = new AtomicInteger();
             // The distance grows, so that tests with thousands of commits stay fast.
             relay.inject(_ -> Integer.bitCount(requests.incrementAndGet()) == 2 && random.nextBoolean()
@@ -118,6 +121,7 @@ class PostgresTxnRunnerTest implements TxnRunnerConformance {
             runner.close();
             scheduler.close();
             relay.close();
+            postgres.release(this);
         }
     }
 }

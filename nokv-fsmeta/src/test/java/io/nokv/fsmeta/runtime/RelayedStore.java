@@ -11,7 +11,6 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemEntropy;
-import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.fsmeta.txn.Txn;
@@ -36,6 +35,7 @@ final class RelayedStore implements AutoCloseable {
     private static final Logger STORE_LOG = Logger.getLogger(PostgresKv.class.getPackageName());
 
     final ManualClock clock = new ManualClock();
+    final HurriedScheduler scheduler = new HurriedScheduler();
     final PostgresRelay relay;
     final PostgresAddress database;
     final Set<String> acknowledged = new ConcurrentSkipListSet<>();
@@ -45,12 +45,16 @@ final class RelayedStore implements AutoCloseable {
     KvTxnRunner runner;
 
     private final InstalledPostgres postgres;
-    private final ThreadScheduler scheduler = new ThreadScheduler(1);
 
     RelayedStore(InstalledPostgres postgres) {
+        this(postgres, false);
+    }
+
+    /** @param reuses whether other tests use the database afterwards, so that this one must leave no trigger or setting in it */
+    RelayedStore(InstalledPostgres postgres, boolean reuses) {
         STORE_LOG.setLevel(Level.SEVERE);
         this.postgres = postgres;
-        database = postgres.database();
+        database = reuses ? postgres.emptyDatabase(this) : postgres.database();
         relay = new PostgresRelay(postgres.port());
         open();
         try (Txn txn = runner.begin()) {
@@ -152,6 +156,7 @@ final class RelayedStore implements AutoCloseable {
         runner.close();
         relay.close();
         scheduler.close();
+        postgres.release(this);
         STORE_LOG.setLevel(null);
     }
 }

@@ -1,6 +1,9 @@
 package io.nokv.fsmeta.runtime;
 
+import io.nokv.testing.Tier;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The error codes of the supported databases. */
@@ -36,5 +39,15 @@ final class SqlStates {
     static final List<String> RETRYABLE = List.of("08000", "08003", "08006", "08007", "08P01", "25006", "40001",
             "40003", "40P01", "53200", "53300", "55P03", "57014", "57P01", "57P02", "57P03", "57P05", "58C00", "58C01");
 
+    /** The codes that the store treats unlike the first of their class. */
+    private static final List<String> SPECIAL = List.of("25P03", "25P04", "42P05", "53100", "53400", "XX001");
+
     private SqlStates() {}
+
+    /** Returns all codes with {@code --all}. Otherwise returns the first of each class, and those that the store treats differently. */
+    static List<String> ofTier() {
+        Set<String> classes = new HashSet<>();
+        return ALL.stream().filter(state -> classes.add(state.substring(0, 2)) || RETRYABLE.contains(state)
+                || SPECIAL.contains(state) || Tier.size(0, 1) == 1).toList();
+    }
 }

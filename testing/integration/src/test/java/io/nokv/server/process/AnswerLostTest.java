@@ -19,6 +19,12 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -40,8 +46,9 @@ class AnswerLostTest {
     private final HeldPorts ports = new HeldPorts(1);
     private ServerSocket door;
     private Thread doorkeeper;
-    /** Set when the next answer shall meet a killed server. */
-    private volatile boolean killAtAnswer;
+    /** The number of further responses that are withheld. The last of them kills the server. */
+    private final AtomicInteger toWithhold = new AtomicInteger();
+    private final CountDownLatch restarted = new CountDownLatch(1);
     /** Set when the next answer shall be lost, and the port be closed for a moment. */
     private volatile boolean closeAtAnswer;
 
@@ -115,10 +122,14 @@ class AnswerLostTest {
         byte[] buffer = new byte[64 << 10];
         try (from; to; InputStream in = from.getInputStream(); OutputStream out = to.getOutputStream()) {
             for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-                if (answers && killAtAnswer) {
-                    killAtAnswer = false;
+                int withheld = answers ? toWithhold.getAndUpdate(left -> Math.max(0, left - 1)) : 0;
+                if (withheld == 1) {
                     server.kill();
                     start();
+                    restarted.countDown();
+                }
+                if (withheld > 0) {
+                    restarted.await();
                     return;
                 }
                 if (answers && closeAtAnswer) {
@@ -170,24 +181,29 @@ class AnswerLostTest {
         return "INSERT INTO entries (parent, name, type) VALUES (INODE_OF('/'), '" + name + "', 'FILE')";
     }
 
+    /** One kill meets three connections: a single change, a commit, and a transaction that is still open. */
     @Test
-    void aChangeIsMadeOnceAndItsOutcomeCalledUnknown() throws Exception {
+    void aChangeIsMadeOnceAndItsOutcomeCalledUnknownAndAnOpenTransactionIsLost() throws Exception {
         String url = url();
-        try (Connection connection = DriverManager.getConnection(url)) {
-            execute(connection, insert("before"));
-            killAtAnswer = true;
-            outcomeUnknown(connection, c -> execute(c, insert("alone")));
+        try (Connection single = DriverManager.getConnection(url);
+                Connection committing = DriverManager.getConnection(url);
+                Connection open = DriverManager.getConnection(url);
+                ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
+            execute(single, insert("before"));
+            committing.setAutoCommit(false);
+            execute(committing, insert("within-1"));
+            execute(committing, insert("within-2"));
+            open.setAutoCommit(false);
+            execute(open, insert("lost"));
+            toWithhold.set(2);
+            Future<?> change = pool.submit(() -> outcomeUnknown(single, c -> execute(c, insert("alone"))));
+            outcomeUnknown(committing, Connection::commit);
+            change.get();
+            SQLException e = assertThrows(SQLException.class, open::commit);
+            assertTrue(e.getSQLState().startsWith("08"), e.getSQLState() + " " + e.getMessage());
         }
-        assertEquals(1, count(url, "alone"));
-        try (Connection connection = DriverManager.getConnection(url)) {
-            connection.setAutoCommit(false);
-            execute(connection, insert("within-1"));
-            execute(connection, insert("within-2"));
-            killAtAnswer = true;
-            outcomeUnknown(connection, Connection::commit);
-        }
-        assertEquals(2, count(url, "within"));
-        assertEquals(1, count(url, "before"));
+        assertEquals(List.of(1L, 1L, 2L, 0L),
+                List.of(count(url, "before"), count(url, "alone"), count(url, "within"), count(url, "lost")));
     }
 
     /** As when a follower of a cluster takes over: nobody listens for a moment. */
@@ -201,20 +217,5 @@ class AnswerLostTest {
             execute(connection, insert("once"));
         }
         assertEquals(1, count(url, "once"));
-    }
-
-    /** What was not committed before the restart is gone, and the driver says that the connection is. */
-    @Test
-    void aTransactionThatWasNotEndedIsLost() throws Exception {
-        String url = url();
-        try (Connection connection = DriverManager.getConnection(url)) {
-            connection.setAutoCommit(false);
-            execute(connection, insert("lost"));
-            server.kill();
-            start();
-            SQLException e = assertThrows(SQLException.class, connection::commit);
-            assertTrue(e.getSQLState().startsWith("08"), e.getSQLState() + " " + e.getMessage());
-        }
-        assertEquals(0, count(url, "lost"));
     }
 }
