@@ -89,12 +89,14 @@ final class PeerPort implements AutoCloseable {
 
     @Override
     public void close() {
-        server.shutdownNow();
+        server.shutdown();
         calls.close();
         try {
-            server.awaitTermination(2, TimeUnit.SECONDS);
+            server.awaitTermination(1, TimeUnit.SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        } finally {
+            server.shutdownNow();
         }
     }
 }
