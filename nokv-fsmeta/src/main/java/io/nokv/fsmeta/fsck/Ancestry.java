@@ -4,82 +4,71 @@ import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.txn.View;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The ways up from directories of one mount. */
+/** The ancestors of directories of one mount. It reads them in batches, one level at a time. Not thread-safe. */
 final class Ancestry {
-    private static final int MOST_KNOWN = 100_000;
     private static final long NONE = -1;
 
-    private final View view;
-    private final long mount;
-    private final GroupSet reachable = new GroupSet();
-    private final GroupSet lost = new GroupSet();
-    private final Map<Long, List<Long>> scopesAround = new LinkedHashMap<>();
+    private final CheckContext context;
+    private final Map<Long, Long> parents = new HashMap<>();
+    private final Set<Long> requested = new HashSet<>();
+    /** Empty for a directory that does not reach a root. */
+    private final Map<Long, Optional<List<Long>>> scopes = new HashMap<>();
 
-    Ancestry(View view, long mount) {
-        this.view = view;
-        this.mount = mount;
+    Ancestry(CheckContext context) {
+        this.context = context;
     }
 
-    /** Whether the I rows lead from {@code directory} to the root. */
-    boolean reachesRoot(long directory) {
-        List<Long> way = new ArrayList<>();
-        Set<Long> seen = new TreeSet<>();
-        long at = directory;
-        boolean found;
-        while (true) {
-            if (Inodes.isRoot(at) || at > 0 && reachable.contains(Inodes.group(at))) {
-                found = true;
-                break;
-            }
-            if (!Inodes.mayBeDirectory(at) || lost.contains(Inodes.group(at)) || !seen.add(at)) {
-                found = false;
-                break;
-            }
-            way.add(at);
-            at = parent(at);
-        }
-        for (long passed : way) {
-            (found ? reachable : lost).add(Inodes.group(passed));
-        }
-        return found;
+    /** Takes the inode row of a directory that the caller has read anyway. */
+    void learn(long directory, @Nullable InodeRecord record) {
+        long parent = record instanceof InodeRecord.Located at ? at.parent() : NONE;
+        parents.put(directory, parent);
+        requested.add(directory);
+        request(parent);
     }
 
-    private long parent(long directory) {
-        byte[] row = view.get(Keys.inode(mount, directory));
-        if (row == null) {
-            return NONE;
+    /** Has the context's next flush read the ancestors of {@code directory}. */
+    void request(long directory) {
+        if (!Inodes.isRoot(directory) && Inodes.mayBeDirectory(directory) && requested.add(directory)) {
+            context.lookUp(Keys.inode(context.mount.number(), directory), row -> learn(directory, decode(row)));
         }
+    }
+
+    /** Returns null for a missing or damaged row. The check of its own group reports the damage. */
+    static @Nullable InodeRecord decode(byte @Nullable [] row) {
         try {
-            return InodeRecord.decode(row) instanceof InodeRecord.Located at ? at.parent() : NONE;
-        } catch (NokvException e) {
-            return NONE;
+            return row == null ? null : InodeRecord.decode(row);
+        } catch (NokvException _) {
+            return null;
         }
     }
 
-    /** Which of {@code scopes} are {@code directory} or above it; it must reach the root. */
-    List<Long> enclosing(Set<Long> scopes, long directory) {
-        List<Long> known = scopesAround.get(directory);
-        if (known != null) {
-            return known;
+    /** Returns the quota scopes at or above a requested directory, except the root; nothing if its ancestors do not lead to a root. */
+    Optional<List<Long>> scopesOf(long directory) {
+        SequencedSet<Long> path = new LinkedHashSet<>();
+        long at = directory;
+        while (!Inodes.isRoot(at) && !scopes.containsKey(at) && parents.containsKey(at) && path.add(at)) {
+            at = parents.getOrDefault(at, NONE);
         }
-        List<Long> found = new ArrayList<>();
-        for (long at = directory; !Inodes.isRoot(at); at = parent(at)) {
-            if (scopes.contains(at)) {
-                found.add(at);
+        Optional<List<Long>> found = Inodes.isRoot(at)
+                ? Optional.of(List.of())
+                : scopes.getOrDefault(at, Optional.empty());
+        for (long below : path.reversed()) {
+            if (context.mount.quotas().contains(below)) {
+                found = found.map(above -> Stream.concat(above.stream(), Stream.of(below)).toList());
             }
+            scopes.put(below, found);
         }
-        if (scopesAround.size() >= MOST_KNOWN) {
-            scopesAround.clear();
-        }
-        scopesAround.put(directory, found);
         return found;
     }
 }

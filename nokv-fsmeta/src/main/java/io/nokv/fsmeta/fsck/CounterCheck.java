@@ -21,25 +21,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the usage counters of one mount: they sum to the usage, and their allowances stay within the limits. */
 final class CounterCheck {
-    private final MountCheck mount;
+    private final CheckContext context;
     private final Map<Long, List<Long>> lists = new TreeMap<>();
     private final Map<Long, SortedMap<Long, UsageCounter>> counters = new TreeMap<>();
     private final List<ReservationRecord> reservations = new ArrayList<>();
 
-    CounterCheck(MountCheck mount) {
-        this.mount = mount;
+    CounterCheck(CheckContext context) {
+        this.context = context;
     }
 
-    void list(RowKey.CounterList key, byte[] value) {
-        lists.put(key.scope(), CounterListRecord.decode(value).groups());
-    }
-
-    void counter(RowKey.Counter key, byte[] value) {
-        counters.computeIfAbsent(key.scope(), _ -> new TreeMap<>()).put(key.group(), UsageCounter.decode(value));
-    }
-
-    void reservation(byte[] value) {
-        reservations.add(ReservationRecord.decode(value));
+    /** Takes a counter, a list of counters or a reservation. Throws CORRUPTION if it cannot be decoded. */
+    void row(RowKey key, byte[] value) {
+        switch (key) {
+            case RowKey.CounterList list -> lists.put(list.scope(), CounterListRecord.decode(value).groups());
+            case RowKey.Counter counter -> counters.computeIfAbsent(counter.scope(), _ -> new TreeMap<>())
+                    .put(counter.group(), UsageCounter.decode(value));
+            default -> reservations.add(ReservationRecord.decode(value));
+        }
     }
 
     /** Checks that the lists name exactly the counters that exist. Those of a removed quota may remain until the server deletes them. */
@@ -50,7 +48,7 @@ final class CounterCheck {
             List<Long> listed = lists.getOrDefault(scope, List.of());
             List<Long> found = List.copyOf(counters.getOrDefault(scope, new TreeMap<>()).keySet());
             if (!listed.equals(found)) {
-                mount.finding(Kind.USAGE, scope, null,
+                context.finding(Kind.USAGE, scope, null,
                         "usage counters are listed for groups " + listed + " and stored in groups " + found);
             }
         }
@@ -61,17 +59,17 @@ final class CounterCheck {
         if (found == null) {
             // The mount's own scope is the last to get counters after an upgrade.
             if (lists.containsKey(Namespace.ROOT_INODE) && !lists.containsKey(scope)) {
-                mount.finding(Kind.QUOTA, scope, null, "the quota has no usage counters");
+                context.finding(Kind.QUOTA, scope, null, "the quota has no usage counters");
             }
             return;
         }
         if (quota != null && quota.counting()) {
             return;
         }
-        ScopeCounters all = new ScopeCounters(mount.mount, scope, found);
+        ScopeCounters all = new ScopeCounters(context.mount.number(), scope, found);
         Usage used = all.used();
         if (!used.equals(counted)) {
-            mount.finding(Kind.USAGE, scope, null, "the usage counters sum to " + used.bytes() + " bytes, "
+            context.finding(Kind.USAGE, scope, null, "the usage counters sum to " + used.bytes() + " bytes, "
                     + used.inodes() + " inodes; counted " + counted.bytes() + ", " + counted.inodes());
             return;
         }
@@ -82,7 +80,7 @@ final class CounterCheck {
             }
             long limit = QuotaConfig.enforced(quota).get(dimension);
             if (promised > limit && found.values().stream().anyMatch(c -> c.allowance().get(dimension) >= 0)) {
-                mount.finding(Kind.USAGE, scope, null, "usage, reservations and allowances add up to " + promised
+                context.finding(Kind.USAGE, scope, null, "usage, reservations and allowances add up to " + promised
                         + (dimension == Usage.BYTES ? " bytes" : " inodes") + ", above the limit of " + limit);
             }
         }

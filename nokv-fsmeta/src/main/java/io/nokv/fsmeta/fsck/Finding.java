@@ -1,5 +1,8 @@
 package io.nokv.fsmeta.fsck;
 
+import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.FileName;
 
 /**
@@ -10,6 +13,14 @@ import io.nokv.fsmeta.api.FileName;
  * @param detail a sentence for people
  */
 public record Finding(Kind kind, String mount, long inode, FileName name, String detail) {
+    /** Returns the finding for a row that cannot be decoded. Rethrows a failure of the store itself, which ends the check. */
+    static Finding ofDamage(String mount, byte[] key, NokvException e) {
+        if (e.code() != FailureCode.CORRUPTION && e.code() != FailureCode.UNSUPPORTED_VERSION) {
+            throw e;
+        }
+        return new Finding(Kind.DAMAGED_ROW, mount, 0, null, Bytes.show(key) + ": " + e.getMessage());
+    }
+
     public enum Kind {
         /** A key or value that cannot be read. */
         DAMAGED_ROW,

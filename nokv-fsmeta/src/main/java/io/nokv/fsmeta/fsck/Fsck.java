@@ -2,7 +2,6 @@ package io.nokv.fsmeta.fsck;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.Bytes;
-import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.ScramVerifier;
@@ -13,6 +12,9 @@ import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.RegistryRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.UserRecord;
+import io.nokv.fsmeta.txn.FragmentHandler;
+import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -28,41 +30,84 @@ import java.util.function.LongConsumer;
 
 /** Checks all mounts at the version of a view. */
 public final class Fsck {
+    /** The kind of fragment that runs a {@link SpanCheck}. */
+    public static final int FRAGMENT_KIND = 16;
+
     private final View view;
+    private final MountCheck.Spans spans;
     private final Consumer<Finding> findings;
-    final Tally tally = new Tally();
+    private final LongConsumer progress;
+    private long mountCount;
+    private long directories;
+    private long inodes;
+    private long entries;
+    private long bytes;
+    private long findingCount;
 
-    /** What has been seen so far. */
-    static final class Tally {
-        long mounts;
-        long directories;
-        long inodes;
-        long entries;
-        long bytes;
-        long findings;
-    }
-
-    private Fsck(View view, Consumer<Finding> findings) {
+    private Fsck(View view, MountCheck.Spans spans, Consumer<Finding> findings, LongConsumer progress) {
         this.view = view;
+        this.spans = spans;
         this.findings = findings;
+        this.progress = progress;
     }
 
     /** Reports to {@code findings} as it goes; finds nothing in a namespace that is whole. */
     public static FsckReport check(View view, Consumer<Finding> findings) {
-        Fsck fsck = new Fsck(view, findings);
+        return check(view, SpanCheck.MAX_ROWS, findings, _ -> {});
+    }
+
+    /** Checks spans of at most {@code maxRows} here, or has the regions of a cluster check them. */
+    static FsckReport check(View view, int maxRows, Consumer<Finding> findings, LongConsumer progress) {
+        Fsck fsck = new Fsck(view, (mount, from, to, results) -> {
+            RemoteReads remote = view.remote();
+            if (remote == null) {
+                checkHere(view, mount, new Span(from, to), maxRows, results);
+            } else {
+                checkAtRegions(view, remote, mount, new Span(from, to), results);
+            }
+        }, findings, progress);
         fsck.run();
-        Tally t = fsck.tally;
-        return new FsckReport(view.version(), t.mounts, t.directories, t.inodes, t.entries, t.bytes, t.findings);
+        return new FsckReport(view.version(), fsck.mountCount, fsck.directories, fsck.inodes, fsck.entries, fsck.bytes,
+                fsck.findingCount);
+    }
+
+    private static void checkHere(View view, CheckedMount mount, Span span, int maxRows, Consumer<SpanResult> results) {
+        for (byte[] next = span.from(); next != null;) {
+            SpanCheck.Checked checked = new SpanCheck(view, mount).run(next, span.to(), maxRows);
+            results.accept(checked.result());
+            next = checked.resume();
+        }
+    }
+
+    private static void checkAtRegions(View view, RemoteReads remote, CheckedMount mount, Span span,
+            Consumer<SpanResult> results) {
+        try (RemoteReads.Results parts = remote.fragments(FRAGMENT_KIND, span, mount.encode())) {
+            for (RemoteReads.Result part = parts.next(() -> {}); part != null; part = parts.next(() -> {})) {
+                if (part.bytes() != null) {
+                    results.accept(SpanResult.decode(mount.name(), part.bytes()));
+                } else {
+                    // The region's node has only just started.
+                    checkHere(view, mount, part.spans().getFirst(), SpanCheck.MAX_ROWS, results);
+                }
+            }
+        }
+    }
+
+    /** Runs one call of a fragment of {@link #FRAGMENT_KIND}. */
+    public static FragmentHandler.Output checkFragment(View view, List<Span> spans, byte[] request) {
+        SpanCheck.Checked checked = new SpanCheck(view, CheckedMount.decode(request)).run(spans.getFirst().from(),
+                spans.getFirst().to(), SpanCheck.MAX_ROWS);
+        return new FragmentHandler.Output(checked.result().encode(), checked.resume());
     }
 
     /** Checks the latest version and holds it meanwhile. See {@link io.nokv.fsmeta.api.Namespace#checkDatabase}. */
     public static DatabaseCheck checkOnline(TxnRunner runner, Consumer<DatabaseCheck.Finding> findings,
             LongConsumer progress) {
         try (Txn held = runner.begin()) {
-            FsckReport report = check(runner.viewAt(held.version()),
+            FsckReport report = check(runner.viewAt(held.version()), SpanCheck.MAX_ROWS,
                     found -> findings.accept(new DatabaseCheck.Finding(found.kind().name().toLowerCase(Locale.ROOT),
-                            found.mount(), found.inode(), found.name(), found.detail())));
-            progress.accept(report.directories());
+                            found.mount(), found.inode(), found.name(), found.detail())),
+                    progress);
             return new DatabaseCheck(report.version(), report.mounts(), report.directories(), report.inodes(),
                     report.entries(), report.bytes(), report.findings());
         }
@@ -79,9 +124,19 @@ public final class Fsck {
         return found;
     }
 
-    void report(Finding finding) {
-        tally.findings++;
+    private void report(Finding finding) {
+        findingCount++;
         findings.accept(finding);
+    }
+
+    /** Reports the findings of a span, and adds its totals. */
+    void add(SpanResult span) {
+        span.findings.forEach(this::report);
+        directories += span.directories;
+        inodes += span.inodes;
+        entries += span.entries;
+        bytes += span.bytes;
+        progress.accept(directories);
     }
 
     private record Registered(String name, long mount) {}
@@ -107,7 +162,7 @@ public final class Fsck {
         }
         checkUsers(mounts);
         for (Registered mount : mounts) {
-            tally.mounts++;
+            mountCount++;
             checkMount(mount);
         }
         checkStrays(mounts);
@@ -169,7 +224,7 @@ public final class Fsck {
         try {
             MountRecord record = MountRecord.decode(row.value());
             long groupFence = fence(Keys.groupFence(mount.mount), mount.name);
-            new MountCheck(this, view, mount.name, mount.mount, record, groupFence).run();
+            new MountCheck(this, view, mount.name, mount.mount, record, groupFence).run(spans);
         } catch (NokvException e) {
             damaged(mount.name, key, e);
         }
@@ -209,11 +264,7 @@ public final class Fsck {
         }
     }
 
-    /** Reports a row that cannot be read; failures of the store itself end the check. */
-    void damaged(String mount, byte[] key, NokvException e) {
-        if (e.code() != FailureCode.CORRUPTION && e.code() != FailureCode.UNSUPPORTED_VERSION) {
-            throw e;
-        }
-        report(new Finding(Finding.Kind.DAMAGED_ROW, mount, 0, null, Bytes.show(key) + ": " + e.getMessage()));
+    private void damaged(String mount, byte[] key, NokvException e) {
+        report(Finding.ofDamage(mount, key, e));
     }
 }

@@ -1,8 +1,9 @@
 package io.nokv.fsmeta.fsck;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.fsck.Finding.Kind;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.DirectoryState;
@@ -17,176 +18,136 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.record.XattrRecord;
 import io.nokv.fsmeta.txn.View;
-import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Checks one group: the directory that owns it, its entries, and the inodes numbered in it. Rows come in key order; what
- * they must agree with is read in batches.
- */
+/** Checks the rows of one group against the rows that they refer to, and recounts them. Rows come in key order. Not thread-safe. */
 final class GroupCheck {
-    private static final int BATCH = 256;
-
-    private record Entry(FileName name, DentryRecord record) {}
-
-    private record Numbered(long inode, InodeRecord record) {}
-
-    final long group;
-    private final MountCheck mount;
+    final GroupTotals totals;
+    private final CheckContext context;
+    private final DirectoryCheck directories;
+    private final IndexCheck indexes;
+    private final long mount;
     private final long directory;
-    private final List<Entry> entries = new ArrayList<>();
-    private final List<Numbered> inodes = new ArrayList<>();
-    private final List<RowKey.LinkName> linkNames = new ArrayList<>();
-    private DirectoryState state;
-    private boolean hasDirectoryInode;
-    private long entryCount;
-    private long subdirectories;
-    private long bytes;
-    private long charged;
-    private long highestNumber;
-    /** The last inode of which there was an extended attribute. */
+    /** The last inode that had an extended attribute. */
     private long withXattrs;
 
-    GroupCheck(MountCheck mount, long group) {
-        this.mount = mount;
-        this.group = group;
+    GroupCheck(CheckContext context, DirectoryCheck directories, IndexCheck indexes, long group) {
+        this.totals = new GroupTotals(group);
+        this.context = context;
+        this.directories = directories;
+        this.indexes = indexes;
+        this.mount = context.mount.number();
         this.directory = Inodes.directory(group);
     }
 
+    /** Checks a row. Throws CORRUPTION if it cannot be decoded. */
     void row(RowKey key, byte[] raw, byte[] value) {
-        try {
-            switch (key) {
-                case RowKey.Dentry d -> entry(new Entry(d.name(), DentryRecord.decode(value, directory)));
-                case RowKey.Inode i -> inode(new Numbered(i.inode(), InodeRecord.decode(value)));
-                case RowKey.LinkName l -> {
-                    LinkNameRecord.verify(value);
-                    linkNames.add(l);
-                    if (linkNames.size() == BATCH) {
-                        checkLinkNames();
-                    }
-                }
-                case RowKey.Directory _ -> state = DirectoryState.decode(value);
-                case RowKey.Counter c -> mount.counters.counter(c, value);
-                case RowKey.CounterList _,RowKey.Reservation _ ->
-                    mount.finding(Kind.STRAY_ROW, directory, null, Bytes.show(raw) + " belongs to group 0");
-                case RowKey.Usage u -> {
-                    Usage.decode(value);
-                    if (!mount.isScope(u.scope())) {
-                        mount.finding(Kind.QUOTA, u.scope(), null, "a usage row without a quota");
-                    }
-                }
-                case RowKey.Grant g -> {
-                    GrantRecord.decode(value);
-                    if (!mount.hasQuota(g.scope())) {
-                        mount.finding(Kind.QUOTA, g.scope(), null, "a grant without a quota");
-                    }
-                }
-                case RowKey.Xattr x -> {
-                    XattrRecord.decode(value);
-                    mount.indexes.attribute(x.name());
-                    if (x.inode() != withXattrs) {
-                        withXattrs = x.inode();
-                        checkXattrs(x.inode());
-                    }
-                }
-                case RowKey.Reserved r ->
-                    mount.finding(Kind.STRAY_ROW, directory, null, "a row of the reserved kind " + r.kind());
-                case RowKey.Request _ -> RequestRecord.decode(value);
-                case RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.IndexBuild _,RowKey.IndexEntry _ ->
-                    mount.finding(Kind.STRAY_ROW, directory, null, Bytes.show(raw) + " belongs to group 0");
+        switch (key) {
+            case RowKey.Dentry d -> entry(d.name(), DentryRecord.decode(value, directory));
+            case RowKey.Inode i -> inode(i.inode(), InodeRecord.decode(value));
+            case RowKey.LinkName l -> {
+                LinkNameRecord.verify(value);
+                checkLinkName(l);
             }
-        } catch (NokvException e) {
-            mount.damaged(raw, e);
+            case RowKey.Directory _ -> totals.state = DirectoryState.decode(value);
+            case RowKey.Counter _ -> context.result.counters.add(new SpanResult.Row(raw, value));
+            case RowKey.Usage u -> {
+                Usage.decode(value);
+                if (u.scope() != Namespace.ROOT_INODE && !context.mount.quotas().contains(u.scope())) {
+                    context.finding(Kind.QUOTA, u.scope(), null, "a usage row without a quota");
+                }
+            }
+            case RowKey.Grant g -> {
+                GrantRecord.decode(value);
+                if (!context.mount.quotas().contains(g.scope())) {
+                    context.finding(Kind.QUOTA, g.scope(), null, "a grant without a quota");
+                }
+            }
+            case RowKey.Xattr x -> {
+                XattrRecord.decode(value);
+                indexes.attribute(x.name());
+                if (x.inode() != withXattrs) {
+                    withXattrs = x.inode();
+                    checkXattrs(x.inode());
+                }
+            }
+            case RowKey.Reserved r ->
+                context.finding(Kind.STRAY_ROW, directory, null, "a row of the reserved kind " + r.kind());
+            case RowKey.Request _ -> RequestRecord.decode(value);
+            case RowKey.CounterList _,RowKey.Reservation _,RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.IndexBuild _,RowKey.IndexEntry _ ->
+                context.finding(Kind.STRAY_ROW, directory, null, Bytes.show(raw) + " belongs to group 0");
         }
     }
 
-    private void entry(Entry entry) {
-        entryCount++;
-        mount.fsck.tally.entries++;
-        if (entry.record instanceof DentryRecord.Embedded e) {
-            mount.owned(e.body());
-            bytes += e.body().size();
-            charged++;
-            mount.fsck.tally.inodes++;
-            mount.fsck.tally.bytes += e.body().size();
-            if (e.body().isDirectory()) {
-                subdirectories++;
-            }
-            if (e.body().isDirectory() != Inodes.mayBeDirectory(e.inode())) {
-                mount.finding(Kind.DENTRY_DISAGREES, e.inode(), entry.name,
-                        "a " + e.type() + " cannot have the number " + e.inode());
+    /** Counts an inode for the whole check and for the quotas of its owners. */
+    private void count(InodeBody body, boolean isCharged) {
+        context.result.inodes++;
+        context.result.bytes += body.size();
+        for (long owner : List.of(QuotaScope.ofUser(body.uid()), QuotaScope.ofGroup(body.gid()))) {
+            if (isCharged && context.mount.quotas().contains(owner)) {
+                context.result.usage.add(owner, body.size(), 1);
             }
         }
-        entries.add(entry);
-        if (entries.size() == BATCH) {
-            checkEntries();
-        }
     }
 
-    private void inode(Numbered inode) {
-        highestNumber = Math.max(highestNumber, inode.inode);
-        if (inode.inode == directory) {
-            hasDirectoryInode = true;
+    private void entry(FileName name, DentryRecord entry) {
+        totals.entries++;
+        context.result.entries++;
+        long inode = entry.inode();
+        if (entry instanceof DentryRecord.Embedded e) {
+            count(e.body(), true);
+            totals.bytes += e.body().size();
+            totals.inodes++;
+            totals.subdirectories += e.body().isDirectory() ? 1 : 0;
+            if (e.body().isDirectory() != Inodes.mayBeDirectory(inode)) {
+                context.finding(Kind.DENTRY_DISAGREES, inode, name,
+                        "a " + e.type() + " cannot have the number " + inode);
+            }
         }
-        if (inode.record instanceof InodeRecord.Whole whole && !Inodes.isRoot(inode.inode)) {
-            mount.fsck.tally.inodes++;
-            mount.fsck.tally.bytes += whole.body().size();
-            checkLinks(inode.inode, whole);
-        }
-        inodes.add(inode);
-        if (inodes.size() == BATCH) {
-            checkInodes();
-        }
+        lookUpInode(inode, record -> checkEntry(name, entry, record));
     }
 
-    /** Every entry's inode must be there and say where it is. */
-    private void checkEntries() {
-        List<byte[]> keys = new ArrayList<>();
-        for (Entry e : entries) {
-            keys.add(Keys.inode(mount.mount, e.record.inode()));
-            keys.add(e.record instanceof DentryRecord.Remote
-                    ? Keys.linkName(mount.mount, e.record.inode(), directory, e.name)
-                    : Keys.directory(mount.mount, Inodes.directory(Inodes.group(e.record.inode()))));
-        }
-        List<byte[]> rows = mount.view.multiGet(keys);
-        for (int i = 0; i < entries.size(); i++) {
-            checkEntry(entries.get(i), rows.get(2 * i), rows.get(2 * i + 1));
-        }
-        entries.clear();
+    /** Passes null for an inode that is missing or damaged. The check of its own group reports the damage. */
+    private void lookUpInode(long inode, Consumer<@Nullable InodeRecord> check) {
+        context.lookUp(Keys.inode(mount, inode), row -> check.accept(Ancestry.decode(row)));
     }
 
-    private void checkEntry(Entry e, byte[] inodeRow, byte[] second) {
-        long inode = e.record.inode();
-        InodeRecord record = decode(Keys.inode(mount.mount, inode), inodeRow);
+    /** An entry's inode must exist and say where it is. */
+    private void checkEntry(FileName name, DentryRecord entry, @Nullable InodeRecord record) {
+        long inode = entry.inode();
         if (record == null) {
-            mount.finding(Kind.DENTRY_WITHOUT_INODE, inode, e.name,
+            context.finding(Kind.DENTRY_WITHOUT_INODE, inode, name,
                     "entry of directory " + directory + " names an inode that is not there");
             return;
         }
-        boolean agrees = switch (e.record) {
-            case DentryRecord.Embedded embedded -> record.equals(new InodeRecord.Located(directory, e.name))
-                    || record.equals(InodeRecord.Located.of(directory, e.name, embedded.body()));
-            case DentryRecord.Remote r ->
-                record instanceof InodeRecord.Whole whole && whole.body().type() == r.type() && second != null;
-        };
-        if (!agrees) {
-            mount.finding(Kind.DENTRY_DISAGREES, inode, e.name,
-                    "entry of directory " + directory + ", but its inode says " + describe(record));
-        }
-        if (e.record instanceof DentryRecord.Embedded dir && dir.body().isDirectory() && second == null) {
-            mount.finding(Kind.DIRECTORY_WITHOUT_STATE, inode, e.name, "the directory has no counters");
+        switch (entry) {
+            case DentryRecord.Embedded e -> {
+                requireAgreement(record.equals(new InodeRecord.Located(directory, name))
+                        || record.equals(InodeRecord.Located.of(directory, name, e.body())), name, inode, record);
+                if (e.body().isDirectory()) {
+                    context.lookUp(Keys.directory(mount, Inodes.directory(Inodes.group(inode))), state -> {
+                        if (state == null) {
+                            context.finding(Kind.DIRECTORY_WITHOUT_STATE, inode, name, "the directory has no counters");
+                        }
+                    });
+                }
+            }
+            case DentryRecord.Remote r -> context.lookUp(Keys.linkName(mount, inode, directory, name),
+                    link -> requireAgreement(
+                            link != null && record instanceof InodeRecord.Whole whole
+                                    && whole.body().type() == r.type(),
+                            name, inode, record));
         }
     }
 
-    private InodeRecord decode(byte[] key, byte[] row) {
-        if (row == null) {
-            return null;
-        }
-        try {
-            return InodeRecord.decode(row);
-        } catch (NokvException e) {
-            mount.damaged(key, e);
-            return null;
+    private void requireAgreement(boolean agrees, FileName name, long inode, InodeRecord record) {
+        if (!agrees) {
+            context.finding(Kind.DENTRY_DISAGREES, inode, name,
+                    "entry of directory " + directory + ", but its inode says " + describe(record));
         }
     }
 
@@ -200,146 +161,98 @@ final class GroupCheck {
         };
     }
 
-    /** Every inode that says where it is must be there. */
-    private void checkInodes() {
-        List<byte[]> keys = new ArrayList<>();
-        List<Numbered> located = new ArrayList<>();
-        for (Numbered n : inodes) {
-            if (n.record instanceof InodeRecord.Located at) {
-                if (Inodes.mayBeDirectory(at.parent())) {
-                    keys.add(Keys.dentry(mount.mount, at.parent(), at.name()));
-                    located.add(n);
-                } else {
-                    mount.finding(Kind.INODE_WITHOUT_DENTRY, n.inode, at.name(),
-                            "its parent " + at.parent() + " can be no directory");
+    private void inode(long inode, InodeRecord record) {
+        totals.highestNumber = Math.max(totals.highestNumber, inode);
+        if (inode == directory) {
+            totals.hasDirectoryInode = true;
+            directories.ancestry.learn(directory, record);
+        }
+        switch (record) {
+            case InodeRecord.Whole whole -> {
+                if (!Inodes.isRoot(inode)) {
+                    count(whole.body(), whole.home() != 0);
+                    checkLinks(inode, whole);
                 }
             }
+            case InodeRecord.Located at -> checkLocated(inode, at);
         }
-        List<byte[]> rows = mount.view.multiGet(keys);
-        for (int i = 0; i < located.size(); i++) {
-            checkLocated(located.get(i), rows.get(i));
-        }
-        inodes.clear();
     }
 
-    private void checkLocated(Numbered n, byte[] row) {
-        InodeRecord.Located at = (InodeRecord.Located) n.record;
-        try {
-            boolean there = row != null && DentryRecord.decode(row, at.parent()) instanceof DentryRecord.Embedded e
-                    && e.inode() == n.inode;
-            if (!there) {
-                mount.finding(Kind.INODE_WITHOUT_DENTRY, n.inode, at.name(),
+    /** An inode that says where it is must be there. */
+    private void checkLocated(long inode, InodeRecord.Located at) {
+        if (!Inodes.mayBeDirectory(at.parent())) {
+            context.finding(Kind.INODE_WITHOUT_DENTRY, inode, at.name(),
+                    "its parent " + at.parent() + " can be no directory");
+            return;
+        }
+        context.lookUp(Keys.dentry(mount, at.parent(), at.name()), row -> {
+            if (row == null || !(DentryRecord.decode(row, at.parent()) instanceof DentryRecord.Embedded e)
+                    || e.inode() != inode) {
+                context.finding(Kind.INODE_WITHOUT_DENTRY, inode, at.name(),
                         "directory " + at.parent() + " has no such entry of this inode");
             }
-        } catch (NokvException e) {
-            mount.damaged(Keys.dentry(mount.mount, at.parent(), at.name()), e);
-        }
+        });
     }
 
-    /** Whose attributes say that it has no extended ones leaves them behind when it goes. */
+    /** An inode that says it has no extended attributes would leave them behind when it is deleted. */
     private void checkXattrs(long inode) {
-        byte[] key = Keys.inode(mount.mount, inode);
-        InodeBody body = switch (decode(key, mount.view.get(key))) {
-            case InodeRecord.Located at -> {
-                byte[] row = mount.view.get(Keys.dentry(mount.mount, at.parent(), at.name()));
-                yield row != null && DentryRecord.decode(row, at.parent()) instanceof DentryRecord.Embedded e
-                        ? e.body()
-                        : null;
+        lookUpInode(inode, record -> {
+            if (record instanceof InodeRecord.Located at && Inodes.mayBeDirectory(at.parent())) {
+                context.lookUp(Keys.dentry(mount, at.parent(), at.name()), row -> requireXattrs(inode,
+                        row != null && DentryRecord.decode(row, at.parent()) instanceof DentryRecord.Embedded e
+                                ? e.body()
+                                : null));
+            } else {
+                requireXattrs(inode, record instanceof InodeRecord.Whole whole ? whole.body() : null);
             }
-            case InodeRecord.Whole whole -> whole.body();
-            case null -> null;
-        };
+        });
+    }
+
+    private void requireXattrs(long inode, @Nullable InodeBody body) {
         if (body == null || !body.hasXattrs()) {
-            mount.finding(Kind.XATTR, inode, null, body == null
+            context.finding(Kind.XATTR, inode, null, body == null
                     ? "extended attributes of an inode that is not there"
                     : "it has extended attributes and says that it has none");
         }
     }
 
+    /** The names of a hard-linked inode are in its own group, so this scan stays on the node. */
     private void checkLinks(long inode, InodeRecord.Whole whole) {
-        byte[] prefix = Keys.linkNames(mount.mount, inode);
+        byte[] prefix = Keys.linkNames(mount, inode);
         long names = 0;
-        boolean home = false;
-        try (View.Rows rows = mount.view.scan(prefix, Bytes.prefixEnd(prefix), false)) {
+        Set<Long> parents = new HashSet<>();
+        try (View.Rows rows = context.view.scan(prefix, Bytes.prefixEnd(prefix), false)) {
             while (rows.next()) {
                 names++;
-                home |= RowKey.parse(rows.key()) instanceof RowKey.LinkName l && l.parent() == whole.home();
+                if (RowKey.parse(rows.key()) instanceof RowKey.LinkName link) {
+                    parents.add(link.parent());
+                }
             }
         }
         if (names != whole.links()) {
-            mount.finding(Kind.LINK_COUNT, inode, null, "link count " + whole.links() + ", it has " + names + " names");
+            context.finding(Kind.LINK_COUNT, inode, null,
+                    "link count " + whole.links() + ", it has " + names + " names");
         }
         if (names == 0) {
-            mount.finding(Kind.INODE_WITHOUT_DENTRY, inode, null, "no entry names it");
+            context.finding(Kind.INODE_WITHOUT_DENTRY, inode, null, "no entry names it");
         }
-        if (!home) {
-            mount.finding(Kind.HOME_WITHOUT_NAME, inode, null, "charged in " + whole.home() + ", where it has no name");
+        if (!parents.contains(whole.home())) {
+            context.finding(Kind.HOME_WITHOUT_NAME, inode, null,
+                    "charged in " + whole.home() + ", where it has no name");
         }
-    }
-
-    /** Every name kept for a hard-linked inode must be an entry. */
-    private void checkLinkNames() {
-        List<byte[]> keys = new ArrayList<>();
-        for (RowKey.LinkName l : linkNames) {
-            keys.add(Keys.dentry(mount.mount, l.parent(), l.name()));
-            keys.add(Keys.inode(mount.mount, l.inode()));
-        }
-        List<byte[]> rows = mount.view.multiGet(keys);
-        for (int i = 0; i < linkNames.size(); i++) {
-            RowKey.LinkName l = linkNames.get(i);
-            byte[] row = rows.get(2 * i);
-            try {
-                boolean there = row != null && DentryRecord.decode(row, l.parent()) instanceof DentryRecord.Remote r
-                        && r.inode() == l.inode();
-                boolean whole = decode(keys.get(2 * i + 1), rows.get(2 * i + 1)) instanceof InodeRecord.Whole;
-                if (!there || !whole) {
-                    mount.finding(Kind.INODE_WITHOUT_DENTRY, l.inode(), l.name(),
-                            "a name in " + l.parent() + " is kept for it that is no entry of it");
-                }
-            } catch (NokvException e) {
-                mount.damaged(keys.get(2 * i), e);
-            }
-        }
-        linkNames.clear();
-    }
-
-    void finish() {
-        checkEntries();
-        checkInodes();
-        checkLinkNames();
-        if (state == null) {
-            if (hasDirectoryInode) {
-                mount.finding(Kind.DIRECTORY_WITHOUT_STATE, directory, null, "the directory has no counters");
-            }
-            if (entryCount > 0) {
-                mount.finding(Kind.UNREACHABLE, directory, null,
-                        entryCount + " entries in a directory that is not there");
-            }
-            return;
-        }
-        mount.fsck.tally.directories++;
-        if (!hasDirectoryInode) {
-            mount.finding(Kind.INODE_WITHOUT_DENTRY, directory, null, "counters of a directory without an inode");
-        } else if (!mount.ancestry.reachesRoot(directory)) {
-            mount.finding(Kind.UNREACHABLE, directory, null, "no way leads up to the root");
-        }
-        count(Kind.ENTRY_COUNT, "entries", state.entries(), entryCount);
-        count(Kind.SUBDIRECTORY_COUNT, "subdirectories", state.subdirectories(), subdirectories);
-        MountCheck.Sum linked = mount.takeLinkedHome(directory);
-        bytes += linked.bytes;
-        charged += linked.inodes;
-        count(Kind.CHARGE, "bytes charged", state.bytes(), bytes);
-        count(Kind.CHARGE, "inodes charged", state.inodes(), charged);
-        mount.charged(directory, bytes, charged);
-        if (Inodes.group(state.nextInode()) == group && highestNumber >= state.nextInode()) {
-            mount.finding(Kind.NUMBER_ABOVE_FENCE, directory, null,
-                    "inode " + highestNumber + " is not below " + state.nextInode());
+        if (whole.home() != 0) {
+            directories.addLinked(whole.home(), whole.body().size(), parents);
         }
     }
 
-    private void count(Kind kind, String what, long stored, long counted) {
-        if (stored != counted) {
-            mount.finding(kind, directory, null, stored + " " + what + " are stored, counted " + counted);
-        }
+    /** Every name that is stored for a hard-linked inode must be an entry. */
+    private void checkLinkName(RowKey.LinkName link) {
+        lookUpInode(link.inode(), record -> context.lookUp(Keys.dentry(mount, link.parent(), link.name()), row -> {
+            if (row == null || !(DentryRecord.decode(row, link.parent()) instanceof DentryRecord.Remote r)
+                    || r.inode() != link.inode() || !(record instanceof InodeRecord.Whole)) {
+                context.finding(Kind.INODE_WITHOUT_DENTRY, link.inode(), link.name(),
+                        "a name in " + link.parent() + " is kept for it that is no entry of it");
+            }
+        }));
     }
 }

@@ -4,7 +4,7 @@
  * itself here. Start at {@link io.nokv.fsmeta.fsck.Fsck#check}, {@link io.nokv.fsmeta.fsck.Finding} and
  * {@link io.nokv.fsmeta.fsck.FsckReport}.
  *
- * <p>One pass over the rows in key order, a directory at a time, with batched reads of the rows they name. Memory: one bit
- * per directory, the recount of each quota scope, and the homes of hard-linked inodes. Not thread-safe; reads only.
+ * <p>One pass over the rows in key order, in spans. A {@code SpanCheck} reads the rows that its span refers to in batches, and in a cluster runs at the
+ * region. {@code MountCheck} adds up the results. Its memory grows with the quotas and with the directories that account for hard links. Reads only.
  */
 package io.nokv.fsmeta.fsck;

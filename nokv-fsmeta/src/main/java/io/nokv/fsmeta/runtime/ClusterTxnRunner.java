@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.control.route.Route;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.txn.FragmentHandler;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
@@ -22,6 +23,7 @@ public final class ClusterTxnRunner extends KvTxnRunner {
         super(kv, null);
         this.kv = kv;
         this.readOnly = readOnly;
+        ClusterView.serve(kv, Fsck.FRAGMENT_KIND, Fsck::checkFragment);
     }
 
     @Override

@@ -41,7 +41,11 @@ final class ClusterView extends ForwardingView implements RemoteReads {
 
     /** Makes {@code handler} run the fragments that arrive at this node. */
     static void serve(ClusterKv kv, FragmentHandler handler) {
-        kv.fragments().serve(FRAGMENT_KIND, (reader, ranges, request) -> {
+        serve(kv, FRAGMENT_KIND, handler);
+    }
+
+    static void serve(ClusterKv kv, int kind, FragmentHandler handler) {
+        kv.fragments().serve(kind, (reader, ranges, request) -> {
             ByteReader in = new ByteReader(request);
             View view = BufferedTxn.withWrites(new ClusterView(kv, reader), in.bytes());
             FragmentHandler.Output output = handler.run(view, spans(ranges), in.rest());
@@ -193,7 +197,17 @@ final class ClusterView extends ForwardingView implements RemoteReads {
 
     @Override
     public Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, boolean eager) {
-        FragmentCursor cursor = kv.fragments().open(new RegionFragments.Fragment(FRAGMENT_KIND,
+        return fragments(FRAGMENT_KIND, spans, writes, request, eager);
+    }
+
+    @Override
+    public Results fragments(int kind, Span span, byte[] request) {
+        return fragments(kind, List.of(span), Bytes.EMPTY, _ -> request, true);
+    }
+
+    private Results fragments(int kind, List<Span> spans, byte[] writes, Function<Span, byte[]> request,
+            boolean eager) {
+        FragmentCursor cursor = kv.fragments().open(new RegionFragments.Fragment(kind,
                 new Timestamp(version()), ranges(spans),
                 range -> new ByteWriter().bytes(writes).raw(request.apply(new Span(range.from(), range.to()))).finish(),
                 eager));

@@ -33,6 +33,9 @@ public interface RemoteReads {
      */
     Results fragments(List<Span> spans, byte[] writes, Function<Span, byte[]> request, boolean eager);
 
+    /** Runs the handler of another {@code kind} of fragment on all of {@code span}, eagerly and without uncommitted writes. */
+    Results fragments(int kind, Span span, byte[] request);
+
     /** The results of a fragment in key order. Not thread-safe. */
     interface Results extends AutoCloseable {
         /**
