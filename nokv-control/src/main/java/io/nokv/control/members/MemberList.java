@@ -59,11 +59,11 @@ public record MemberList(String clusterId, SortedMap<Long, Member> byId) {
         byId.values().forEach(member -> write(member, put));
     }
 
-    /** Returns the list of the recovered cluster {@code newId}, in which only {@code survivor} is present. */
-    public MemberList recovered(String newId, Member survivor) {
+    /** Returns the list of the recovered cluster {@code newId}, in which only {@code survivors} are present. */
+    public MemberList recovered(String newId, Collection<Member> survivors) {
         SortedMap<Long, Member> members = new TreeMap<>(byId);
         members.replaceAll((_, member) -> member.vacated());
-        members.put(survivor.id(), survivor);
+        survivors.forEach(survivor -> members.put(survivor.id(), survivor));
         return new MemberList(newId, members);
     }
 

@@ -42,7 +42,7 @@ public record KeyPosition(long mount, long group, boolean isInsideGroup, @Nullab
     }
 
     /** Returns a boundary inside the group of {@code userKey}, next to that key. A boundary must not equal a key: a region stores its own rows there. */
-    static Boundary near(byte[] userKey) {
+    public static Boundary near(byte[] userKey) {
         KeyPosition position = ofUserKey(userKey);
         byte[] xattrs = Keys.kindPrefix(position.mount, position.group, RowKind.XATTR);
         if (Bytes.startsWith(userKey, xattrs)) {

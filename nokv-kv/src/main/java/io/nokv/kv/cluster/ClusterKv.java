@@ -14,6 +14,7 @@ import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.mvcc.KeyCursor;
+import io.nokv.kv.replica.CompleteVersion;
 import io.nokv.kv.store.CommitListener;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
@@ -97,7 +98,7 @@ public final class ClusterKv implements TransactionalStore {
 
     private @Nullable Timestamp refresh() {
         try {
-            return catchUp(regions.patience(Math.min(CATCH_UP_NANOS, TimeLimit.leftNanos())), false);
+            return catchUp(regions.patience(Math.min(CATCH_UP_NANOS, TimeLimit.leftNanos())), false).version();
         } catch (NokvException _) {
             // A reader whose bound is over goes to the leaders.
             return null;
@@ -111,7 +112,12 @@ public final class ClusterKv implements TransactionalStore {
      * are complete. OVERLOADED if that takes longer than {@code timeoutNanos}.
      */
     public Timestamp catchUp(long timeoutNanos) {
-        return catchUp(regions.patience(timeoutNanos), true);
+        return catchUp(regions.patience(timeoutNanos), true).version();
+    }
+
+    /** As {@link #catchUp(long)}, for the replicas that this node has. */
+    public CompleteVersion catchUpOwn(long timeoutNanos) {
+        return catchUp(regions.patience(timeoutNanos), false);
     }
 
     /** Waits until this node's replica of the region of {@code key} has everything that was acknowledged before the call. OVERLOADED otherwise. */
@@ -124,16 +130,15 @@ public final class ClusterKv implements TransactionalStore {
         });
     }
 
-    private Timestamp catchUp(Patience patience, boolean needsAll) {
+    private CompleteVersion catchUp(Patience patience, boolean needsAll) {
         long asOf = regions.ports().clock().monotonicNanos();
         Timestamp version = timestamps.now(patience);
-        replicas.run(version, needsAll, patience);
-
+        List<KeyRange> ranges = replicas.run(version, needsAll, patience);
         synchronized (this) {
             Recent before = recent;
             recent = before != null && before.version.isAfter(version) ? before : new Recent(version, asOf);
         }
-        return version;
+        return new CompleteVersion(version, ranges);
     }
 
     @Override

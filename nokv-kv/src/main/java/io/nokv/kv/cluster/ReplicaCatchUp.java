@@ -8,14 +8,19 @@ import io.nokv.control.rpc.Parallel;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.replica.CompleteVersion;
+import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +41,17 @@ final class ReplicaCatchUp {
      * The result of a round. Later rounds with the same plan raise the marks in place.
      *
      * @param storeRevision at which the local replicas were last compared with all marks
-     * @param isWhole whether this node had a replica of every region then
+     * @param held the regions of which this node had a replica then
+     * @param ranges their keys, joined
      */
     private record Round(Timestamp version, StoreQueries.@Nullable Plan plan, Map<Long, Mark> marks, long storeRevision,
-            boolean isWhole) {}
+            Set<Long> held, List<KeyRange> ranges) {
+        boolean isWhole() {
+            return ranges.equals(List.of(KeyRange.ALL));
+        }
+    }
 
-    private static final Round NONE = new Round(Timestamp.ZERO, null, Map.of(), -1, false);
+    private static final Round NONE = new Round(Timestamp.ZERO, null, Map.of(), -1, Set.of(), List.of());
     private static final Call<Timestamp, List<Mark>> MARKS = new Call<>(48, "catch up", Wire.TIMESTAMP,
             new Codec<Mark>((out, mark) -> out.varint(mark.region).varint(mark.rangeVersion).varint(mark.index),
                     in -> new Mark(in.varint(), in.varint(), in.varint())).list());
@@ -79,12 +89,13 @@ final class ReplicaCatchUp {
      * Waits until the local replicas have everything up to {@code version}, which the root has issued.
      *
      * @param needsAll whether this node must have a replica of every region
+     * @return the keys of those replicas
      * @throws NokvException OVERLOADED if a replica stays behind or is missing, or a region has no leader
      */
-    void run(Timestamp version, boolean needsAll, Patience patience) {
+    List<KeyRange> run(Timestamp version, boolean needsAll, Patience patience) {
         RaftStore hosted = store.get();
         if (hosted == null && !needsAll) {
-            return;
+            return List.of();
         }
         while (true) {
             Round next = hosted == null ? null : attempt(hosted, version, needsAll, patience);
@@ -92,7 +103,7 @@ final class ReplicaCatchUp {
                 synchronized (this) {
                     last = last.version.isAfter(next.version) ? last : next;
                 }
-                return;
+                return next.ranges;
             }
             if (patience.isOver()) {
                 throw patience.failure("the replicas of this node are behind version " + version.value()
@@ -109,12 +120,12 @@ final class ReplicaCatchUp {
         StoreQueries.Answers<List<Mark>> answers = marks.ask(before.version, version, patience);
         List<Mark> reported = answers.byStore().stream().flatMap(List::stream).toList();
         boolean isSamePlan = before.plan != null && before.plan.revision() == answers.plan().revision();
-        if (isSamePlan && storeRevision == before.storeRevision && (before.isWhole || !needsAll)) {
-            if (!await(hosted, reported, needsAll, patience)) {
+        if (isSamePlan && storeRevision == before.storeRevision && (before.isWhole() || !needsAll)) {
+            if (await(hosted, reported, before.held::contains, patience) == null) {
                 return null;
             }
             reported.forEach(mark -> before.marks.merge(mark.region, mark, Mark::later));
-            return new Round(version, before.plan, before.marks, storeRevision, before.isWhole);
+            return new Round(version, before.plan, before.marks, storeRevision, before.held, before.ranges);
         }
         Map<Long, Mark> all = new ConcurrentHashMap<>();
         reported.forEach(mark -> all.put(mark.region, mark));
@@ -132,22 +143,30 @@ final class ReplicaCatchUp {
                 ordered.add(mark);
             }
         }
-        return await(hosted, ordered, needsAll, patience)
-                ? new Round(version, answers.plan(), all, storeRevision,
-                        ordered.stream().allMatch(mark -> replicaOf(hosted, mark) != null))
-                : null;
+        List<RegionDescriptor> held = await(hosted, ordered, _ -> needsAll, patience);
+        return held == null
+                ? null
+                : new Round(version, answers.plan(), all, storeRevision,
+                        held.stream().map(RegionDescriptor::id).collect(Collectors.toSet()),
+                        CompleteVersion.join(held.stream().map(RegionDescriptor::range).toList()));
     }
 
-    private boolean await(RaftStore hosted, List<Mark> wanted, boolean needsAll, Patience patience) {
+    /** Returns the replicas that have reached their marks; null if one is behind, or if a required one is missing. */
+    private @Nullable List<RegionDescriptor> await(RaftStore hosted, List<Mark> wanted, LongPredicate isRequired,
+            Patience patience) {
+        List<RegionDescriptor> reached = new ArrayList<>();
         for (Mark mark : wanted) {
             RegionDescriptor region = replicaOf(hosted, mark);
             if (region == null
-                    ? needsAll
+                    ? isRequired.test(mark.region)
                     : replicas.await(region, mark.index, Math.min(REPLICA_NANOS, patience.leftNanos())) == null) {
-                return false;
+                return null;
+            }
+            if (region != null) {
+                reached.add(region);
             }
         }
-        return true;
+        return reached;
     }
 
     /** Returns the local replica that serves the range of {@code mark}, or null. */

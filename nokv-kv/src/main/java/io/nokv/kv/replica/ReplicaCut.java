@@ -1,7 +1,5 @@
 package io.nokv.kv.replica;
 
-import io.nokv.base.codec.ByteReader;
-import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.gc.SafePoints;
@@ -24,12 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The version at which the replicas of one node are cut to get a consistent database. Regions replicate independently, so a node can hold a commit of
- * one region and lack an older one of another, or half of a transaction. Each node therefore stores its <i>complete version</i>: all its replicas
- * have every commit up to it.
+ * one region and lack an older one of another, or half of a transaction. Each node therefore stores its {@link CompleteVersion}.
  */
 public final class ReplicaCut {
-    /** In family LOCAL, which is not replicated. The value is a u64. */
-    private static final byte[] COMPLETE_KEY = {'V'};
     private static final int BATCH_OPS = 10_000;
 
     /**
@@ -41,21 +36,6 @@ public final class ReplicaCut {
     public record Result(Timestamp newest, long droppedRows) {}
 
     private ReplicaCut() {}
-
-    /** Returns the complete version of the node that owns {@code engine}, or null if it has none. */
-    public static @Nullable Timestamp complete(Engine engine) {
-        byte[] stored = engine.get(Family.LOCAL, COMPLETE_KEY, null);
-        return stored == null ? null : new Timestamp(new ByteReader(stored).u64());
-    }
-
-    /** Stores the complete version durably; null deletes it. */
-    public static void setComplete(Engine engine, @Nullable Timestamp version) {
-        engine.write(version == null
-                ? new WriteBatch().delete(Family.LOCAL, COMPLETE_KEY)
-                : new WriteBatch().put(Family.LOCAL, COMPLETE_KEY,
-                        new ByteWriter(Long.BYTES).u64(version.value()).toBytes()),
-                Durability.FSYNC);
-    }
 
     /** Returns whether the replicas in {@code copy} cover all keys. A recovered node that has not started yet holds all rows and no replica. */
     public static boolean hasAllRegions(Engine copy) {
@@ -78,10 +58,11 @@ public final class ReplicaCut {
         if (fences.size() < 2) {
             return Timestamp.MAX;
         }
-        Timestamp complete = complete(copy);
-        return complete == null || fences.stream().anyMatch(region -> isCollected(region.safePoints(), complete))
-                ? null
-                : complete;
+        CompleteVersion complete = CompleteVersion.read(copy);
+        return complete == null || !complete.covers(KeyRange.ALL)
+                || fences.stream().anyMatch(region -> isCollected(region.safePoints(), complete.version()))
+                        ? null
+                        : complete.version();
     }
 
     /**

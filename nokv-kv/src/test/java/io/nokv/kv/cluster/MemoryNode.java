@@ -11,8 +11,8 @@ import io.nokv.kv.KvOptions;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.leader.LedRegion;
+import io.nokv.kv.replica.CompleteVersion;
 import io.nokv.kv.replica.ReplicaCopy;
-import io.nokv.kv.replica.ReplicaCut;
 import io.nokv.kv.replica.WriteApplier;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
@@ -121,7 +121,7 @@ public final class MemoryNode implements KvNode.Host {
 
     /** Returns what this node has, as a store that works alone. */
     LocalKv copy() {
-        ReplicaCut.setComplete(engine, kv.store().catchUp(Patience.CLIENT_NANOS));
+        new CompleteVersion(kv.store().catchUp(Patience.CLIENT_NANOS), List.of(KeyRange.ALL)).write(engine, null);
         String directory = "copy" + ++copies;
         engine.checkpoint(directory);
         try (Engine copy = Engine.open(directory, LocalKv.optionsOf(EngineOptions.defaults(), new VersionFilter()),

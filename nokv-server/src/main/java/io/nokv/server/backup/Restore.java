@@ -2,6 +2,8 @@ package io.nokv.server.backup;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.server.cluster.ClusterRestore;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
@@ -24,6 +26,17 @@ public final class Restore {
         }
         return Database.restore(directory, backup.layout(), options,
                 files -> backups.copyStore(backup, files, DataDirectory.ENGINE));
+    }
+
+    /** As {@link #whole}, but makes {@code directory} that of the node which {@code config} describes, with only its share of the rows. */
+    public static ClusterRestore.Share asNode(BackupDirectory backups, Backup backup, Path directory,
+            NokvConfig config) {
+        if (!backup.hasRows()) {
+            throw NokvException.invalid("the backup " + backup.name() + " holds the files of one machine; restore it"
+                    + " without --as-node, and let the other nodes join that server");
+        }
+        requireWhole(backups, backup);
+        return ClusterRestore.run(new RowBackups(backups).reader(backup), directory, config);
     }
 
     /**

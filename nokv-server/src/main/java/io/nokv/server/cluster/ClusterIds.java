@@ -1,5 +1,6 @@
 package io.nokv.server.cluster;
 
+import io.nokv.base.codec.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,9 +21,17 @@ final class ClusterIds {
 
     /** Returns the id that every founder derives from the data directories of all founders, by node id. */
     static String ofFounders(SortedMap<Long, String> directories) {
+        return digest(String.join(",", directories.values()).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Returns the id that every node derives from the index of a backup and the addresses of the members. */
+    static String restoredFrom(byte[] index, SortedMap<Long, String> members) {
+        return digest(Bytes.concat(index, members.toString().getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private static String digest(byte[] bytes) {
         try {
-            byte[] digest = MessageDigest.getInstance("SHA-256")
-                    .digest(String.join(",", directories.values()).getBytes(StandardCharsets.UTF_8));
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
             return HexFormat.of().formatHex(digest, 0, ID_BYTES);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JDK has SHA-256", e);

@@ -8,6 +8,7 @@ import io.nokv.control.members.MemberList;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.VersionFilter;
+import io.nokv.kv.replica.NewRegions;
 import io.nokv.kv.replica.ReplicaCopy;
 import io.nokv.kv.replica.ReplicaCut;
 import io.nokv.kv.replica.WriteApplier;
@@ -15,6 +16,7 @@ import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.WriteBatch;
+import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.storage.RaftLogOptions;
 import io.nokv.raft.storage.RaftLogs;
 import io.nokv.raft.store.RaftStore;
@@ -26,12 +28,17 @@ import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.StoppedNode;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the data directory of one stopped node into a new cluster with that node as its only member, after a majority of the disks is lost.
+ * Makes a stopped node a member of a new cluster, after a region has lost its majority. A node with every region can found it alone ({@link #run}).
+ * Otherwise each survivor {@linkplain #report reports} its replicas, and {@linkplain #apply applies} the plan that is made from all reports.
  *
  * <p>The new engine is built beside the old one, which is kept. The commit point is the file {@link StoppedNode#RECOVERING}, which holds the new
  * identity. Before it exists the node is unchanged. While it exists the node does not start, and the next run completes the swap.
@@ -53,6 +60,14 @@ public final class ClusterRecovery {
     public record Plan(long node, String lostCluster, int regions, Timestamp newest, long droppedRows,
             boolean isAtomic) {}
 
+    /**
+     * The stopped node.
+     *
+     * @param cluster the id of the cluster that it belongs to
+     * @param members the addresses of the members that it knows
+     */
+    private record Survivor(NodeIdentity identity, String cluster, Map<Long, String> members, RaftLogs logs) {}
+
     private final NokvConfig config;
     private final Ports ports;
     private final Vfs files;
@@ -73,7 +88,57 @@ public final class ClusterRecovery {
      * @throws NokvException INVALID_ARGUMENT if the node cannot be recovered or another member runs; LOCKED if the node runs
      */
     public @Nullable String run(Predicate<Plan> confirm) {
-        if (!files.exists(StoppedNode.RECOVERING) && !prepare(confirm)) {
+        return recover(() -> withNode((node, lost) -> {
+            if (!ReplicaCut.hasAllRegions(node)) {
+                throw NokvException.invalid("node " + lost.identity.node() + " lacks some or all regions, so it cannot"
+                        + " be recovered alone; write a --report on each surviving node, and use --make-plan");
+            }
+            if (RaftStore.regionsIn(node).isEmpty()) {
+                // It is recovered already, and has not started since.
+                return true;
+            }
+            requireOthersStopped(lost, "");
+            String cluster = ClusterIds.recoveredFrom(lost.cluster, ports.entropy().nextLong());
+            return confirm.test(withCopy(node, lost, (copy, _) -> rebuild(copy, lost, cluster)))
+                    && commit(lost.identity.recovered(cluster));
+        }));
+    }
+
+    /** Returns the node's replicas, and changes nothing. Fails as {@link #run}. */
+    public NodeReport report() {
+        StoppedNode.requireNoRecovery(files);
+        return withNode((node, lost) -> withCopy(node, lost, (_, report) -> report));
+    }
+
+    /**
+     * Applies a plan if {@code confirm} accepts the number of row versions that it rolls back on this node. Otherwise like {@link #run}.
+     *
+     * @throws NokvException INVALID_ARGUMENT also if the node is not as its report in the plan says
+     */
+    public @Nullable String apply(RecoveryPlan plan, LongPredicate confirm) {
+        RecoveryLayout layout = RecoveryLayout.of(plan);
+        return recover(() -> withNode((node, lost) -> {
+            if (lost.identity.cluster().equals(plan.cluster())) {
+                return true;
+            }
+            if (plan.survivors().stream().noneMatch(report -> report.directory().equals(lost.identity.directory()))) {
+                throw NokvException.invalid("the plan has no report of this data directory, and counts node "
+                        + lost.identity.node() + " as lost; make it again with the reports of all survivors");
+            }
+            requireOthersStopped(lost, plan.cluster());
+            long dropped = withCopy(node, lost, (copy, report) -> {
+                if (!plan.survivors().contains(report)) {
+                    throw NokvException.invalid("node " + report.node()
+                            + " has changed since its report; write the reports and make the plan again");
+                }
+                return rebuild(copy, report.node(), plan, layout);
+            });
+            return confirm.test(dropped) && commit(lost.identity.withMembers(plan.addresses()).begun(plan.cluster()));
+        }));
+    }
+
+    private @Nullable String recover(BooleanSupplier prepare) {
+        if (!files.exists(StoppedNode.RECOVERING) && !prepare.getAsBoolean()) {
             return null;
         }
         if (files.exists(StoppedNode.RECOVERING)) {
@@ -82,7 +147,8 @@ public final class ClusterRecovery {
         return NodeIdentity.read(files).cluster();
     }
 
-    private boolean prepare(Predicate<Plan> confirm) {
+    /** Runs {@code work} while the node's engine is locked. Deletes the new engine afterwards, unless the work has committed it. */
+    private <T> T withNode(BiFunction<Engine, Survivor, T> work) {
         NodeIdentity identity = NodeIdentity.read(files);
         if (identity == null || !files.exists(DataDirectory.ENGINE)) {
             throw NokvException
@@ -93,33 +159,35 @@ public final class ClusterRecovery {
         }
         RaftLogs logs = new RaftLogs(RaftLogOptions.defaults(), ports.scheduler());
         try (Engine node = open(DataDirectory.ENGINE, options.withLog(options.log().withConsumers(List.of(logs))))) {
-            if (!ReplicaCut.hasAllRegions(node)) {
-                throw NokvException.invalid("node " + identity.node()
-                        + " has no replica of some or all regions; recover another node, or restore a backup");
-            }
-            if (RaftStore.regionsIn(node).isEmpty()) {
-                // It is recovered already, and has not started since.
-                return true;
-            }
             MemberList members = MemberList.read(range -> ReplicaCopy.localRows(node, range));
-            String lost = members.clusterId().isEmpty() ? identity.cluster() : members.clusterId();
-            requireOthersStopped(identity, members, lost);
-            remove(BUILT);
-            node.checkpoint(BUILT);
-            String cluster = ClusterIds.recoveredFrom(lost, ports.entropy().nextLong());
-            Plan plan;
-            try (Engine copy = open(BUILT, options)) {
-                LogReplay.run(node, logs, copy, new WriteApplier(), ports.scheduler());
-                plan = rebuild(copy, identity, lost, cluster);
+            Map<Long, String> addresses = new TreeMap<>(identity.members());
+            members.present().forEach(member -> addresses.put(member.id(), member.address()));
+            addresses.put(identity.node(), identity.address());
+            try {
+                return work.apply(node, new Survivor(identity,
+                        members.clusterId().isEmpty() ? identity.cluster() : members.clusterId(), addresses, logs));
+            } finally {
+                if (!files.exists(StoppedNode.RECOVERING)) {
+                    remove(BUILT);
+                }
             }
-            if (!confirm.test(plan)) {
-                remove(BUILT);
-                return false;
-            }
-            // Written while the engine is locked, so that the node cannot start in between.
-            identity.recovered(cluster).write(files, StoppedNode.RECOVERING);
-            return true;
         }
+    }
+
+    /** Runs {@code work} on the new engine: a checkpoint of the node with the ends of its Raft logs applied. */
+    private <T> T withCopy(Engine node, Survivor survivor, BiFunction<Engine, NodeReport, T> work) {
+        remove(BUILT);
+        node.checkpoint(BUILT);
+        try (Engine copy = open(BUILT, options)) {
+            return work.apply(copy, NodeReport.of(survivor.identity, survivor.cluster, survivor.members, copy,
+                    LogReplay.run(node, survivor.logs, copy, new WriteApplier(), ports.scheduler())));
+        }
+    }
+
+    /** Passes the commit point. The caller has the engine locked, so the node cannot start in between. */
+    private boolean commit(NodeIdentity identity) {
+        identity.write(files, StoppedNode.RECOVERING);
+        return true;
     }
 
     private Engine open(String directory, EngineOptions with) {
@@ -127,14 +195,15 @@ public final class ClusterRecovery {
     }
 
     /** A running member has its own copy, possibly a newer one, and would go on with the old cluster. */
-    private void requireOthersStopped(NodeIdentity identity, MemberList members, String lost) {
-        Map<Long, String> others = new TreeMap<>(members.byId().isEmpty() ? identity.members() : Map.of());
-        members.present().forEach(member -> others.put(member.id(), member.address()));
+    private void requireOthersStopped(Survivor survivor, String newCluster) {
+        String lost = survivor.cluster;
+        Map<Long, String> others = new TreeMap<>(survivor.members);
         others.replaceAll((id, address) -> config.cluster().members().getOrDefault(id.intValue(), address));
-        others.remove(identity.node());
+        others.remove(survivor.identity.node());
         try (Nodes nodes = Nodes.of(config, others.values().stream().map(ClusterSection::hostOf).toList())) {
             nodes.askAll(others).forEach((id, node) -> {
-                if (node != null && ClusterIds.replaces(node.getClusterId(), lost)) {
+                if (node != null && ClusterIds.replaces(node.getClusterId(), lost)
+                        && !node.getClusterId().equals(newCluster)) {
                     throw NokvException
                             .invalid("the cluster was recovered already: " + node.getClusterId() + " runs at "
                                     + others.get(id) + "; start this node with an empty data directory to join it");
@@ -148,7 +217,8 @@ public final class ClusterRecovery {
     }
 
     /** Turns {@code copy} into the engine of a node that is about to found the cluster {@code cluster} alone. */
-    private static Plan rebuild(Engine copy, NodeIdentity identity, String lost, String cluster) {
+    private static Plan rebuild(Engine copy, Survivor survivor, String cluster) {
+        NodeIdentity identity = survivor.identity;
         int regions = RaftStore.regionsIn(copy).size();
         MemberList members = MemberList.read(range -> ReplicaCopy.localRows(copy, range));
         Timestamp version = ReplicaCut.wholeTransactions(copy);
@@ -157,10 +227,38 @@ public final class ClusterRecovery {
         ReplicaCopy.adopt(copy);
         WriteBatch batch = new WriteBatch();
         members.recovered(cluster,
-                new Member(identity.node(), identity.address(), identity.directory(), Member.State.ACTIVE))
+                List.of(new Member(identity.node(), identity.address(), identity.directory(), Member.State.ACTIVE)))
                 .write((key, value) -> ReplicaCopy.putLocalRow(batch, key, value));
         copy.write(batch, Durability.FSYNC);
-        return new Plan(identity.node(), lost, regions, cut.newest(), cut.droppedRows(), version != null);
+        return new Plan(identity.node(), survivor.cluster, regions, cut.newest(), cut.droppedRows(), version != null);
+    }
+
+    /** Turns {@code copy} into the engine of {@code node} in the plan's cluster. Returns the number of row versions that it rolls back. */
+    private static long rebuild(Engine copy, long node, RecoveryPlan plan, RecoveryLayout layout) {
+        List<RegionDescriptor> kept = layout.regions().stream().filter(region -> region.peerOn(node) != null).toList();
+        NewRegions.replace(copy, kept, layout.timestamps());
+        if (kept.contains(layout.regions().getFirst())) {
+            MemberList members = MemberList.read(range -> ReplicaCopy.localRows(copy, range));
+            WriteBatch batch = new WriteBatch();
+            members.recovered(plan.cluster(),
+                    plan.survivors().stream().map(report -> memberOf(report, members, plan, layout)).toList())
+                    .write((key, value) -> ReplicaCopy.putLocalRow(batch, key, value));
+            copy.write(batch, Durability.FSYNC);
+        }
+        if (layout.cut().equals(Timestamp.MAX)) {
+            return 0;
+        }
+        NewRegions.rollBackLocks(copy);
+        return ReplicaCut.apply(copy, layout.cut()).droppedRows();
+    }
+
+    /** A survivor keeps its zone. It keeps its state too, unless it is the only voter of a region. */
+    private static Member memberOf(NodeReport report, MemberList before, RecoveryPlan plan, RecoveryLayout layout) {
+        Member known = before.get(report.node());
+        boolean votes = layout.regions().stream().anyMatch(region -> region.peerOn(report.node()) != null);
+        return new Member(report.node(), Objects.requireNonNull(plan.addresses().get(report.node())),
+                report.directory(), known == null || votes ? Member.State.ACTIVE : known.state(), "",
+                known == null ? "" : known.zone());
     }
 
     /** Every step can be repeated after a crash. */

@@ -4,23 +4,28 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.control.regions.RegionMap;
 import io.nokv.control.time.Timestamp;
-import io.nokv.kv.replica.ReplicaCut;
+import io.nokv.kv.replica.CompleteVersion;
 import io.nokv.lsm.Engine;
+import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.store.RaftStore;
-import java.util.Objects;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Advances the complete version of a node (see {@link ReplicaCut}): for each backup, and periodically while there are several regions. Thread-safe. */
+/** Advances the {@link CompleteVersion} of a node: for each copy of its files, and periodically while there are several regions. Thread-safe. */
 final class ReplicaSync implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ReplicaSync.class.getName());
     private static final long PERIOD_NANOS = 500_000_000L;
     private static final long BACKUP_NANOS = 5_000_000_000L;
+    /** How long the stored version waits for a replica that is frozen or outdated, before it advances without that one. */
+    private static final long STRAGGLER_MILLIS = 10_000;
 
     private final NodeRegions regions;
     private final RaftStore store;
     private final Engine engine;
     private final Nodes nodes;
-    /** Set while holding the monitor, which also guards the stored version. */
+    /** Guarded by the monitor. */
+    private @Nullable CompleteVersion stored;
+    /** Set while holding the monitor. */
     private volatile boolean closed;
 
     private ReplicaSync(NodeRegions regions, RaftStore store, Engine engine, Nodes nodes) {
@@ -28,6 +33,7 @@ final class ReplicaSync implements AutoCloseable {
         this.store = store;
         this.engine = engine;
         this.nodes = nodes;
+        this.stored = CompleteVersion.read(engine);
     }
 
     static ReplicaSync start(NodeRegions regions, RaftStore store, Engine engine, Nodes nodes, Ports ports) {
@@ -51,43 +57,48 @@ final class ReplicaSync implements AutoCloseable {
             throw NokvException.invalid("the files of this node are no backup: it has " + regions.all().size() + " of "
                     + regions.routes().size() + " regions; use nokv backup of release 0.3.0 or later");
         }
-        return advance(BACKUP_NANOS).value();
+        Timestamp version = regions.kv().store().catchUp(BACKUP_NANOS);
+        save(new CompleteVersion(version, List.of(KeyRange.ALL)));
+        return version.value();
     }
 
     private void tryAdvance(long timeoutNanos) {
         try {
             ReplicaLayout own = regions.layout();
-            if (own.all().size() > 1 || !own.allServe()) {
-                // Without a leader for every region, the attempt would only poll the nodes that are busy with an election or a merge.
-                if (own.isWhole() && own.allServe()
-                        && own.byLeader().values().stream()
-                                .allMatch(region -> LeaderWatch.leaderOf(store, region) != 0)) {
-
-                    advance(timeoutNanos);
-                }
-            } else {
-                // One log needs no cut, and an old version must not outlast a later split.
-                save(null);
+            if (needsNoVersion(own)) {
+                forget();
+            } else if (own.byLeader().values().stream().anyMatch(region -> LeaderWatch.leaderOf(store, region) != 0)) {
+                // Without any leader, the attempt would only poll nodes that are busy with elections.
+                save(regions.kv().store().catchUpOwn(timeoutNanos));
             }
         } catch (NokvException e) {
             LOG.log(System.Logger.Level.DEBUG, "the complete version of this node does not advance", e);
         }
     }
 
-    private Timestamp advance(long timeoutNanos) {
-        Timestamp version = regions.kv().store().catchUp(timeoutNanos);
-        save(version);
-        return version;
+    /** One log for all keys needs no cut. */
+    private static boolean needsNoVersion(ReplicaLayout own) {
+        return own.isWhole() && own.all().size() == 1 && own.allServe();
     }
 
-    private synchronized void save(@Nullable Timestamp version) {
-        if (closed) {
-            return;
+    /** Deletes the version, which must not outlast a later split. */
+    private synchronized void forget() {
+        if (!closed && stored != null) {
+            CompleteVersion.delete(engine);
+            stored = null;
         }
-        Timestamp stored = ReplicaCut.complete(engine);
-        boolean isOneRegion = version == null || (regions.all().size() < 2 && regions.layout().allServe());
-        if (isOneRegion ? stored != null : stored == null || stored.isBefore(Objects.requireNonNull(version))) {
-            ReplicaCut.setComplete(engine, isOneRegion ? null : version);
+    }
+
+    private synchronized void save(CompleteVersion next) {
+        ReplicaLayout own = regions.layout();
+        CompleteVersion before = stored;
+        if (needsNoVersion(own)) {
+            forget();
+        } else if (!closed && (before == null || (next.version().isAfter(before.version())
+                && (next.ranges().equals(own.ranges())
+                        || next.version().millis() - before.version().millis() > STRAGGLER_MILLIS)))) {
+            next.write(engine, before);
+            stored = next;
         }
     }
 

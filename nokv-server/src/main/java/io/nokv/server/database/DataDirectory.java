@@ -203,8 +203,8 @@ public final class DataDirectory {
     }
 
     /** All that belongs to the data directory is in it, durably. */
-    static void endFilling(Vfs vfs) {
-        VfsIo.replace(vfs, "", FORMAT_FILE, FORMAT.getBytes(StandardCharsets.UTF_8));
+    static void endFilling(Vfs vfs, boolean asNode) {
+        VfsIo.replace(vfs, "", FORMAT_FILE, (asNode ? NODE_FORMAT : FORMAT).getBytes(StandardCharsets.UTF_8));
         vfs.delete(FILLING);
     }
 

@@ -136,13 +136,25 @@ public final class Database implements ServedDatabase, AutoCloseable {
                         new Ports(new SystemClock(), new SystemEntropy(), scheduler, vfs));
             }
         }
-        DataDirectory.endFilling(vfs);
+        DataDirectory.endFilling(vfs, false);
         return open(absolute, options);
     }
 
     /** As {@link #restore(Path, String, DatabaseOptions, Consumer)}, for a store that {@code rows} writes into an empty engine, durably. */
     public static Database restore(Path directory, DatabaseOptions options, Consumer<Engine> rows) {
         return restore(directory, DataDirectory.layout(false), options, files -> fill(files, options, rows));
+    }
+
+    /** Makes the empty {@code directory} that of a cluster's node, whose replicas {@code rows} writes and whose other files {@code identity} does. */
+    public static void restoreNode(Path directory, DatabaseOptions options, Consumer<Engine> rows,
+            Consumer<Vfs> identity) {
+        Path absolute = directory.toAbsolutePath().normalize();
+        DataDirectory.prepare(absolute);
+        RealVfs vfs = new RealVfs(absolute);
+        DataDirectory.beginFilling(vfs, absolute.toString());
+        fill(vfs, options, rows);
+        identity.accept(vfs);
+        DataDirectory.endFilling(vfs, true);
     }
 
     private static void fill(Vfs files, DatabaseOptions options, Consumer<Engine> rows) {

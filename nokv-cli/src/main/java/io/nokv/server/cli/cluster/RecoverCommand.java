@@ -6,25 +6,43 @@ import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
+import io.nokv.control.regions.Replicas;
+import io.nokv.control.time.Timestamp;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConfigArguments;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.cluster.ClusterRecovery;
+import io.nokv.server.cluster.NodeReport;
+import io.nokv.server.cluster.RecoveryLayout;
+import io.nokv.server.cluster.RecoveryPlan;
 import io.nokv.server.database.DataDirectory;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** The command {@code nokv cluster recover}. */
 @Command(name = "recover", description = {
-        "Makes a stopped node the only member of a new cluster, after a majority of the disks is lost. Commits that this node had not received are lost.",
-        "Without --yes it only shows what would be kept. Stop all nodes first, and choose the one with the newest commit. Repeat the command after a crash."}, footer = {
-                "", "Example: nokv cluster recover --data /var/lib/nokv --yes"})
+        "Makes the surviving nodes a new cluster, after a region has lost its majority for good. Commits that they had not received are lost.",
+        "Stop all nodes first. Write a --report on each survivor, --make-plan from all reports, and apply that --plan on each survivor. "
+                + "A node that has every region can instead be recovered alone, without these options.",
+        "Without --yes it changes no data and shows what would be lost. Repeat the command after a crash."}, footer = {
+                "", "Example: nokv cluster recover --report node1.json",
+                "         nokv cluster recover --make-plan plan.json node1.json node2.json node4.json",
+                "         nokv cluster recover --plan plan.json --yes"})
 final class RecoverCommand implements Callable<Integer> {
     private final Terminal terminal;
 
@@ -33,6 +51,21 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Option(names = "--allow-partial-transactions", description = "Recovers the node even if it cannot show that transactions over several regions are whole.")
     private boolean allowPartial;
+
+    @Option(names = "--report", paramLabel = "FILE", description = "Writes which replicas this node has.")
+    private @Nullable Path report;
+
+    @Option(names = "--make-plan", paramLabel = "FILE", description = "Writes the plan for the nodes of the reports, and shows what it loses.")
+    private @Nullable Path newPlan;
+
+    @Parameters(paramLabel = "REPORT", description = "With --make-plan: the report of each surviving node.")
+    private List<Path> reports = new ArrayList<>();
+
+    @Option(names = "--keep-later-commits", description = "With --make-plan: rolls nothing back, although transactions may be incomplete then.")
+    private boolean keepLater;
+
+    @Option(names = "--plan", paramLabel = "FILE", description = "Applies the plan to this node.")
+    private @Nullable Path plan;
 
     @Mixin
     private ConfigArguments where = new ConfigArguments();
@@ -43,6 +76,28 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        long steps = Stream.of(report, newPlan, plan).filter(Objects::nonNull).count();
+        if (steps > 1 || (newPlan == null ? keepLater || !reports.isEmpty() : reports.isEmpty())
+                || (allowPartial && steps > 0) || (confirmed && steps > 0 && plan == null)) {
+            throw new CommandFailure(ExitCode.USAGE, "use one of --report FILE, --make-plan FILE REPORT..."
+                    + " [--keep-later-commits], --plan FILE [--yes], or [--yes] [--allow-partial-transactions] alone");
+        }
+        if (report != null) {
+            NodeReport own = onNode(ClusterRecovery::report);
+            RecoveryFiles.write(report, RecoveryFiles.REPORT, own);
+            terminal.out().println("node " + own.node() + " of the cluster " + own.cluster() + ", replicas: "
+                    + own.replicas().size() + "; its report is in " + report);
+        } else if (newPlan != null) {
+            makePlan(newPlan);
+        } else if (plan != null) {
+            apply(RecoveryFiles.read(plan, RecoveryFiles.PLAN, RecoveryPlan.class));
+        } else {
+            recoverAlone();
+        }
+        return ExitCode.OK;
+    }
+
+    private <T extends @Nullable Object> T onNode(Function<ClusterRecovery, T> step) {
         where.requireDatabase();
         Path directory = where.dataDirectory();
         String layout = DataDirectory.unknownLayout(directory);
@@ -50,11 +105,9 @@ final class RecoverCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCode.FAILED,
                     directory + " has a layout that this program does not know: " + layout);
         }
-        String cluster;
         try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
-            cluster = new ClusterRecovery(where.config(),
-                    new Ports(new SystemClock(), new SystemEntropy(), scheduler, new RealVfs(directory)))
-                    .run(this::confirm);
+            return step.apply(new ClusterRecovery(where.config(),
+                    new Ports(new SystemClock(), new SystemEntropy(), scheduler, new RealVfs(directory))));
         } catch (NokvException e) {
             if (e.code() == FailureCode.LOCKED) {
                 throw new CommandFailure(ExitCode.UNAVAILABLE,
@@ -62,23 +115,76 @@ final class RecoverCommand implements Callable<Integer> {
             }
             throw e;
         }
+    }
+
+    private void makePlan(Path file) {
+        RecoveryPlan made = RecoveryPlan.of(
+                reports.stream().map(one -> RecoveryFiles.read(one, RecoveryFiles.REPORT, NodeReport.class)).toList(),
+                keepLater, new SystemEntropy().nextLong());
+        show(made);
+        RecoveryFiles.write(file, RecoveryFiles.PLAN, made);
+        terminal.out().println("The plan is in " + file + ". Apply it on each survivor with --plan and --yes");
+    }
+
+    private void show(RecoveryPlan shown) {
+        RecoveryLayout layout = RecoveryLayout.of(shown);
+        Set<Long> survivors = shown.addresses().keySet();
+        terminal.out().println("surviving nodes: " + survivors + "; lost nodes: " + shown.lostNodes().keySet());
+        terminal.out().println("regions without a majority: " + layout.damaged().size());
+        for (RegionDescriptor region : layout.damaged()) {
+            terminal.out().println("  region " + region.id() + " " + RecoveryLayout.describe(region.range())
+                    + ", voters " + Replicas.voters(region));
+        }
+        terminal.out().println("newest surviving commit: "
+                + shown(new Timestamp(shown.survivors().stream().mapToLong(NodeReport::newestCommit).max().orElse(0))));
+        if (!layout.cut().equals(Timestamp.MAX)) {
+            terminal.out().println("Every commit up to " + shown(layout.cut())
+                    + " is kept. Every later commit is lost, in all regions.");
+        } else {
+            terminal.out().println("Commits that only the lost nodes had are lost." + (layout.regions().size() == 1
+                    ? ""
+                    : " A transaction that changed one of these regions and another may be incomplete; run nokv fsck"
+                            + " --addr afterwards."));
+        }
+    }
+
+    private static String shown(Timestamp version) {
+        return "version " + version.value() + " at " + Instant.ofEpochMilli(version.millis());
+    }
+
+    private void apply(RecoveryPlan applied) {
+        show(applied);
+        String cluster = this.<@Nullable String>onNode(node -> node.apply(applied, droppedRows -> {
+            terminal.out().println("row versions that this node rolls back: " + droppedRows);
+            return confirmed;
+        }));
+        if (cluster == null) {
+            throw new CommandFailure(ExitCode.FAILED,
+                    "nothing was changed; repeat the command with --yes to recover this node");
+        }
+        terminal.out().println("recovered: this node is a member of the cluster " + cluster);
+        terminal.out().println("Start it once the plan is applied on all survivors. " + formerEngine());
+    }
+
+    private void recoverAlone() {
+        String cluster = this.<@Nullable String>onNode(node -> node.run(this::confirm));
         if (cluster == null) {
             throw new CommandFailure(ExitCode.FAILED, confirmed
                     ? "nothing was changed; restore a backup, or repeat the command with --allow-partial-transactions"
                     : "nothing was changed; repeat the command with --yes to recover this node");
         }
         terminal.out().println("recovered: this node is the only member of the cluster " + cluster);
-        terminal.out().println(
-                "Start it, then start the other nodes with empty data directories. The former engine is kept in "
-                        + directory.resolve(ClusterRecovery.SAVED) + "N");
-        return ExitCode.OK;
+        terminal.out().println("Start it, then start the other nodes with empty data directories. " + formerEngine());
+    }
+
+    private String formerEngine() {
+        return "The former engine is kept in " + where.dataDirectory().resolve(ClusterRecovery.SAVED) + "N";
     }
 
     private boolean confirm(ClusterRecovery.Plan plan) {
         terminal.out().println(
                 "node " + plan.node() + " of the cluster " + plan.lostCluster() + ", regions: " + plan.regions());
-        terminal.out().println("newest commit: version " + plan.newest().value() + " at "
-                + Instant.ofEpochMilli(plan.newest().millis()));
+        terminal.out().println("newest commit: " + shown(plan.newest()));
         if (plan.droppedRows() > 0) {
             terminal.out()
                     .println("later rows that are rolled back, because a region lacks commits: " + plan.droppedRows());

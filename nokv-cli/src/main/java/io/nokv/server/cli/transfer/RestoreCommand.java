@@ -9,6 +9,7 @@ import io.nokv.server.cli.support.NamespaceArguments;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.OpenNamespace;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.cluster.ClusterRestore;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.load.SubtreeCopy;
@@ -48,6 +49,9 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(names = "--to", paramLabel = "P", description = "The directory that it becomes, which does not exist yet; default: the same path.")
     private String to;
 
+    @Option(names = "--as-node", description = "Restores only the share of the node that \"cluster.node\" and \"cluster.members\" configure. Run it for each member.")
+    private boolean asNode;
+
     @Mixin
     private NamespaceArguments where;
 
@@ -59,6 +63,9 @@ public final class RestoreCommand implements Callable<Integer> {
     public Integer call() {
         try (BackupDirectory backups = BackupDirectory.open(directory)) {
             Backup backup = backups.find(name);
+            if (asNode && (mount != null || path != null)) {
+                throw new CommandFailure(ExitCode.USAGE, "--as-node restores all mounts; omit --mount and --path");
+            }
             if (mount != null || path != null) {
                 return part(backups, backup);
             }
@@ -68,6 +75,15 @@ public final class RestoreCommand implements Callable<Integer> {
                                 + " becomes an empty data directory, --data");
             }
             Path target = where.dataDirectory();
+            if (asNode) {
+                ClusterRestore.Share share = Restore.asNode(backups, backup, target, where.config());
+                terminal.out().println(String.format(Locale.ROOT,
+                        "%s is node %d of the cluster %s, with %,d of the %,d regions of %s. Start it once all members"
+                                + " are restored",
+                        target, where.config().cluster().node(), share.cluster(), share.replicas(), share.regions(),
+                        backup.created()));
+                return ExitCode.OK;
+            }
             try (Database database = Restore.whole(backups, backup, target, DatabaseOptions.of(where.config()))) {
                 terminal.out().println(String.format(Locale.ROOT, "%s is the database of %s: %,d bytes, %,d mounts",
                         target, backup.created(), backup.bytes(), database.namespace().mounts().size()));

@@ -14,6 +14,8 @@ import io.nokv.raft.store.state.Command;
 import io.nokv.raft.store.state.RegionRecord;
 import io.nokv.raft.store.state.StoreKeys;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,9 @@ public final class LogReplay {
     private static final System.Logger LOG = System.getLogger("io.nokv.raft.store");
     private static final long READ_BYTES = 4 << 20;
     private static final long FETCH_NANOS = 1_000_000L;
+
+    /** The last entry that the copy of a region has. */
+    public record Position(long term, long index) {}
 
     private final RaftLogs logs;
     private final Engine copy;
@@ -43,8 +48,10 @@ public final class LogReplay {
      *
      * @param engine of the stopped store, opened with {@code logs}
      * @param copy a checkpoint of {@code engine}
+     * @return how far each region has come, by id
      */
-    public static void run(Engine engine, RaftLogs logs, Engine copy, Applier applier, Scheduler scheduler) {
+    public static Map<Long, Position> run(Engine engine, RaftLogs logs, Engine copy, Applier applier,
+            Scheduler scheduler) {
         LogReplay replay = new LogReplay(logs, copy, applier, scheduler);
         logs.open(engine, new RaftLogs.Listener() {
             @Override
@@ -62,28 +69,31 @@ public final class LogReplay {
                 replay.readFailure = cause;
             }
         });
-        RaftStore.regionsIn(copy).forEach(region -> replay.replay(region.id()));
+        Map<Long, Position> positions = new TreeMap<>();
+        RaftStore.regionsIn(copy).forEach(region -> positions.put(region.id(), replay.replay(region.id())));
+        return positions;
     }
 
-    private void replay(long id) {
+    private Position replay(long id) {
+        StoreKeys.Applied applied = StoreKeys.Applied.decode(copy.get(Family.LOCAL, StoreKeys.applied(id), null));
+        Position position = new Position(applied.term(), applied.index());
         String damage = logs.damage(id);
         if (damage != null) {
             LOG.log(System.Logger.Level.WARNING,
                     "the log of region " + id + " is damaged and is not replayed: " + damage);
-            return;
+            return position;
         }
         RegionRecord record = RegionRecord.decode(copy.get(Family.LOCAL, StoreKeys.record(id), null));
-        StoreKeys.Applied applied = StoreKeys.Applied.decode(copy.get(Family.LOCAL, StoreKeys.applied(id), null));
         long last = logs.restore(id, applied.index(), applied.term(), record.membership()).log().lastIndex();
-        long next = applied.index() + 1;
-        while (next <= last && record.frozen() == null) {
-            for (Entry entry : read(id, next, last)) {
+        while (position.index < last && record.frozen() == null) {
+            for (Entry entry : read(id, position.index + 1, last)) {
                 if (!apply(record.region(), entry)) {
-                    return;
+                    return position;
                 }
-                next++;
+                position = new Position(entry.term(), entry.index());
             }
         }
+        return position;
     }
 
     private List<Entry> read(long id, long from, long to) {

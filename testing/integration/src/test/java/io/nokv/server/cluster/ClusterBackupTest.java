@@ -15,10 +15,12 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.backup.BackupDirectory;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
+import io.nokv.server.config.ClusterSection;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.trees.JsonLines;
 import io.nokv.server.trees.TreeReader;
+import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -63,6 +65,11 @@ class ClusterBackupTest {
         }
     }
 
+    private static void awaitOpen(TestCluster cluster) {
+        Await.until("every node to open its namespace", () -> cluster.running().stream()
+                .allMatch(node -> node.regions().namespace().executor().ifOpen() != null));
+    }
+
     @Test
     void verifyFailsWithoutACompleteBackup() {
         Path backups = directory.resolve("backups");
@@ -78,8 +85,11 @@ class ClusterBackupTest {
         int stopped;
         try (TestCluster cluster = new TestCluster(directory);
                 NamespaceClient client = NamespaceClient.connect(cluster.grpcAddresses(), 8090)) {
+            awaitOpen(cluster);
             MountCuts.spread(cluster, "default", 1);
             ClusterNode follower = cluster.follower();
+            ClusterNode gateway = cluster.node(cluster.join(ClusterSection.GATEWAY));
+            awaitOpen(cluster);
             AtomicBoolean stop = new AtomicBoolean();
             Thread writer = Thread.ofPlatform().start(() -> {
                 for (int i = 0; !stop.get(); i++) {
@@ -87,9 +97,9 @@ class ClusterBackupTest {
                             NewInode.file(0644)), null);
                 }
             });
-            backups.add(backup("--addr", follower.grpcAddress()));
+            backups.add(backup("--addr", gateway.grpcAddress()));
             backups.add(backup("--addr", TestCluster.awaitReads(follower).getReplicaGrpcAddress()));
-            assertTrue(CapturedRun.of("fsck", "--addr", follower.grpcAddress()).expect(0).out().contains("clean"));
+            assertTrue(CapturedRun.of("fsck", "--addr", gateway.grpcAddress()).expect(0).out().contains("clean"));
             stop.set(true);
             writer.join();
             backups.forEach(backup -> expected.add(text(client, backup.get("version").asLong())));

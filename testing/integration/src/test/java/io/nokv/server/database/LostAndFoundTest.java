@@ -100,7 +100,7 @@ class LostAndFoundTest {
         assertTrue(DataDirectory.mark(unreadableVolume(), "data"));
         Vfs restored = unreadableVolume();
         DataDirectory.beginFilling(restored, "restored");
-        DataDirectory.endFilling(restored);
+        DataDirectory.endFilling(restored, false);
         assertFalse(DataDirectory.mark(restored, "restored"));
         try (BackupDirectory backups = BackupDirectory.openOrCreate(unreadableVolume(), "backups")) {
             assertEquals(List.of(), backups.names());

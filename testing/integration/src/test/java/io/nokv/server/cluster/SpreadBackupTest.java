@@ -1,0 +1,103 @@
+package io.nokv.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.cli.support.ExitCode;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A backup of five stores, of which none has all regions, restores onto any number of nodes. */
+@Tag(Tier.SLOW)
+class SpreadBackupTest {
+    private static final String SNAPSHOTS = "SELECT label || ' ' || read_version FROM snapshots";
+
+    @TempDir
+    private Path directory;
+
+    private String backups() {
+        return directory.resolve("backups").toString();
+    }
+
+    private JsonNode backUp(ClusterNode through) throws IOException {
+        return new ObjectMapper()
+                .readTree(
+                        CapturedRun.of("backup", backups(), "--json", "--addr", through.grpcAddress()).expect(0).out())
+                .get(0);
+    }
+
+    private static void assertClean(String... where) {
+        assertTrue(CapturedRun.of("fsck", where[0], where[1]).expect(0).out().contains("clean"));
+    }
+
+    @Test
+    void aBackupUnderLoadRestoresOntoOneNodeAndOntoSeveral() throws Exception {
+        long before;
+        long after;
+        List<String> snapshots;
+        try (ConfiguredNodes cluster = new ConfiguredNodes(directory.resolve("five"), 5)) {
+            try (Bank bank = cluster.startWithBank()) {
+                CapturedRun.of("snapshot", "create", "/", "--label", "opening", "--addr", cluster.node(1).grpcAddress())
+                        .expect(0);
+                snapshots = ClusterChecks.query(ClusterChecks.url(cluster.node(1)), SNAPSHOTS);
+                bank.startTransfers(cluster.node(1));
+                bank.awaitTransfers(40);
+                JsonNode first = backUp(cluster.node(2));
+                assertClean("--addr", cluster.node(3).grpcAddress());
+                cluster.insist("split default:/d1");
+                cluster.stop(5);
+                before = bank.awaitTransfers(5);
+                JsonNode second = backUp(cluster.node(4));
+                after = bank.awaitTransfers(5);
+                assertTrue(
+                        second.get("bytes").asLong() - second.get("new_bytes").asLong() > first.get("bytes").asLong()
+                                / 2,
+                        first + " " + second);
+            }
+            assertTrue(CapturedRun.of("backup", backups(), "--data", cluster.data(5).toString()).expect(ExitCode.FAILED)
+                    .err().contains("lacks a region"));
+        }
+        CapturedRun.of("backup", backups(), "--verify").expect(0);
+
+        Path single = directory.resolve("single");
+        CapturedRun.of("restore", backups(), "--data", single.toString()).expect(0);
+        assertClean("--data", single.toString());
+        String url = "jdbc:nokv:file:" + single;
+        long restored = Bank.audit(url);
+        assertTrue(before <= restored && restored <= after, before + " " + restored + " " + after);
+        assertHasSnapshot(url, snapshots);
+
+        for (int size : List.of(3, 4)) {
+            try (ConfiguredNodes cluster = new ConfiguredNodes(directory.resolve("restored" + size), size)) {
+                for (int id : cluster.ids()) {
+                    Path config = Files.writeString(directory.resolve("nokv.json"), cluster.json(id));
+                    CapturedRun.of("restore", backups(), "--as-node", "--config", config.toString(), "--data",
+                            cluster.data(id).toString()).expect(0);
+                }
+                cluster.ids().forEach(cluster::start);
+                assertTrue(cluster.awaitThreeReplicas().size() > 2);
+                ClusterChecks.execute(cluster.node(2), ClusterChecks.insert("default", "after the restore"));
+                assertClean("--addr", cluster.node(size).grpcAddress());
+                cluster.stop(1);
+                assertEquals(restored, Bank.audit(ClusterChecks.url(cluster.node(size))));
+                assertHasSnapshot(ClusterChecks.url(cluster.node(size)), snapshots);
+            }
+        }
+    }
+
+    private static void assertHasSnapshot(String url, List<String> snapshots) throws Exception {
+        assertEquals(snapshots, ClusterChecks.query(url, SNAPSHOTS));
+        assertEquals(List.of(String.valueOf(ClusterChecks.BALANCE)),
+                ClusterChecks.query(url, "SELECT DISTINCT t.size FROM snapshots s,"
+                        + " LATERAL TABLE(SUBTREE('/', snapshot => s.read_version)) t WHERE t.type = 'FILE'"));
+    }
+}
