@@ -68,7 +68,7 @@ final class ConfiguredNodes implements AutoCloseable {
         Await.value(words, () -> run(words), ended -> ended.code() != ExitCode.UNAVAILABLE).expect(0);
     }
 
-    private void awaitReady() {
+    void awaitReady() {
         Await.until("the nodes to be ready", () -> running.values().stream()
                 .allMatch(
                         node -> node.regions().namespace().executor().ifOpen() != null && ClusterChecks.isReady(node)));

@@ -5,6 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.server.backup.WholeNamespace;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.testing.Tier;
@@ -78,12 +84,7 @@ class SpreadBackupTest {
 
         for (int size : List.of(3, 4)) {
             try (ConfiguredNodes cluster = new ConfiguredNodes(directory.resolve("restored" + size), size)) {
-                for (int id : cluster.ids()) {
-                    Path config = Files.writeString(directory.resolve("nokv.json"), cluster.json(id));
-                    CapturedRun.of("restore", backups(), "--as-node", "--config", config.toString(), "--data",
-                            cluster.data(id).toString()).expect(0);
-                }
-                cluster.ids().forEach(cluster::start);
+                restoreAndStart(cluster);
                 assertTrue(cluster.awaitThreeReplicas().size() > 2);
                 ClusterChecks.execute(cluster.node(2), ClusterChecks.insert("default", "after the restore"));
                 assertClean("--addr", cluster.node(size).grpcAddress());
@@ -91,6 +92,45 @@ class SpreadBackupTest {
                 assertEquals(restored, Bank.audit(ClusterChecks.url(cluster.node(size))));
                 assertHasSnapshot(ClusterChecks.url(cluster.node(size)), snapshots);
             }
+        }
+    }
+
+    private void restoreAndStart(ConfiguredNodes cluster) throws IOException {
+        for (int id : cluster.ids()) {
+            Path config = Files.writeString(directory.resolve("nokv.json"), cluster.json(id));
+            CapturedRun.of("restore", backups(), "--as-node", "--config", config.toString(), "--data",
+                    cluster.data(id).toString()).expect(0);
+        }
+        cluster.ids().forEach(cluster::start);
+    }
+
+    @Test
+    void theBackupOfOneNodeRestoresOntoMoreNodesThanReplicas() throws Exception {
+        List<String> expected;
+        long version;
+        try (ConfiguredNodes one = new ConfiguredNodes(directory.resolve("one"), 1)) {
+            one.start(1);
+            one.awaitReady();
+            LocalNamespace namespace = one.node(1).database().namespace();
+            for (String name : List.of("a", "b", "c")) {
+                namespace.apply(new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of(name),
+                        NewInode.directory(0755)), null);
+                one.insist("split default:/" + name);
+            }
+            version = backUp(one.node(1)).get("version").asLong();
+            expected = WholeNamespace.at(namespace, version);
+        }
+        assertTrue(CapturedRun.of("restore", backups(), "--as-node", "--data", directory.resolve("none").toString())
+                .expect(ExitCode.FAILED).err().contains("cluster.members"));
+        try (ConfiguredNodes four = new ConfiguredNodes(directory.resolve("four"), 4)) {
+            restoreAndStart(four);
+            four.awaitReady();
+            LocalNamespace namespace = four.node(4).database().namespace();
+            assertEquals(expected, WholeNamespace.at(namespace, 0));
+            assertTrue(namespace.apply(
+                    new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of("f"), NewInode.file(0644)), null)
+                    .version() > version);
+            assertClean("--addr", four.node(2).grpcAddress());
         }
     }
 
