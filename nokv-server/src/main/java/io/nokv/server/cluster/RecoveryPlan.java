@@ -28,7 +28,7 @@ public record RecoveryPlan(String cluster, boolean keepLaterCommits, List<NodeRe
             throw NokvException.invalid("two reports are of the same node; name one report for each survivor");
         }
         return new RecoveryPlan(ClusterIds.recoveredFrom(clusters.getFirst(), random), keepLaterCommits,
-                reports.stream().sorted(Comparator.comparing(NodeReport::node)).toList());
+                reports.stream().sorted(Comparator.comparingLong(NodeReport::node)).toList());
     }
 
     /** Returns the addresses of the survivors by id. */
