@@ -50,7 +50,7 @@ public final class OneStore implements AutoCloseable {
 
     private final ThreadScheduler threads = new ThreadScheduler(1);
     private final InlineScheduler inline = new InlineScheduler(threads);
-    private final Vfs vfs = new MemVfs();
+    private final Vfs vfs;
     private final List<Throwable> alarms = new ArrayList<>();
     private final List<Message> sent = new ArrayList<>();
     private final Map<Long, List<Control>> controls = new TreeMap<>();
@@ -63,6 +63,11 @@ public final class OneStore implements AutoCloseable {
     }
 
     OneStore(Applier applier, ApplyObserver observer) {
+        this(applier, observer, new MemVfs());
+    }
+
+    OneStore(Applier applier, ApplyObserver observer, Vfs vfs) {
+        this.vfs = vfs;
         this.applier = applier;
         this.observer = observer;
     }

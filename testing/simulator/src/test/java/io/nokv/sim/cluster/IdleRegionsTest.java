@@ -20,6 +20,7 @@ import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
+import io.nokv.raft.store.host.PlantedStoreBug;
 import io.nokv.sim.store.StoreMachine;
 import io.nokv.sim.world.Knobs;
 import io.nokv.sim.world.World;
@@ -95,6 +96,18 @@ class IdleRegionsTest {
             assertTrue(awake.contains(idOf(cluster, MountKeys.of(written))));
             directories.stream().filter(directory -> directory != written).forEach(
                     directory -> assertFalse(awake.contains(idOf(cluster, MountKeys.of(directory))), awake::toString));
+        });
+    }
+
+    @Test
+    void aFollowerThatBreaksItsPromiseDeposesASupportedLeader() {
+        ThreeRegions.run(PlantedStoreBug.SLEEPERS_VOTE, regions -> {
+            SimulatedCluster cluster = regions.cluster;
+            awaitHibernation(cluster);
+            long id = idOf(cluster, bytes("a"));
+            cluster.world().net().cut(A_LEADER, B_LEADER);
+            cluster.pause(3 * SECOND);
+            assertEquals(B_LEADER, cluster.stores().leader(id).id());
         });
     }
 

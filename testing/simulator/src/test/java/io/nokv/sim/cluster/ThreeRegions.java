@@ -14,6 +14,7 @@ import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.store.StoredRow;
 import io.nokv.kv.store.WriteSet;
+import io.nokv.raft.store.host.PlantedStoreBug;
 import io.nokv.sim.cluster.SimCalls.Message;
 import io.nokv.sim.world.Knobs;
 import io.nokv.sim.world.World;
@@ -46,6 +47,16 @@ final class ThreeRegions {
 
     static void run(KvOptions options, Consumer<ThreeRegions> script) {
         run(1, options, 0, script);
+    }
+
+    static void run(PlantedStoreBug bug, Consumer<ThreeRegions> script) {
+        World world = new World(1, Knobs.calm(), "run the test again", null);
+        ThreeRegions regions = new ThreeRegions(world, KvOptions.defaults());
+        regions.cluster.stores().plant(bug);
+        world.run(() -> {
+            regions.begin();
+            script.accept(regions);
+        });
     }
 
     /** @param silentDeaths see {@link SimCalls#silentDeaths} */

@@ -33,7 +33,7 @@ public final class StoreCluster {
     public record Shape(int machines, RaftStoreOptions options) {}
 
     private final World world;
-    private final PlantedStoreBug bug;
+    private PlantedStoreBug bug;
     private final RaftStoreOptions options;
     private final StoreRulebook rules = new StoreRulebook();
     private final long syncNanos;
@@ -107,6 +107,11 @@ public final class StoreCluster {
         long merge = random.chance(0.7) ? split > 0 ? random.between(1, split / 2) : random.between(500, 20_000) : 0;
         return new RaftStoreOptions.Topology(split, load, (int) random.between(20, 100), 50, merge,
                 (int) random.between(10, 120), random.chance(0.5));
+    }
+
+    /** Plants a bug in the stores that start from now on. */
+    public void plant(PlantedStoreBug planted) {
+        bug = planted;
     }
 
     public World world() {

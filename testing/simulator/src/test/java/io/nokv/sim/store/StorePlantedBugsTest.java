@@ -17,7 +17,8 @@ class StorePlantedBugsTest {
     private static final int MOST_SEEDS = 1_000;
 
     @ParameterizedTest
-    @EnumSource
+    // SLEEPERS_VOTE needs a cut of one link during hibernation, which IdleRegionsTest scripts.
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SLEEPERS_VOTE")
     @Tag(Tier.SLOW)
     void isFound(PlantedStoreBug bug) {
         int[] runs = {0};
