@@ -3,32 +3,27 @@ package io.nokv.server.imports;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.Namespace;
+import io.nokv.server.trees.DirectoryPages;
 import java.util.Iterator;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** The entries that a directory of the namespace has, asked for in ascending order of names; reads pages as it goes. */
 final class ExistingEntries {
-    private static final int PAGE = 1_000;
-
-    private final Namespace namespace;
-    private final String mount;
+    private final DirectoryPages pages;
     private final long directory;
-    private final long version;
-    private Iterator<Entry> page = List.<Entry>of().iterator();
-    private FileName after;
-    private boolean ended;
+    private DirPage last;
+    private Iterator<Entry> page;
     private Entry ahead;
     private final Consumer<Entry> others;
 
     /** @param others takes the entries that nobody asks for */
-    ExistingEntries(Namespace namespace, String mount, long directory, Consumer<Entry> others) {
+    ExistingEntries(DirectoryPages pages, long directory, Consumer<Entry> others) {
         this.others = others;
-        this.namespace = namespace;
-        this.mount = mount;
+        this.pages = pages;
         this.directory = directory;
-        this.version = namespace.readVersion();
+        // At once, so that the version is older than any change of the import in this directory.
+        this.last = pages.first(directory);
+        this.page = last.entries().iterator();
     }
 
     /** The entry of this name, or null. Names must come in ascending order. */
@@ -63,13 +58,11 @@ final class ExistingEntries {
 
     private Entry next() {
         while (!page.hasNext()) {
-            if (ended) {
+            if (last.next() == null) {
                 return null;
             }
-            DirPage read = namespace.readDirPlus(mount, directory, after, PAGE, version);
-            page = read.entries().iterator();
-            after = read.next();
-            ended = after == null;
+            last = pages.next(directory, last);
+            page = last.entries().iterator();
         }
         return page.next();
     }

@@ -3,11 +3,11 @@ package io.nokv.server.imports;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.server.trees.DirectoryPages;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -21,6 +21,7 @@ final class Removal {
     private static final int PAGE = 1_000;
 
     private final Namespace namespace;
+    private final DirectoryPages pages;
     private final ImportOptions options;
     private final Tally tally;
     private final HardLinks links;
@@ -30,7 +31,8 @@ final class Removal {
     private static final class Level {
         private final Entry directory;
         private final Deque<Entry> below = new ArrayDeque<>();
-        private FileName after;
+        /** Null before the first page. */
+        private DirPage last;
         private boolean read;
 
         private Level(Entry directory) {
@@ -38,8 +40,9 @@ final class Removal {
         }
     }
 
-    Removal(Namespace namespace, ImportOptions options, Tally tally, HardLinks links) {
+    Removal(Namespace namespace, DirectoryPages pages, ImportOptions options, Tally tally, HardLinks links) {
         this.namespace = namespace;
+        this.pages = pages;
         this.options = options;
         this.tally = tally;
         this.links = links;
@@ -69,7 +72,9 @@ final class Removal {
     private void read(Level level) {
         DirPage page;
         try {
-            page = namespace.readDirPlus(options.mount(), level.directory.inode(), level.after, PAGE, 0);
+            page = level.last == null
+                    ? pages.first(level.directory.inode())
+                    : namespace.readDirPlus(options.mount(), level.directory.inode(), level.last.next(), PAGE, 0);
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
                 throw e;
@@ -84,7 +89,7 @@ final class Removal {
                 unlink(entry);
             }
         }
-        level.after = page.next();
+        level.last = page;
         level.read = page.next() == null;
     }
 

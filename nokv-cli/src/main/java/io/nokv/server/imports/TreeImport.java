@@ -12,6 +12,7 @@ import io.nokv.server.imports.ImportOptions.FileId;
 import io.nokv.server.posix.FileStatus;
 import io.nokv.server.posix.Posix;
 import io.nokv.server.posix.PosixException;
+import io.nokv.server.trees.DirectoryPages;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -31,6 +32,7 @@ public final class TreeImport {
     private final ImportOptions options;
     private final Tally tally = new Tally();
     private final EntryPlanner planner;
+    private final DirectoryPages pages;
     /** Null: what the source does not have stays. */
     private final Removal removal;
 
@@ -50,9 +52,10 @@ public final class TreeImport {
         this.namespace = namespace;
         this.options = options;
         HardLinks links = new HardLinks();
-        this.removal = options.delete() ? new Removal(namespace, options, tally, links) : null;
+        this.pages = new DirectoryPages(namespace, options.mount(), 0, options.xattrs());
+        this.removal = options.delete() ? new Removal(namespace, pages, options, tally, links) : null;
         this.planner = new EntryPlanner(options.mount(), tally, links, removal,
-                options.xattrs() ? new XattrPlanner(namespace, options.mount(), tally) : null);
+                options.xattrs() ? new XattrPlanner(pages, options.mount(), tally) : null);
     }
 
     /** Entries read so far. */
@@ -140,7 +143,7 @@ public final class TreeImport {
             Posix.Directory source = posix.openDirectory(directory.path(), directory.isSource());
             ExistingEntries existing = directory.fresh
                     ? null
-                    : new ExistingEntries(namespace, options.mount(), directory.inode,
+                    : new ExistingEntries(pages, directory.inode,
                             entry -> other(directory, entry));
             scan = new DirectoryScan(directory, source, existing);
             if (directory.isSource()) {

@@ -1,22 +1,22 @@
 package io.nokv.server.imports;
 
 import io.nokv.fsmeta.api.Mutation;
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.server.posix.PosixException;
+import io.nokv.server.trees.DirectoryPages;
 import java.util.List;
 import java.util.TreeMap;
 
 /** Brings the extended attributes of entries to those of the source. */
 final class XattrPlanner {
-    private final Namespace namespace;
+    private final DirectoryPages pages;
     private final String mount;
     private final Tally tally;
 
-    XattrPlanner(Namespace namespace, String mount, Tally tally) {
-        this.namespace = namespace;
+    XattrPlanner(DirectoryPages pages, String mount, Tally tally) {
+        this.pages = pages;
         this.mount = mount;
         this.tally = tally;
     }
@@ -55,7 +55,7 @@ final class XattrPlanner {
             return false;
         }
         TreeMap<XattrName, Xattr> there = new TreeMap<>();
-        namespace.listXattrs(mount, inode, 0).forEach(xattr -> there.put(xattr.name(), xattr));
+        pages.xattrs(inode).forEach(xattr -> there.put(xattr.name(), xattr));
         boolean differs = false;
         for (Xattr xattr : wanted) {
             if (!xattr.equals(there.remove(xattr.name()))) {

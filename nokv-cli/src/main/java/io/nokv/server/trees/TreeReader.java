@@ -3,43 +3,30 @@ package io.nokv.server.trees;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Quota;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Xattr;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /** Reads a directory and everything below it at one version: parents before children, each directory as a whole before the next. */
 public final class TreeReader {
-    /** Entries of a page; with so many a connection is busy, and a deep tree takes little memory. */
-    private static final int PAGE = 500;
-
     /** A directory that is being read. */
     private static final class Open {
         private final long inode;
         private final byte[] path;
-        private List<Entry> entries = List.of();
-        private List<List<Xattr>> xattrs = List.of();
+        private DirPage page;
         private int next;
-        private FileName after;
-        private boolean last;
 
-        Open(long inode, byte[] path) {
+        Open(long inode, byte[] path, DirPage page) {
+            this.page = page;
             this.inode = inode;
             this.path = path;
         }
@@ -68,29 +55,25 @@ public final class TreeReader {
 
     /** Gives {@code next} the directory {@code root} as "/" and everything below. */
     public void read(long root, Consumer<Node> next) {
-        try (ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor()) {
-            Attributes top = namespace.getAttr(mount, root, version);
-            next.accept(node(new byte[]{'/'}, top, hasXattrs ? namespace.listXattrs(mount, root, version) : List.of()));
-            Deque<Open> open = new ArrayDeque<>();
-            open.push(new Open(root, new byte[0]));
-            while (!open.isEmpty()) {
-                Open directory = open.peek();
-                if (directory.next == directory.entries.size()) {
-                    if (directory.last) {
-                        open.pop();
-                    } else {
-                        readPage(directory, askers);
-                    }
-                    continue;
-                }
-                Entry entry = directory.entries.get(directory.next);
+        DirectoryPages pages = new DirectoryPages(namespace, mount, version, hasXattrs);
+        Attributes top = namespace.getAttr(mount, root, version);
+        next.accept(node(new byte[]{'/'}, top, hasXattrs ? pages.xattrs(root) : List.of()));
+        Deque<Open> open = new ArrayDeque<>();
+        open.push(new Open(root, new byte[0], pages.first(root)));
+        while (!open.isEmpty()) {
+            Open directory = open.peek();
+            if (directory.next < directory.page.entries().size()) {
+                Entry entry = directory.page.entries().get(directory.next++);
                 byte[] path = below(directory.path, entry.name().bytes());
-                next.accept(
-                        node(path, entry.attributes(), hasXattrs ? directory.xattrs.get(directory.next) : List.of()));
-                directory.next++;
+                next.accept(node(path, entry.attributes(), hasXattrs ? pages.xattrs(entry.inode()) : List.of()));
                 if (entry.attributes().isDirectory()) {
-                    open.push(new Open(entry.inode(), path));
+                    open.push(new Open(entry.inode(), path, pages.first(entry.inode())));
                 }
+            } else if (directory.page.next() == null) {
+                open.pop();
+            } else {
+                directory.page = pages.next(directory.inode, directory.page);
+                directory.next = 0;
             }
         }
     }
@@ -107,31 +90,5 @@ public final class TreeReader {
         Quota quota = attributes.isDirectory() ? quotas.get(attributes.inode()) : null;
         return new Node(mount, path, attributes, xattrs, quota == null ? 0 : quota.limitBytes(),
                 quota == null ? 0 : quota.limitInodes());
-    }
-
-    private void readPage(Open directory, ExecutorService askers) {
-        DirPage page = namespace.readDirPlus(mount, directory.inode, directory.after, PAGE, version);
-        directory.entries = page.entries();
-        directory.next = 0;
-        directory.after = page.next();
-        directory.last = page.next() == null;
-        if (!hasXattrs) {
-            return;
-        }
-        List<Future<List<Xattr>>> asked = new ArrayList<>();
-        page.entries().forEach(
-                entry -> asked.add(askers.submit(() -> namespace.listXattrs(mount, entry.inode(), version))));
-        directory.xattrs = asked.stream().map(TreeReader::answer).toList();
-    }
-
-    private static List<Xattr> answer(Future<List<Xattr>> asked) {
-        try {
-            return asked.get();
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException(e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new NamespaceException(Reason.CANCELLED, "reading the tree was interrupted", e);
-        }
     }
 }

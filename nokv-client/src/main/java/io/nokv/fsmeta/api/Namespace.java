@@ -85,6 +85,14 @@ public interface Namespace extends AutoCloseable {
     /** All extended attributes of an inode, by name. NOT_FOUND. */
     List<Xattr> listXattrs(String mount, long inode, long version);
 
+    /**
+     * Returns the result of {@link #listXattrs} for the first of 1 to {@link #MAX_PAGE} inodes, and for as many of the following ones as fit into about
+     * 1 MiB. It fails as that call does for the first inode, and ends before any other inode for which it would fail.
+     */
+    default List<List<Xattr>> batchListXattrs(String mount, List<Long> inodes, long version) {
+        return List.of(listXattrs(mount, inodes.getFirst(), version));
+    }
+
     /** Entries after {@code after} (null: from the start), at most {@code limit} (1 to {@link #MAX_PAGE}). */
     NamePage readDir(String mount, long directory, FileName after, int limit, long version);
 

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.api;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongFunction;
 
 /** Reads at one version: every answer belongs to the same state. Safe for one thread at a time. */
 public interface NamespaceView extends AutoCloseable {
@@ -61,6 +62,14 @@ public interface NamespaceView extends AutoCloseable {
     /** As {@link #scanEntries}, many at a time and only these fields of them: for whoever reads a lot. */
     default Rows<EntryBlock> scanBlocks(String mount, EntryRange range, Set<EntryBlock.Field> fields) {
         return ReadEntries.blocks(scanEntries(mount, range, EntryBlock.needsAttributes(fields)), fields);
+    }
+
+    /**
+     * Returns a function that scans the entries of one directory, as {@link #scanBlocks} does. It is meant for one depth-first walk of at most
+     * {@code maxDepth} levels (0: all), for which it may read ahead.
+     */
+    default LongFunction<Rows<EntryBlock>> directoryScans(String mount, int maxDepth, Set<EntryBlock.Field> fields) {
+        return directory -> scanBlocks(mount, EntryRange.of(directory), fields);
     }
 
     /**

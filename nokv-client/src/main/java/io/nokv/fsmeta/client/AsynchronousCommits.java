@@ -35,7 +35,8 @@ public final class AsynchronousCommits implements InvocationHandler {
     /** What sees all that has its place in the order of changes. */
     private static final Set<String> ORDERED = Set.of("apply", "renameSubtree", "transact", "lookup", "lookupPath",
             "getAttr",
-            "lookupInode", "getXattr", "listXattrs", "batchLookup", "batchGetAttr", "readDir", "readDirPlus",
+            "lookupInode", "getXattr", "listXattrs", "batchListXattrs", "batchLookup", "batchGetAttr", "readDir",
+            "readDirPlus",
             "batchReadDir",
             "listSubtree", "du", "quota", "quotas", "setLock", "getLock");
 

@@ -8,11 +8,14 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.BatchReadDirResponse;
 import io.nokv.proto.fsmeta.v1.EntryInfo;
 import io.nokv.proto.fsmeta.v1.GetAttrRequest;
+import io.nokv.proto.fsmeta.v1.ListXattrsRequest;
+import io.nokv.proto.fsmeta.v1.ListXattrsResponse;
 import io.nokv.proto.fsmeta.v1.LookupPathRequest;
 import io.nokv.proto.fsmeta.v1.LookupRequest;
 import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
@@ -22,6 +25,7 @@ import io.nokv.proto.fsmeta.v1.TransactRequest;
 import io.nokv.proto.fsmeta.v1.TransactResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Requests and answers that need more than one line. */
 final class Messages {
@@ -69,6 +73,18 @@ final class Messages {
 
     static DirPage dirPage(long directory, ReadDirPlusResponse response) {
         return dirPage(directory, response, response.getVersion());
+    }
+
+    static ListXattrsRequest listXattrs(String mount, List<Long> inodes, long version) {
+        return ListXattrsRequest.newBuilder().setMount(mount).setInode(inodes.getFirst()).setVersion(version)
+                .addAllFurtherInodes(inodes.subList(1, inodes.size())).build();
+    }
+
+    static List<List<Xattr>> xattrs(ListXattrsResponse response) {
+        return Stream
+                .concat(Stream.of(response.getXattrsList()),
+                        response.getFurtherList().stream().map(ListXattrsResponse.Further::getXattrsList))
+                .map(some -> some.stream().map(WireValues::xattr).toList()).toList();
     }
 
     static List<DirPage> dirPages(List<Long> directories, BatchReadDirResponse response) {

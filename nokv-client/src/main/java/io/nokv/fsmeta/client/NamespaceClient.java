@@ -77,7 +77,6 @@ import io.nokv.proto.fsmeta.v1.ListMountsRequest;
 import io.nokv.proto.fsmeta.v1.ListQuotasRequest;
 import io.nokv.proto.fsmeta.v1.ListSessionsRequest;
 import io.nokv.proto.fsmeta.v1.ListSnapshotsRequest;
-import io.nokv.proto.fsmeta.v1.ListXattrsRequest;
 import io.nokv.proto.fsmeta.v1.PurgeMountRequest;
 import io.nokv.proto.fsmeta.v1.RegisterMountRequest;
 import io.nokv.proto.fsmeta.v1.RenewSessionRequest;
@@ -285,9 +284,12 @@ public final class NamespaceClient implements Namespace {
 
     @Override
     public List<Xattr> listXattrs(String mount, long inode, long version) {
-        return call(Rpc.LIST_XATTRS,
-                ListXattrsRequest.newBuilder().setMount(mount).setInode(inode).setVersion(version).build())
-                .getXattrsList().stream().map(WireValues::xattr).toList();
+        return batchListXattrs(mount, List.of(inode), version).getFirst();
+    }
+
+    @Override
+    public List<List<Xattr>> batchListXattrs(String mount, List<Long> inodes, long version) {
+        return Messages.xattrs(call(Rpc.LIST_XATTRS, Messages.listXattrs(mount, inodes, version)));
     }
 
     @Override

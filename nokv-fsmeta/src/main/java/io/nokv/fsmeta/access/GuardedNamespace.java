@@ -53,6 +53,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** The namespace for one user: asks {@link Rights} first, whatever is called. Thread-safe. */
 final class GuardedNamespace implements LocalNamespace {
@@ -218,6 +219,19 @@ final class GuardedNamespace implements LocalNamespace {
             part.require(inode);
             return all.listXattrs(mount, inode, part.version()).stream()
                     .filter(xattr -> part.mayRead(inode, xattr.name())).toList();
+        });
+    }
+
+    @Override
+    public List<List<Xattr>> batchListXattrs(String mount, List<Long> inodes, long version) {
+        return read(mount, version, () -> all.batchListXattrs(mount, inodes, version), part -> {
+            part.require(inodes.getFirst());
+            List<List<Xattr>> found = all.batchListXattrs(mount, inodes.stream().takeWhile(part::has).toList(),
+                    part.version());
+            return IntStream.range(0, found.size())
+                    .mapToObj(i -> found.get(i).stream().filter(xattr -> part.mayRead(inodes.get(i), xattr.name()))
+                            .toList())
+                    .toList();
         });
     }
 

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 
 /** Reads at one version for one user, by his rights of now and not of then. Safe for one thread at a time. */
 class GuardedView<V extends NamespaceView> implements NamespaceView {
@@ -157,6 +158,17 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         return part(mount) == null
                 ? all.scanBlocks(mount, range, fields)
                 : NamespaceView.super.scanBlocks(mount, range, fields);
+    }
+
+    @Override
+    public LongFunction<Rows<EntryBlock>> directoryScans(String mount, int maxDepth, Set<EntryBlock.Field> fields) {
+        LongFunction<Rows<EntryBlock>> scans = all.directoryScans(mount, maxDepth, fields);
+        return directory -> {
+            SubtreeView part = part(mount);
+            return part == null || part.lists(directory)
+                    ? scans.apply(directory)
+                    : scanBlocks(mount, EntryRange.of(directory), fields);
+        };
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.exec.change.BatchPrefetch;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
@@ -41,6 +42,14 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     @Override
     public MutationResult apply(Mutation mutation) {
         return call(() -> changes.applyOfClient(mutation, false));
+    }
+
+    @Override
+    public List<MutationResult> applyAll(List<Mutation> mutations) {
+        return call(() -> {
+            BatchPrefetch.before(changes, mutations);
+            return NamespaceTxn.super.applyAll(mutations);
+        });
     }
 
     @Override

@@ -34,6 +34,7 @@ import io.nokv.fsmeta.exec.read.InodeScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PathWalk;
 import io.nokv.fsmeta.exec.read.ScanMemory;
+import io.nokv.fsmeta.exec.read.TreeReadAhead;
 import io.nokv.fsmeta.exec.read.TreeUsage;
 import io.nokv.fsmeta.exec.read.TreeWalk;
 import io.nokv.fsmeta.exec.read.XattrScan;
@@ -43,6 +44,7 @@ import io.nokv.fsmeta.txn.TxnRunner.Retention;
 import io.nokv.fsmeta.txn.View;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /** Reads at one version, which cannot be collected before {@link #close}. */
@@ -172,6 +174,13 @@ class ExecutorView implements NamespaceView {
     @Override
     public final Rows<EntryBlock> scanBlocks(String mount, EntryRange range, Set<EntryBlock.Field> fields) {
         return call(() -> new BlockScan(reads(mount), range, fields, spare));
+    }
+
+    @Override
+    public final LongFunction<Rows<EntryBlock>> directoryScans(String mount, int maxDepth,
+            Set<EntryBlock.Field> fields) {
+        NamespaceReads reads = call(() -> TreeReadAhead.of(reads(mount), maxDepth));
+        return directory -> call(() -> new BlockScan(reads, EntryRange.of(directory), fields, spare));
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.LockResult;
 import io.nokv.fsmeta.api.Mount;
@@ -54,6 +53,7 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PathWalk;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.read.TreeListing;
+import io.nokv.fsmeta.exec.read.XattrListing;
 import io.nokv.fsmeta.exec.request.AsynchronousChanges;
 import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.session.FileLocks;
@@ -290,12 +290,13 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public List<Xattr> listXattrs(String mount, long inode, long version) {
-        return read(mount, version, reads -> {
-            Permissions.ofXattrs(reads, inode);
-            Identity who = CallContext.current().identity();
-            return reads.xattrs(inode).stream().filter(xattr -> !Permissions.isHidden(who, xattr.name().toString()))
-                    .toList();
-        });
+        return read(mount, version, reads -> XattrListing.of(reads, inode));
+    }
+
+    @Override
+    public List<List<Xattr>> batchListXattrs(String mount, List<Long> inodes, long version) {
+        checkBatch(inodes.size());
+        return read(mount, version, reads -> XattrListing.ofAll(reads, inodes));
     }
 
     @Override

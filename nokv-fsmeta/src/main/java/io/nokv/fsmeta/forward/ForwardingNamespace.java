@@ -197,6 +197,11 @@ public final class ForwardingNamespace implements LocalNamespace {
     }
 
     @Override
+    public List<List<Xattr>> batchListXattrs(String mount, List<Long> inodes, long version) {
+        return executor.get().batchListXattrs(mount, inodes, version);
+    }
+
+    @Override
     public List<Entry> batchLookup(String mount, long parent, List<FileName> names, long version) {
         return executor.get().batchLookup(mount, parent, names, version);
     }

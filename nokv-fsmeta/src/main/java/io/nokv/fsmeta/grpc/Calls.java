@@ -18,6 +18,7 @@ import io.nokv.proto.fsmeta.v1.BatchLookupRequest;
 import io.nokv.proto.fsmeta.v1.BatchReadDirRequest;
 import io.nokv.proto.fsmeta.v1.FindByXattrRequest;
 import io.nokv.proto.fsmeta.v1.ListSubtreeRequest;
+import io.nokv.proto.fsmeta.v1.ListXattrsRequest;
 import io.nokv.proto.fsmeta.v1.LookupPathRequest;
 import io.nokv.proto.fsmeta.v1.PipelineCall;
 import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
@@ -95,6 +96,7 @@ final class Calls {
                 case ReadDirRequest r -> r.getLimit();
                 case BatchReadDirRequest r -> Math.max(r.getLimit(), r.getDirectoriesCount());
                 case ListSubtreeRequest r -> r.getLimit();
+                case ListXattrsRequest r -> 1 + r.getFurtherInodesCount();
                 case FindByXattrRequest r -> r.getLimit();
                 case BatchLookupRequest r -> r.getNamesCount();
                 case BatchGetAttrRequest r -> r.getInodesCount();

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.TreePage;
+import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireTrees;
@@ -42,6 +43,7 @@ import io.nokv.proto.fsmeta.v1.ReadDirRequest;
 import io.nokv.proto.fsmeta.v1.ReadDirResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The reads. Long ones ask the namespace for some rows at a time, all at one version, and stop when the answer is large
@@ -99,8 +101,15 @@ final class ReadCalls {
 
     ListXattrsResponse listXattrs(ListXattrsRequest q) {
         ListXattrsResponse.Builder out = ListXattrsResponse.newBuilder();
-        namespace.listXattrs(WireRequests.mount(q.getMount()), q.getInode(), q.getVersion())
-                .forEach(xattr -> out.addXattrs(WireValues.xattr(xattr)));
+        String mount = WireRequests.mount(q.getMount());
+        List<List<Xattr>> all = q.getFurtherInodesCount() == 0
+                ? List.of(namespace.listXattrs(mount, q.getInode(), q.getVersion()))
+                : namespace.batchListXattrs(mount,
+                        Stream.concat(Stream.of(q.getInode()), q.getFurtherInodesList().stream()).toList(),
+                        q.getVersion());
+        all.getFirst().forEach(xattr -> out.addXattrs(WireValues.xattr(xattr)));
+        all.stream().skip(1)
+                .forEach(some -> out.addFurtherBuilder().addAllXattrs(some.stream().map(WireValues::xattr).toList()));
         return out.build();
     }
 

@@ -7,11 +7,13 @@ import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.txn.FragmentHandler;
 import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.cluster.ClusterExport;
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.layout.VersionedKey;
+import java.util.List;
 
 /** The store of a cluster, as one of its nodes uses it. Closing it leaves the node's store open. Thread-safe. */
 public final class ClusterTxnRunner extends KvTxnRunner {
@@ -80,6 +82,12 @@ public final class ClusterTxnRunner extends KvTxnRunner {
     @Override
     public long claim(byte[] key, long floor, int count) {
         return kv.claim(key, floor, count);
+    }
+
+    @Override
+    public List<Long> claimAll(List<TxnRunner.Claim> claims) {
+        return kv.claimAll(
+                claims.stream().map(one -> new io.nokv.kv.cluster.Claim(one.key(), one.floor(), one.count())).toList());
     }
 
     @Override

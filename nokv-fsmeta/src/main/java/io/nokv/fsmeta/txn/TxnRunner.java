@@ -156,6 +156,14 @@ public interface TxnRunner extends AutoCloseable {
         throw new UnsupportedOperationException("only a distributed store hands out numbers");
     }
 
+    /** The arguments of {@link #claim}. */
+    record Claim(byte[] key, long floor, int count) {}
+
+    /** Returns the result of {@link #claim} for each of {@code claims}, which are in key order. A cluster makes one call per region. */
+    default List<Long> claimAll(List<Claim> claims) {
+        return claims.stream().map(one -> claim(one.key, one.floor, one.count)).toList();
+    }
+
     /**
      * Waits until {@link #changes} may have a commit above {@code after}, or the time is over. Only for a {@linkplain #isDistributed distributed}
      * store, where {@link #observe} reports nothing.

@@ -19,18 +19,16 @@ import java.util.stream.Stream;
  * Hands out numbers from counters in the memory of the leaders. Each node records its own claims, and a new leader collects these records before its
  * first claim, so it does not repeat the numbers of open transactions. It can repeat those of a node that responds late. Thread-safe.
  */
-@SuppressWarnings("ArrayRecordComponent") // These records are never compared.
 final class Claims {
     /** How long the first claim of a leadership waits for a silent node. */
     private static final long COLLECT_NANOS = 500_000_000L;
     private static final long CALL_NANOS = 5_000_000_000L;
 
-    private record Claim(byte[] key, long floor, int count) {}
-
     private static final Codec<Claim> CODEC = new Codec<>(
-            (out, claim) -> out.bytes(claim.key).u64(claim.floor).varint(claim.count),
+            (out, claim) -> out.bytes(claim.key()).u64(claim.floor()).varint(claim.count()),
             in -> new Claim(in.bytes(), in.u64(), in.varint(Integer.MAX_VALUE)));
-    private static final Call<Claim, Long> CLAIM = new Call<>(25, "claim numbers", CODEC, Codec.LONG);
+    private static final Call<List<Claim>, List<Long>> CLAIM = new Call<>(25, "claim numbers", CODEC.list(),
+            Codec.LONG.list());
     /** The request is a range of user keys; an empty end stands for the end of the keys. */
     private static final Call<KeyRange, List<Claim>> COLLECT = new Call<>(40, "claimed numbers",
             new Codec<>((out, keys) -> out.bytes(keys.from()).bytes(keys.to() == null ? new byte[0] : keys.to()),
@@ -43,11 +41,13 @@ final class Claims {
 
     private final Regions regions;
     private final Rpc rpc;
+    private final KvCounters counters;
     private final KvNode.Host host;
-    private final Router.Endpoint<Claim, Long> claim;
+    private final Router.Endpoint<List<Claim>, List<Long>> claim;
     private final Counters own = new Counters();
 
-    Claims(Regions regions, Rpc rpc, KvNode.Host host) {
+    Claims(Regions regions, Rpc rpc, KvNode.Host host, KvCounters counters) {
+        this.counters = counters;
         this.regions = regions;
         this.rpc = rpc;
         this.host = host;
@@ -55,11 +55,17 @@ final class Claims {
         rpc.serve(COLLECT, this::ownClaims);
     }
 
-    /** Returns the first of {@code count} numbers, at least {@code floor}. */
-    long claim(byte[] key, long floor, int count) {
-        long first = claim.call(Regions.place(key), new Claim(key, floor, count), regions.clientPatience());
-        own.claim(key, first + count, 0);
-        return first;
+    /** Returns the first number of each claim, with one call per region. The claims are in key order. */
+    List<Long> claim(List<Claim> claims) {
+        List<Long> firsts = regions.forEach(claims, Claim::key, regions.clientPatience(), Router::isTransient,
+                (group, patience) -> {
+                    counters.remoteReads.add(regions.router().isLocal(group.route()) ? 0 : 1);
+                    return claim.once(group.route(), group.items(), patience);
+                }).stream().flatMap(List::stream).toList();
+        for (int i = 0; i < firsts.size(); i++) {
+            own.claim(claims.get(i).key(), firsts.get(i) + claims.get(i).count(), 0);
+        }
+        return firsts;
     }
 
     /** Returns empty claims that start after the last numbers that this node has claimed in {@code keys}. */
@@ -73,7 +79,7 @@ final class Claims {
         return claims;
     }
 
-    private long serve(LedRegion region, Claim asked) {
+    private List<Long> serve(LedRegion region, List<Claim> asked) {
         Promise<Void> collected = region.countersCollected();
         if (!collected.isDone()) {
             WaitFree.refuse();
@@ -86,7 +92,7 @@ final class Claims {
             }
             collected.await();
         }
-        return region.claim(asked.key, asked.floor, asked.count);
+        return asked.stream().map(one -> region.claim(one.key(), one.floor(), one.count())).toList();
     }
 
     private void collect(LedRegion region) {
@@ -108,6 +114,6 @@ final class Claims {
     }
 
     private static void adopt(LedRegion region, List<Claim> claims) {
-        claims.forEach(claim -> region.claim(claim.key, claim.floor, 0));
+        claims.forEach(claim -> region.claim(claim.key(), claim.floor(), 0));
     }
 }

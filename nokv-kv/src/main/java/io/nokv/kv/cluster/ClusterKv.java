@@ -252,7 +252,13 @@ public final class ClusterKv implements TransactionalStore {
     /** Returns the first of {@code count} numbers, at least {@code floor}, from a counter in the memory of the leader of {@code key}. */
     public long claim(byte[] key, long floor, int count) {
         requireOpen();
-        return claims.claim(key, floor, count);
+        return claims.claim(List.of(new Claim(key, floor, count))).getFirst();
+    }
+
+    /** As {@link #claim}, for several counters in key order, with one call per region. */
+    public List<Long> claimAll(List<Claim> wanted) {
+        requireOpen();
+        return claims.claim(wanted);
     }
 
     /** Makes later calls CLOSED. The node's regions go on. */

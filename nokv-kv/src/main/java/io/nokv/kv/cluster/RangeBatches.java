@@ -104,6 +104,9 @@ public final class RangeBatches {
                             ? read(request, _ -> replica)
                             : read.once(group.route(), request, patience);
                     boolean isLocal = replica != null || regions.router().isLocal(group.route());
+                    if (!isLocal) {
+                        reads.countRemoteRead();
+                    }
                     meter.read(group.route().region().id(),
                             isLocal
                                     ? 0

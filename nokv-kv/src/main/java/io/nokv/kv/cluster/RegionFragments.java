@@ -113,7 +113,11 @@ public final class RegionFragments {
     Output call(Route route, boolean isLocal, Fragment fragment, List<KeyRange> ranges) {
         Request request = new Request(fragment.kind, fragment.at, ranges,
                 fragment.request.apply(new KeyRange(ranges.getFirst().from(), ranges.getLast().to())));
-        return isLocal ? runHere(request) : run.once(route, request, regions.patience(CALL_NANOS));
+        if (isLocal) {
+            return runHere(request);
+        }
+        reads.countRemoteRead();
+        return run.once(route, request, regions.patience(CALL_NANOS));
     }
 
     /** Runs the handler as long work, which yields to point reads and commits. */

@@ -170,6 +170,10 @@ final class RegionReads {
         return reader;
     }
 
+    void countRemoteRead() {
+        counters.remoteReads.increment();
+    }
+
     /** Returns whether this node has a replica of the region. */
     boolean hasReplica(Route route) {
         return replicas.has(route.region());

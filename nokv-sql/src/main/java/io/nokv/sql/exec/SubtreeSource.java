@@ -5,7 +5,6 @@ import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceView;
-import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.NamespaceView.TreeEntry;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.TableColumn;
@@ -14,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.LongFunction;
 
 /**
  * SUBTREE: depth first, parents before children, names in order. It reads the directories on the way down as columns; what lies very
@@ -30,7 +30,7 @@ final class SubtreeSource implements Source {
 
         Level(long directory, String prefix) {
             this.start = new PathStart(prefix);
-            this.blocks = view.scanBlocks(mount, EntryRange.of(directory), needed);
+            this.blocks = scans.apply(directory);
         }
 
         /** Steps to the next entry, which is that before {@link #at}; false at the end. */
@@ -48,7 +48,7 @@ final class SubtreeSource implements Source {
     private final String mount;
     private final int maxDepth;
     private final BlockReader reader;
-    private final Set<Field> needed;
+    private final LongFunction<Rows<EntryBlock>> scans;
     private final Deque<Level> levels = new ArrayDeque<>();
     private Rows<TreeEntry> deep;
 
@@ -62,9 +62,10 @@ final class SubtreeSource implements Source {
         this.mount = mount;
         this.maxDepth = maxDepth;
         this.reader = reader;
-        this.needed = EnumSet.copyOf(reader.needed());
+        Set<Field> needed = EnumSet.copyOf(reader.needed());
         // They say where the way goes on.
         needed.addAll(EnumSet.of(Field.INODE, Field.TYPE));
+        this.scans = view.directoryScans(mount, maxDepth, needed);
         levels.push(new Level(directory, base + "/"));
     }
 

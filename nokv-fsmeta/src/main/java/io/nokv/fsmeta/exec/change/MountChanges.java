@@ -18,6 +18,8 @@ import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
+import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.watch.FeedEvent;
 import java.util.Arrays;
@@ -44,6 +46,8 @@ public final class MountChanges {
     private boolean treesChanged;
     private boolean orphansChanged;
     private boolean directoriesMoved;
+    /** The remote reads of a transaction with many steps; null otherwise. */
+    private RemoteReads batched;
 
     /** Directories whose entries are all this transaction's own; what the store has at its version stays as it is. */
     private final Set<Long> emptyInStore = new HashSet<>();
@@ -303,6 +307,18 @@ public final class MountChanges {
 
     /** The number of a new inode in {@code parent}, whose state the transaction sees as {@code seen}. */
     long newInode(boolean directory, long parent, DirectoryState seen) {
-        return directory ? changes.numbers.directory(mount) : changes.numbers.file(mount, parent, seen);
+        long inode = directory ? changes.numbers.directory(mount) : changes.numbers.file(mount, parent, seen);
+        if (batched != null) {
+            // Later steps may read the rows of the new inode, and the store has none.
+            (directory
+                    ? List.of(Keys.groupPrefix(mount, Inodes.group(inode)))
+                    : List.of(Keys.xattrs(mount, inode), Keys.linkNames(mount, inode)))
+                    .forEach(prefix -> batched.assumeEmpty(Span.ofPrefix(prefix)));
+        }
+        return inode;
+    }
+
+    void expectsBatch() {
+        batched = reads.remote();
     }
 }

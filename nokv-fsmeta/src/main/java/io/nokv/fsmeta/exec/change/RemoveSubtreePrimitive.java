@@ -83,7 +83,11 @@ public final class RemoveSubtreePrimitive {
 
     /** Of the directory for what is removed at {@code nowNs}. */
     public static String name(long nowNs, long inode) {
-        return TIME.format(Instant.ofEpochSecond(0, nowNs)) + "-" + inode;
+        return namePrefix(nowNs) + inode;
+    }
+
+    static String namePrefix(long nowNs) {
+        return TIME.format(Instant.ofEpochSecond(0, nowNs)) + "-";
     }
 
     /** Sorts by time, and two removals at once have two names. */

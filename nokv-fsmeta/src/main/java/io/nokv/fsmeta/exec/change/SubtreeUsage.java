@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.change;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.read.DirectoryWalk;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.read.TreeUsage;
 import io.nokv.fsmeta.exec.support.InodeSet;
 import io.nokv.fsmeta.exec.support.Limits;
@@ -27,7 +28,7 @@ final class SubtreeUsage {
         InodeSet directories = new InodeSet();
         Map<Long, Integer> linkedNames = new LinkedHashMap<>();
         Usage moved = Usage.NONE;
-        DirectoryWalk walk = new DirectoryWalk(m.reads, directory, 0);
+        DirectoryWalk walk = new DirectoryWalk(m.reads, directory, 0, state -> state.entries() > 0);
         int count = 0;
         for (DirectoryWalk.Visited at = walk.next(); at != null; at = walk.next()) {
             m.txn.check(Keys.directory(m.mount, at.inode()));
@@ -39,9 +40,12 @@ final class SubtreeUsage {
             directories.add(at.inode());
             moved = moved.plus(at.state().bytes(), at.state().inodes());
             if (at.state().entries() > at.state().subdirectories()) {
-                TreeUsage.forEachLinked(m.reads, at.inode(), inode -> linkedNames.merge(inode, 1, Integer::sum));
+                TreeUsage.forEachLinked(walk.reads(), at.inode(), inode -> linkedNames.merge(inode, 1, Integer::sum));
             }
         }
+        RowPrefetch rows = new RowPrefetch(m.reads).ancestors(true);
+        linkedNames.keySet().forEach(rows::inode);
+        rows.run();
         for (Map.Entry<Long, Integer> linked : linkedNames.entrySet()) {
             long inode = linked.getKey();
             InodeRecord.Whole whole = (InodeRecord.Whole) m.reads.requireWhole(inode).record();

@@ -4,7 +4,9 @@ import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.TxnRunner;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -44,6 +46,26 @@ final class ClaimedAllocation implements InodeAllocation {
         all.end = Inodes.directory(lastGroup + 1);
         ranges.put(new Directory(mount, Inodes.directory(lastGroup)), all);
         return Inodes.directory(lastGroup);
+    }
+
+    @Override
+    public void expect(long mount, List<Expected> expected) {
+        List<Expected> lacking = expected.stream().filter(one -> {
+            Range range = ranges.get(new Directory(mount, one.directory()));
+            return Inodes.seq(one.seen().nextInode()) != 0 && (range == null || range.next >= range.end);
+        }).sorted(Comparator.comparingLong(one -> one.seen().nextInode())).toList();
+        List<Long> firsts = lacking.isEmpty()
+                ? List.of()
+                : runner.claimAll(lacking.stream().map(one -> new TxnRunner.Claim(
+                        Keys.directory(mount, Inodes.directory(Inodes.group(one.seen().nextInode()))),
+                        one.seen().nextInode(), one.files())).toList());
+        for (int i = 0; i < lacking.size(); i++) {
+            Expected one = lacking.get(i);
+            Range range = ranges.computeIfAbsent(new Directory(mount, one.directory()), _ -> new Range());
+            range.claimed += one.files();
+            range.next = firsts.get(i);
+            range.end = Math.min(range.next + one.files(), Inodes.directory(Inodes.group(one.seen().nextInode()) + 1));
+        }
     }
 
     @Override

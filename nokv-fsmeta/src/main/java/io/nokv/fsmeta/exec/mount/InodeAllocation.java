@@ -1,9 +1,16 @@
 package io.nokv.fsmeta.exec.mount;
 
 import io.nokv.fsmeta.record.DirectoryState;
+import java.util.List;
 
 /** The inode numbers that one transaction takes from {@link InodeNumbers}. Not thread-safe. */
 public sealed interface InodeAllocation permits LocalAllocation, ClaimedAllocation {
+    /** The number of files that a transaction is about to create in a directory whose state it sees as {@code seen}. */
+    record Expected(long directory, DirectoryState seen, int files) {}
+
+    /** Prepares the numbers for many directories at once, where that saves calls. */
+    default void expect(long mount, List<Expected> expected) {}
+
     long directory(long mount);
 
     /** Returns the number of a new file in a directory whose state the transaction sees as {@code seen}. */

@@ -94,6 +94,10 @@ public final class DirectoryCounts {
         DirectoryWalk walk = new DirectoryWalk(reads, root, maxDepth);
         return rows(() -> {
             DirectoryWalk.Visited visited = walk.next();
+            if (visited != null && walk.reads() != reads && visited.state().entries() != visited.state().inodes()) {
+                // The caller may read these entries for their sizes. This fetches them together with those of the next such directories.
+                DirectoryListing.read(walk.reads(), visited.inode(), null, 1);
+            }
             return visited == null ? null : count(visited.inode(), visited.state());
         }, () -> {});
     }

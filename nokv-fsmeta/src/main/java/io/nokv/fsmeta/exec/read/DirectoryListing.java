@@ -98,8 +98,14 @@ public final class DirectoryListing {
     }
 
     /** One page after the other until there are {@code limit} entries; null for what is no directory. */
-    public static List<DirPage> pages(NamespaceReads reads, List<Long> directories, int limit) {
+    public static List<DirPage> pages(NamespaceReads of, List<Long> directories, int limit) {
         checkLimit(limit);
+        List<Long> valid = directories.stream().filter(directory -> directory > 0 && Inodes.mayBeDirectory(directory))
+                .toList();
+        NamespaceReads reads = TreeReadAhead.of(of, 1, _ -> true, valid);
+        if (reads != of) {
+            reads.view.remote().prefetch(valid.stream().map(directory -> Keys.directory(of.mount, directory)).toList());
+        }
         List<DirPage> pages = new ArrayList<>();
         int left = limit;
         for (long directory : directories) {

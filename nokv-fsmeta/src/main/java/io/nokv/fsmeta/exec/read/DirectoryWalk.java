@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The directories of a subtree, each with its counters. Memory grows with depth. */
 public final class DirectoryWalk {
@@ -45,7 +46,12 @@ public final class DirectoryWalk {
      * @param maxDepth levels of directories, that of {@code root} included; 0 for all
      */
     public DirectoryWalk(NamespaceReads reads, long root, int maxDepth) {
-        this.reads = reads;
+        this(reads, root, maxDepth, state -> state.entries() != state.inodes());
+    }
+
+    /** @param isListed whether the caller lists a directory through {@link #reads}; by default, those that have names of hard links */
+    public DirectoryWalk(NamespaceReads reads, long root, int maxDepth, Predicate<DirectoryState> isListed) {
+        this.reads = TreeReadAhead.of(reads, maxDepth, isListed.or(state -> state.subdirectories() > 0), List.of());
         this.maxDepth = maxDepth;
         this.root = enter(new Visited(root, reads.requireDirectory(root).state()));
     }
@@ -56,6 +62,11 @@ public final class DirectoryWalk {
         for (Visited visited = walk.next(); visited != null; visited = walk.next()) {
             visitor.directory(visited.inode, visited.state);
         }
+    }
+
+    /** Returns the reads through which to list the directory that was visited last. */
+    public NamespaceReads reads() {
+        return reads;
     }
 
     /** The root first, then what is below; null at the end. */

@@ -29,6 +29,11 @@ public final class EntryScan extends BatchedRows<Entry> {
     public static MountScan dentries(NamespaceReads reads, EntryRange range) {
         byte[] from = bound(reads.mount, Math.max(range.fromParent(), 1), range.fromName());
         byte[] to = range.toParent() == 0 ? null : bound(reads.mount, Math.max(range.toParent(), 1), range.toName());
+        if (range.toParent() == range.fromParent() + 1 && range.toName() == null && range.fromParent() > 0
+                && Inodes.mayBeDirectory(range.fromParent())) {
+            // The rows of other kinds behind the entries may be in another region.
+            to = Keys.kindEnd(reads.mount, Inodes.group(range.fromParent()), RowKind.DENTRY);
+        }
         boolean oneDirectory = range.fromParent() != 0
                 && (range.toParent() == range.fromParent() || range.toParent() == range.fromParent() + 1);
         return new MountScan(reads.scanned(RowKind.DENTRY), reads.mount, RowKind.DENTRY, from, to,

@@ -128,7 +128,7 @@ final class KeyWalk {
 
     /** NOT_FOUND, NOT_A_DIRECTORY. */
     KeyWalk(NamespaceReads reads, long directory, TreeRange range) {
-        this.reads = reads;
+        this.reads = range.directories() == Directories.GROUPS ? reads : TreeReadAhead.of(reads, 0);
         this.range = range;
         byte[] prefixEnd = range.prefix().length == 0 ? null : Bytes.prefixEnd(range.prefix());
         byte[] start = Arrays.compareUnsigned(range.start(), range.prefix()) < 0 ? range.prefix() : range.start();

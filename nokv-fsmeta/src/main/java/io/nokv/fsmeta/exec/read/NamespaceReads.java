@@ -24,6 +24,8 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.XattrRecord;
+import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
@@ -73,6 +75,12 @@ public class NamespaceReads {
         this.view = view;
         this.mount = mount;
         this.mountName = mountName;
+    }
+
+    /** Returns the batched reads of the view if this node lacks some regions of the mount, and otherwise null. */
+    public RemoteReads remote() {
+        RemoteReads remote = view.remote();
+        return remote != null && remote.isRemote(List.of(Span.ofPrefix(Keys.mountPrefix(mount)))) ? remote : null;
     }
 
     /** Returns the view in which a table scans the rows of a kind. */

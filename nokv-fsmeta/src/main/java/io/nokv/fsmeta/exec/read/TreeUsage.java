@@ -25,7 +25,7 @@ import java.util.function.LongConsumer;
  * are looked for where a directory has more names than inodes, and nowhere else.
  */
 public final class TreeUsage {
-    private final NamespaceReads reads;
+    private NamespaceReads reads;
     private final long root;
     private long files;
     private long directories;
@@ -47,16 +47,19 @@ public final class TreeUsage {
      */
     public static DiskUsage of(NamespaceReads reads, long root, Runnable tick) {
         TreeUsage sum = new TreeUsage(reads, root);
-        if (root == Namespace.ROOT_INODE) {
+        // A scan of the mount would fetch the entries between the counters from other nodes.
+        if (root == Namespace.ROOT_INODE && reads.remote() == null) {
             sum.ofMount(tick);
         } else {
-            DirectoryWalk.visit(reads, root, (directory, state) -> {
+            DirectoryWalk walk = new DirectoryWalk(reads, root, 0);
+            sum.reads = walk.reads();
+            for (DirectoryWalk.Visited at = walk.next(); at != null; at = walk.next()) {
                 tick.run();
-                sum.add(state);
-                if (state.entries() != state.inodes()) {
-                    sum.addFromOutside(directory);
+                sum.add(at.state());
+                if (at.state().entries() != at.state().inodes()) {
+                    sum.addFromOutside(at.inode());
                 }
-            });
+            }
         }
         return new DiskUsage(sum.files, sum.directories, sum.bytes + reads.getAttr(root).size());
     }

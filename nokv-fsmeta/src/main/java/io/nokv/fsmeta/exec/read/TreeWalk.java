@@ -58,7 +58,7 @@ public final class TreeWalk implements Rows<TreeEntry> {
 
     /** @param maxDepth 0 for no limit */
     public TreeWalk(NamespaceReads reads, long directory, int maxDepth) {
-        this.reads = reads;
+        this.reads = TreeReadAhead.of(reads, maxDepth);
         this.maxDepth = maxDepth;
         reads.requireDirectory(directory);
         levels.push(new Level(directory, Bytes.EMPTY));

@@ -16,6 +16,7 @@ import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.ResponseLimit;
+import io.nokv.fsmeta.exec.change.BatchPrefetch;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -210,6 +211,7 @@ public final class Transactions {
             return new Answers(earlier.results(), earlier.version());
         }
         List<MutationResult> results = new ArrayList<>(steps.size());
+        BatchPrefetch.before(changes, steps);
         GuardedSteps guarded = new GuardedSteps(changes, views);
         for (Operation step : steps) {
             results.add(step(changes, guarded, steps.size(), step, subtree, results));

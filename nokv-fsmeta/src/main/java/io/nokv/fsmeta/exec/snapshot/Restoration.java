@@ -13,11 +13,13 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult.Missing;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.AuthorityFence;
+import io.nokv.fsmeta.exec.change.BatchPrefetch;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison.Found;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.Place;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.State;
@@ -85,6 +87,27 @@ final class Restoration {
         count = 0;
         changes = next;
         reads = next.shared.mounts.reads(next.txn, mount);
+    }
+
+    /** Fetches the rows that the steps for these differences will read, if they are on other nodes. */
+    void prefetch(List<Found> rows) {
+        if (!rows.isEmpty() && reads.remote() != null) {
+            MountChanges m = changes.on(mount);
+            RowPrefetch current = rowsOf(rows, BatchPrefetch.rows(m));
+            BatchPrefetch.addRemovals(m, current);
+            current.run();
+            rowsOf(rows, new RowPrefetch(then.reads)).run();
+        }
+    }
+
+    /** Adds the inodes and names of differences to {@code into}, and returns it. */
+    static RowPrefetch rowsOf(List<Found> rows, RowPrefetch into) {
+        for (Found row : rows) {
+            into.inode(row.inode());
+            Stream.of(row.before(), row.after()).filter(Objects::nonNull)
+                    .forEach(place -> into.name(place.parent(), place.name()).inode(place.parent()));
+        }
+        return into.ancestors(true);
     }
 
     /** The transaction was committed. Answers how many changes it made. */

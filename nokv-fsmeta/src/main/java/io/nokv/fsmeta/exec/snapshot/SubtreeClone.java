@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.AuthorityFence;
+import io.nokv.fsmeta.exec.change.BatchPrefetch;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.CreatePrimitive;
 import io.nokv.fsmeta.exec.change.MountChanges;
@@ -18,6 +19,8 @@ import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
+import io.nokv.fsmeta.exec.read.TreeReadAhead;
 import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
@@ -37,6 +40,9 @@ public final class SubtreeClone {
     /** Entries that are made in one transaction; one with extended attributes, of which there may be a MiB, counts as many. */
     private static final int STEPS = 1_000;
     private static final int WITH_XATTRS = 50;
+    private static final long MAX_XATTR_BYTES = 8 << 20;
+    /** The weight of an attribute without its value. It also bounds the number of rows in a transaction. */
+    private static final long XATTR_ROW_BYTES = 1_024;
     private static final int MODE = 0700;
 
     /** A directory that is being copied. */
@@ -59,9 +65,9 @@ public final class SubtreeClone {
         /** Null at the end. */
         Item next() {
             if (page.isEmpty() && more) {
-                DirectoryListing.Page read = DirectoryListing.read(from.reads, source, after, Limits.BATCH);
+                DirectoryListing.Page read = DirectoryListing.read(walk, source, after, Limits.BATCH);
                 page.addAll(read.dentries());
-                entries.addAll(EntryBatch.entries(from.reads, read.dentries()));
+                entries.addAll(EntryBatch.entries(walk, read.dentries()));
                 more = read.more();
                 after = page.isEmpty() ? after : page.peekLast().name();
             }
@@ -87,6 +93,8 @@ public final class SubtreeClone {
     private final Reclaimer reclaimer;
     private final Transactions transactions;
     private final TreeSide from;
+    /** The reads of {@link #from} that list its directories. */
+    private final NamespaceReads walk;
     private final String mount;
     private final long parent;
     private final FileName name;
@@ -106,6 +114,7 @@ public final class SubtreeClone {
         this.reclaimer = reclaimer;
         this.transactions = transactions;
         this.from = from;
+        this.walk = TreeReadAhead.of(from.reads, 0);
         this.mount = mount;
         this.parent = parent;
         this.name = name;
@@ -132,18 +141,10 @@ public final class SubtreeClone {
         while (!levels.isEmpty()) {
             progress.accept(copied);
             List<Item> some = some();
-            transactions.run(changes -> {
-                linked.drop();
-                changes.deferQuotas();
-                for (Item item : some) {
-                    copy(changes, item);
-                    ports.scheduler().makeWay();
-                }
-                QuotaCheck.requireNetGrowthFits(changes.on(mount), 1);
-                return null;
-            });
-            linked.keep();
-            copied += some.size();
+            RowPrefetch sources = new RowPrefetch(from.reads);
+            some.stream().filter(Item::mayHaveXattrs).forEach(item -> sources.inode(item.entry.inode()));
+            sources.run();
+            bySize(some).forEach(this::copy);
         }
         return transactions.run(changes -> {
             changes.requireOutsideTrash(mount, parent);
@@ -179,7 +180,7 @@ public final class SubtreeClone {
         while (steps < STEPS && !levels.isEmpty()) {
             Level level = levels.peek();
             Item next = level.next();
-            steps += next != null && next.mayHaveXattrs ? WITH_XATTRS : 1;
+            steps += next != null && next.mayHaveXattrs && walk == from.reads ? WITH_XATTRS : 1;
             if (next == null) {
                 levels.pop();
                 some.add(new Item(level, null, false, null));
@@ -191,6 +192,58 @@ public final class SubtreeClone {
             }
         }
         return some;
+    }
+
+    /** Divides items from other nodes into transactions by the size of their extended attributes. Local items were counted by an estimate. */
+    private List<List<Item>> bySize(List<Item> items) {
+        List<List<Item>> parts = new ArrayList<>();
+        int first = 0;
+        long bytes = 0;
+        for (int i = 0; i < items.size() && walk != from.reads; i++) {
+            if (bytes > MAX_XATTR_BYTES) {
+                parts.add(items.subList(first, i));
+                first = i;
+                bytes = 0;
+            }
+            for (Xattr xattr : items.get(i).mayHaveXattrs
+                    ? from.reads.storedXattrs(items.get(i).entry.inode())
+                    : List.<Xattr>of()) {
+                bytes += XATTR_ROW_BYTES + xattr.value().length;
+            }
+        }
+        parts.add(items.subList(first, items.size()));
+        return parts;
+    }
+
+    private void copy(List<Item> some) {
+        List<Mutation> expected = expected(some);
+        transactions.run(changes -> {
+            linked.drop();
+            changes.deferQuotas();
+            BatchPrefetch.before(changes, expected);
+            for (Item item : some) {
+                copy(changes, item);
+                ports.scheduler().makeWay();
+            }
+            QuotaCheck.requireNetGrowthFits(changes.on(mount), 1);
+            return null;
+        });
+        linked.keep();
+        copied += some.size();
+    }
+
+    /** Returns steps that read the same rows as the copying of {@code items}. A directory that is not created yet has the number 0. */
+    private List<Mutation> expected(List<Item> items) {
+        return items.stream().<Mutation>map(item -> {
+            if (item.entry == null) {
+                return new Mutation.SetAttr(mount, item.in.copy, null, null, null, null, null, item.in.mtimeNs, null);
+            }
+            Long known = linked.getOrDefault(item.entry.inode(), null);
+            return known != null
+                    ? new Mutation.Link(mount, known, item.in.copy, item.entry.name())
+                    : new Mutation.Create(mount, item.in.copy, item.entry.name(),
+                            item.below == null ? NewInode.file(MODE) : NewInode.directory(MODE));
+        }).toList();
     }
 
     private void copy(ChangeSet changes, Item item) {

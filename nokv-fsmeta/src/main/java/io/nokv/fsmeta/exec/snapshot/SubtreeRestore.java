@@ -18,6 +18,7 @@ import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.exec.quota.UsageReservation;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison.Found;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.State;
@@ -35,6 +36,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
@@ -57,10 +59,8 @@ public final class SubtreeRestore {
         TreeSide at(long version, Deque<Retention> held);
     }
 
-    /** A part of the work. */
-    private interface Step {
-        void run(Restoration in);
-    }
+    /** A part of the work, and the difference that it undoes, if there is one. */
+    private record Step(@Nullable Found row, Consumer<Restoration> action) {}
 
     private final TxnRunner runner;
     private final Ports ports;
@@ -244,10 +244,10 @@ public final class SubtreeRestore {
     private long missingFiles(List<Found> rows, TreeSide then) {
         List<Found> files = new ArrayList<>();
         NamespaceReads latest = mounts.reads(runner.latest(), mount);
-        for (Found row : rows) {
-            if (row.kind() == Kind.CREATED && row.type() == FileType.FILE && isMissing(latest, row, then)) {
-                files.add(row);
-            }
+        for (List<Found> batch : rows.stream().filter(row -> row.kind() == Kind.CREATED && row.type() == FileType.FILE)
+                .gather(Gatherers.windowFixed(AT_ONCE)).toList()) {
+            Restoration.rowsOf(batch, new RowPrefetch(latest)).run();
+            batch.stream().filter(row -> isMissing(latest, row, then)).forEach(files::add);
         }
         if (!files.isEmpty() && missing() == Missing.REFUSE) {
             throw Restoration.gone(files.getFirst(), files.size());
@@ -276,17 +276,17 @@ public final class SubtreeRestore {
         List<Step> steps = new ArrayList<>();
         rows.stream().filter(row -> row.after() != null && row.kind() != Kind.CHANGED)
                 .sorted(Comparator.comparing(row -> row.after().path(), Bytes.ORDER))
-                .forEach(row -> steps.add(r -> r.place(row)));
+                .forEach(row -> steps.add(new Step(row, r -> r.place(row))));
         // Names of what stays first, before the directories that they are in go.
         // A renamed file keeps its old name if a directory from the trash brought the wanted one along.
         rows.stream().filter(row -> (row.kind() == Kind.REMOVED && row.is())
                 || (row.kind() == Kind.RENAMED && row.type() != FileType.DIRECTORY))
-                .forEach(row -> steps.add(r -> r.remove(row)));
+                .forEach(row -> steps.add(new Step(row, r -> r.remove(row))));
         rows.stream().filter(row -> row.kind() == Kind.REMOVED && !row.is())
                 .sorted(Comparator.comparing(row -> row.before().path(), Bytes.ORDER))
-                .forEach(row -> steps.add(r -> r.remove(row)));
+                .forEach(row -> steps.add(new Step(row, r -> r.remove(row))));
         rows.stream().filter(row -> row.kind() == Kind.CREATED || !row.changes().isEmpty())
-                .forEach(row -> steps.add(r -> r.change(row)));
+                .forEach(row -> steps.add(new Step(row, r -> r.change(row))));
         return steps;
     }
 
@@ -300,8 +300,9 @@ public final class SubtreeRestore {
         }
         set.deferQuotas();
         restoration.begin(set);
+        restoration.prefetch(steps.stream().map(Step::row).filter(Objects::nonNull).toList());
         for (Step step : steps) {
-            step.run(restoration);
+            step.action.accept(restoration);
             ports.scheduler().makeWay();
             if (set.isTrial()) {
                 set.compactTrial();
@@ -354,7 +355,7 @@ public final class SubtreeRestore {
                     applyBatch(batch, restoration, batches);
                     batch.clear();
                 } else {
-                    batch.add(Restoration::end);
+                    batch.add(new Step(null, Restoration::end));
                 }
             }
         } catch (NamespaceException e) {
@@ -375,10 +376,10 @@ public final class SubtreeRestore {
         List<Step> steps = new ArrayList<>();
         for (Found row : rows) {
             if (row.kind() == Kind.REMOVED && !row.is() && isDispensable(row, needed, now, then)) {
-                steps.add(r -> r.remove(row));
+                steps.add(new Step(row, r -> r.remove(row)));
             } else if (row.kind() != Kind.REMOVED && row.kind() != Kind.CREATED && !row.changes().isEmpty()
                     && then.reads.getAttr(row.inode()).size() < now.reads.getAttr(row.inode()).size()) {
-                steps.add(r -> r.change(row));
+                steps.add(new Step(row, r -> r.change(row)));
             }
         }
         return steps;

@@ -6,8 +6,10 @@ import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.support.InodeSet;
 import io.nokv.fsmeta.exec.support.Limits;
+import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -152,10 +154,21 @@ public final class TouchedInodes {
     /** Adds what is below directories that one of the trees has and the other has not. */
     private void addMovedTrees() {
         for (int from = 0; from < count;) {
-            int to = Math.min(count, from + Limits.BATCH);
+            int to = Math.min(count, from + RowPrefetch.batchSize(after.reads));
             List<Long> batch = Arrays.stream(inodes, from, to).boxed().toList();
-            before.readPaths(batch);
-            after.readPaths(batch);
+            for (TreeSide side : List.of(before, after)) {
+                RowPrefetch rows = new RowPrefetch(side.reads);
+                batch.stream().filter(Inodes::mayBeDirectory).forEach(rows::inode);
+                rows.run();
+                side.readPaths(batch);
+            }
+            for (TreeSide side : List.of(before, after)) {
+                RowPrefetch rows = new RowPrefetch(side.reads);
+                batch.stream().filter(
+                        inode -> before.hasDirectory(inode) != after.hasDirectory(inode) && side.hasDirectory(inode))
+                        .forEach(directory -> rows.entries(directory, Bytes.EMPTY));
+                rows.run();
+            }
             for (int i = from; i < to; i++) {
                 if (before.hasDirectory(inodes[i]) != after.hasDirectory(inodes[i])) {
                     TreeSide side = before.hasDirectory(inodes[i]) ? before : after;

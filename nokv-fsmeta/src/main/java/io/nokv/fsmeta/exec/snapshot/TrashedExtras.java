@@ -1,9 +1,12 @@
 package io.nokv.fsmeta.exec.snapshot;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Difference.Kind;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.read.WaysUp;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison.Found;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.Place;
@@ -14,12 +17,15 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Gatherers;
 
 /**
  * Finds the entries that a restore brings back unintentionally: those created in a directory after the restored version, before that directory went
  * to the trash. A comparison does not report them, because neither side of it contains them.
  */
 final class TrashedExtras {
+    private static final int BATCH = 1_024;
+
     private record Directory(long inode, Place place) {}
 
     private TrashedExtras() {}
@@ -28,13 +34,21 @@ final class TrashedExtras {
     static List<Found> of(List<Found> differences, NamespaceReads now, TreeSide then, Runnable tick) {
         WaysUp trash = new WaysUp(now, directory -> directory == Inodes.TRASH);
         Deque<Directory> pending = new ArrayDeque<>();
-        for (Found row : differences) {
-            if (row.kind() == Kind.CREATED && now.directory(row.inode()) != null && trash.isBelow(row.inode())) {
-                pending.add(new Directory(row.inode(), row.after()));
-            }
+        for (List<Found> batch : differences.stream()
+                .filter(row -> row.kind() == Kind.CREATED && row.type() == FileType.DIRECTORY)
+                .gather(Gatherers.windowFixed(BATCH)).toList()) {
+            RowPrefetch rows = new RowPrefetch(now).ancestors(true);
+            batch.forEach(row -> rows.inode(row.inode()));
+            rows.run();
+            batch.stream().filter(row -> now.directory(row.inode()) != null && trash.isBelow(row.inode()))
+                    .forEach(row -> pending.add(new Directory(row.inode(), row.after())));
         }
+        int prefetched = 0;
         List<Found> extras = new ArrayList<>();
         while (!pending.isEmpty()) {
+            if (prefetched-- == 0) {
+                prefetched = prefetch(pending, now, then.reads) - 1;
+            }
             Directory directory = pending.remove();
             FileName after = null;
             DirectoryListing.Page page;
@@ -61,5 +75,16 @@ final class TrashedExtras {
             } while (page.more());
         }
         return extras;
+    }
+
+    /** Fetches the entries of the first pending directories at both versions, and returns the number of those directories. */
+    private static int prefetch(Deque<Directory> pending, NamespaceReads now, NamespaceReads then) {
+        for (NamespaceReads reads : List.of(now, then)) {
+            RowPrefetch rows = new RowPrefetch(reads);
+            pending.stream().limit(BATCH)
+                    .forEach(directory -> rows.inode(directory.inode).entries(directory.inode, Bytes.EMPTY));
+            rows.run();
+        }
+        return Math.min(pending.size(), BATCH);
     }
 }

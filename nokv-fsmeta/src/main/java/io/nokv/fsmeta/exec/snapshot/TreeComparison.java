@@ -4,9 +4,9 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Difference.Change;
 import io.nokv.fsmeta.api.Difference.Kind;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.Place;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.State;
-import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.InodeBody;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -43,8 +43,14 @@ public final class TreeComparison {
             return null;
         }
         List<Long> inodes = new ArrayList<>();
-        while (next < touched.length && inodes.size() < Limits.BATCH) {
+        int size = RowPrefetch.batchSize(after.reads);
+        while (next < touched.length && inodes.size() < size) {
             inodes.add(touched[next++]);
+        }
+        for (TreeSide side : List.of(before, after)) {
+            RowPrefetch rows = new RowPrefetch(side.reads).ancestors(true);
+            inodes.forEach(rows::inode);
+            rows.run();
         }
         List<State> were = before.states(inodes);
         List<State> are = after.states(inodes);

@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.exec.change.BatchPrefetch;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
@@ -18,6 +19,7 @@ import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
+import io.nokv.fsmeta.exec.read.TreeReadAhead;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
@@ -44,6 +46,10 @@ public final class Reclaimer {
     /** Starts the name of the trash directory that holds a partial copy. It sorts before the names of removed trees. */
     public static final String CLONE_PREFIX = "0-clone-";
     private static final int STEPS = 64;
+    /** A transaction over remote regions takes more steps, because each one costs several calls. */
+    private static final int REMOTE_STEPS = 512;
+    /** A walk over remote regions reads ahead at one version. It starts again after this time, so that it holds back no garbage collection. */
+    private static final long WALK_NANOS = 10_000_000_000L;
     /** Pauses are so much longer than the work between them. */
     private static final int REST = 3;
     private static final long NANOS_PER_MILLI = 1_000_000;
@@ -198,18 +204,36 @@ public final class Reclaimer {
     }
 
     private void reclaim(Mounts.Registered mount, long root) {
-        if (latest(mount).directory(root) != null) {
+        if (!worker.shouldStop(mount) && latest(mount).directory(root) != null) {
             reclaim(mount, new Level(null, root), REST, () -> worker.shouldStop(mount));
         }
     }
 
     /** Deletes everything below {@code top}, and then {@code top} itself unless it is a root. */
     private void reclaim(Mounts.Registered mount, Level top, int rest, BooleanSupplier shouldStop) {
+        if (latest(mount).remote() == null) {
+            reclaim(mount, top, () -> latest(mount), STEPS, rest, shouldStop);
+            return;
+        }
+        boolean done = false;
+        while (!done && !shouldStop.getAsBoolean()) {
+            NamespaceReads reads = TreeReadAhead.of(latest(mount), 0);
+            long end = ports.clock().monotonicNanos() + WALK_NANOS;
+            try (TxnRunner.Retention _ = runner.retain(reads.view.version(), "reclaimer")) {
+                done = reclaim(mount, new Level(top.directory, top.inode), () -> reads, REMOTE_STEPS, rest,
+                        () -> shouldStop.getAsBoolean() || ports.clock().monotonicNanos() - end > 0);
+            }
+        }
+    }
+
+    /** Returns whether it has deleted everything. It stops only between two transactions. */
+    private boolean reclaim(Mounts.Registered mount, Level top, Supplier<NamespaceReads> reads, int maxSteps, int rest,
+            BooleanSupplier shouldStop) {
         List<Mutation> steps = new ArrayList<>();
         Deque<Level> levels = new ArrayDeque<>();
         levels.push(top);
-        while (!levels.isEmpty() && !shouldStop.getAsBoolean()) {
-            Found next = levels.peek().next(() -> latest(mount));
+        while (!levels.isEmpty()) {
+            Found next = levels.peek().next(reads);
             if (next != null && next.isDirectory()) {
                 levels.push(new Level(next, next.inode()));
                 continue;
@@ -220,11 +244,15 @@ public final class Reclaimer {
                         ? new Mutation.RemoveDir(mount.name(), gone.parent(), gone.name())
                         : new Mutation.Unlink(mount.name(), gone.parent(), gone.name()));
             }
-            if (steps.size() == STEPS || levels.isEmpty()) {
+            if (steps.size() == maxSteps || levels.isEmpty()) {
                 apply(steps, rest);
                 steps.clear();
+                if (shouldStop.getAsBoolean()) {
+                    break;
+                }
             }
         }
+        return levels.isEmpty();
     }
 
     /** @param rest the length of the pause afterwards, as a multiple of the time worked */
@@ -236,6 +264,7 @@ public final class Reclaimer {
         ChangeSet[] changes = new ChangeSet[1];
         attempts.run(txn -> {
             changes[0] = changeSets.begin(txn).reclaiming();
+            BatchPrefetch.before(changes[0], steps);
             for (Mutation step : steps) {
                 ports.scheduler().makeWay();
                 changes[0].apply(step);

@@ -10,6 +10,7 @@ import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.testing.Await;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,8 @@ public final class GatewayCluster implements AutoCloseable {
             stores.add(cluster.join(ClusterSection.STORE));
         }
         gateway = cluster.node(cluster.join(ClusterSection.GATEWAY));
+        Await.value("the gateway to be ready", gateway::describe,
+                node -> node.getLeaderId() != 0 && gateway.regions().namespace().executor().ifOpen() != null);
     }
 
     TestCluster nodes() {
@@ -40,9 +43,9 @@ public final class GatewayCluster implements AutoCloseable {
         return gateway;
     }
 
-    /** Returns where the stores listen for other nodes. */
-    public List<String> storeAddresses() {
-        return stores.stream().map(cluster::address).toList();
+    /** Returns how many calls the nodes have sent to each other to read rows or claim numbers. */
+    long calls() {
+        return cluster.running().stream().mapToLong(node -> node.regions().kv().stats().remoteReadsTotal()).sum();
     }
 
     /** Makes a region start at a directory, and returns its id. */
@@ -58,11 +61,13 @@ public final class GatewayCluster implements AutoCloseable {
     }
 
     /** Waits until every store has a region, and none has all. */
-    public void awaitSpread() {
-        Await.value("every store to have some regions, and none all", this::regions, all -> stores.stream()
-                .mapToLong(
-                        store -> all.stream().filter(region -> region.getMembersList().contains((long) store)).count())
-                .allMatch(count -> count > 0 && count < all.size()));
+    void awaitSpread() {
+        Await.value("every store to have some regions, and none all", Duration.ofMinutes(3), this::regions,
+                all -> stores.stream()
+                        .mapToLong(
+                                store -> all.stream().filter(region -> region.getMembersList().contains((long) store))
+                                        .count())
+                        .allMatch(count -> count > 0 && count < all.size()));
     }
 
     <A> A retry(Function<ClusterNodeBlockingStub, A> call) {

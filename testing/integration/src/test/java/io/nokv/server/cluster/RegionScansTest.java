@@ -14,16 +14,24 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Users;
+import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.exec.Replay;
+import io.nokv.fsmeta.record.Inodes;
 import io.nokv.proto.cluster.v1.MergeRegionRequest;
+import io.nokv.server.cli.CapturedRun;
+import io.nokv.server.trees.Node;
+import io.nokv.server.trees.Trees;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.engine.NokvSqlEngine;
 import io.nokv.testing.Tier;
+import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RegionScansTest {
     private static final String MOUNT = "default";
     private static final int DIRECTORIES = 24;
+    private static final int WIDE = 2_000;
     private static final int FILES_PER_TRANSACTION = 2_000;
 
     private static GatewayCluster cluster;
@@ -80,6 +89,9 @@ class RegionScansTest {
             run(session,
                     "INSERT INTO xattrs (inode, name, value) SELECT inode, 'user.k', name_bytes FROM entries WHERE size < 300");
             snapshot = namespace.snapshotSubtree(MOUNT, Namespace.ROOT_INODE, "").readVersion();
+        }
+        if (Tier.size(3, 5) == 5) {
+            cluster.awaitSpread();
         }
         // Inodes whose names are in other regions, and trees in the trash.
         for (int d = 0; d < 6; d++) {
@@ -276,6 +288,52 @@ class RegionScansTest {
         } finally {
             users.drop("tenant");
             users.drop("admin");
+        }
+    }
+
+    /** Asserts that work on {@link #WIDE} directories or more makes far fewer calls between nodes than that. */
+    private static void assertBatched(String name, Runnable work) {
+        long before = cluster.calls();
+        work.run();
+        long calls = cluster.calls() - before;
+        System.out.println(name + " of " + WIDE + " directories made " + calls + " calls");
+        assertTrue(calls < WIDE / 2, () -> name + " made " + calls + " calls for " + WIDE + " directories");
+    }
+
+    private static void importTree(Path source, String mount) {
+        CapturedRun.of("import", source.toString(), "--addr", cluster.gateway().grpcAddress(), "--mount", mount,
+                "--path", "/tree", "--delete").expect(0);
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    void importAndExportMakeNoCallPerDirectory(@TempDir Path source) throws IOException {
+        String mount = "trees";
+        for (int d = 0; d < WIDE; d++) {
+            Files.writeString(
+                    Files.createDirectories(source.resolve("a" + d % 20).resolve("b" + d % 100).resolve("c" + d))
+                            .resolve("f"),
+                    "abc");
+        }
+        int entries = 20 + 100 + 2 * WIDE;
+        namespace.registerMount(mount);
+        IntStream.range(0, 3).forEach(d -> mkdir(mount, Namespace.ROOT_INODE, "cut" + d));
+        cluster.split(mount, "/cut1");
+        cluster.split(mount, "/cut2");
+        assertBatched("an import", () -> importTree(source, mount));
+        assertBatched("a repeated import", () -> importTree(source, mount));
+        try (SqlSession session = open(cluster.gateway().sql(), mount);
+                NamespaceClient client = NamespaceClient.connect(cluster.gateway().grpcAddress(), 1)) {
+            execute(session,
+                    "INSERT INTO xattrs (inode, name, value) SELECT inode, 'user.k', name_bytes FROM entries WHERE name = 'f'")
+                    .close();
+            assertBatched("SUBTREE", () -> assertEquals(entries,
+                    run(session, "SELECT path, mtime FROM TABLE(SUBTREE('/tree'))").size()));
+            List<Node> exported = new ArrayList<>();
+            assertBatched("an export", () -> Trees.export(client, List.of(mount),
+                    "/tree".getBytes(StandardCharsets.UTF_8), 0, exported::add));
+            assertEquals(entries + 1, exported.size());
+            assertEquals(WIDE, exported.stream().filter(node -> !node.xattrs().isEmpty()).count());
         }
     }
 

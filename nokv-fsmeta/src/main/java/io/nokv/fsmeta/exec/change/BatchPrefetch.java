@@ -1,0 +1,108 @@
+package io.nokv.fsmeta.exec.change;
+
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.MayFail;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.exec.mount.InodeAllocation;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.RowPrefetch;
+import io.nokv.fsmeta.record.DirectoryState;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Prepares a transaction of many steps in a cluster: it fetches their rows and claims their file numbers with a few calls per region. */
+public final class BatchPrefetch {
+    /** Fewer steps read their rows one by one. */
+    private static final int MIN_STEPS = 8;
+
+    private BatchPrefetch() {}
+
+    /** Prepares for {@code steps}, which have not been validated. It leaves every rejection to the step itself. */
+    public static void before(ChangeSet changes, List<? extends Operation> steps) {
+        if (steps.size() < MIN_STEPS || changes.txn.remote() == null) {
+            return;
+        }
+        Map<String, List<Mutation>> byMount = new LinkedHashMap<>();
+        for (Operation step : steps) {
+            if ((step instanceof MayFail optional ? optional.mutation() : step) instanceof Mutation mutation
+                    && mutation.mount() != null) {
+                byMount.computeIfAbsent(mutation.mount(), _ -> new ArrayList<>()).add(mutation);
+            }
+        }
+        byMount.forEach((mount, mutations) -> {
+            MountChanges m;
+            try {
+                m = changes.on(mount);
+            } catch (NamespaceException _) {
+                return;
+            }
+            RowPrefetch rows = rows(m);
+            mutations.forEach(mutation -> add(m, mutation, rows));
+            rows.run();
+            claimNumbers(m, mutations);
+        });
+    }
+
+    /** Returns a prefetch of the rows that changes in a mount read besides those of their own inodes and names. */
+    public static RowPrefetch rows(MountChanges m) {
+        m.expectsBatch();
+        boolean checksTrash = !m.changes.isReclaiming()
+                && (m.changesTrash() || !m.changes.shared.trash.isEmpty(m.reads));
+        return new RowPrefetch(m.reads).openFiles(m.hasSessions())
+                .ancestors(checksTrash || m.quotas().hasScopesBelowRoot() || !m.authorities().isEmpty());
+    }
+
+    /** Adds the rows that moving entries to the trash reads. */
+    public static void addRemovals(MountChanges m, RowPrefetch rows) {
+        byte[] prefix = RemoveSubtreePrimitive.namePrefix(m.nowNs()).getBytes(StandardCharsets.UTF_8);
+        rows.ancestors(true).inode(Inodes.TRASH).inode(Inodes.RECLAIMED).entries(Inodes.TRASH, prefix)
+                .entries(Inodes.RECLAIMED, prefix);
+    }
+
+    private static void add(MountChanges m, Mutation mutation, RowPrefetch rows) {
+        switch (mutation) {
+            case Mutation.Create create -> rows.name(create.parent(), create.name());
+            case Mutation.Link link -> rows.name(link.parent(), link.name()).inode(link.inode());
+            case Mutation.Unlink unlink -> rows.name(unlink.parent(), unlink.name());
+            case Mutation.RemoveDir remove -> rows.name(remove.parent(), remove.name());
+            case Mutation.RemoveSubtree remove -> addRemovals(m, rows.name(remove.parent(), remove.name()));
+            case Mutation.Rename rename -> rows.name(rename.fromParent(), rename.fromName())
+                    .name(rename.toParent(), rename.toName()).ancestors(true);
+            case Mutation.SetAttr set -> rows.inode(set.inode());
+            case Mutation.SetXattr set -> rows.inode(set.inode());
+            case Mutation.RemoveXattr remove -> rows.inode(remove.inode());
+            case Mutation.Open open -> rows.inode(open.inode());
+            case Mutation.Close close -> rows.inode(close.inode());
+        }
+    }
+
+    private static void claimNumbers(MountChanges m, List<Mutation> mutations) {
+        Map<Long, Integer> files = new LinkedHashMap<>();
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.Create create && create.parent() > 0
+                    && Inodes.mayBeDirectory(create.parent()) && create.inode() != null
+                    && create.inode().type() != FileType.DIRECTORY) {
+                files.merge(create.parent(), 1, Integer::sum);
+            }
+        }
+        List<Long> parents = List.copyOf(files.keySet());
+        List<byte[]> keys = parents.stream().map(parent -> Keys.directory(m.mount, parent)).toList();
+        List<byte[]> rows = keys.isEmpty() ? List.of() : m.txn.multiGet(keys);
+        List<InodeAllocation.Expected> expected = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            if (rows.get(i) != null) {
+                expected.add(new InodeAllocation.Expected(parents.get(i),
+                        NamespaceReads.decoded(keys.get(i), rows.get(i), DirectoryState::decode),
+                        files.getOrDefault(parents.get(i), 0)));
+            }
+        }
+        m.changes.numbers.expect(m.mount, expected);
+    }
+}

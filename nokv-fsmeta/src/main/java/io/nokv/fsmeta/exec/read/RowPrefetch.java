@@ -1,0 +1,188 @@
+package io.nokv.fsmeta.exec.read;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.NamespaceView.EntryKey;
+import io.nokv.fsmeta.exec.support.Limits;
+import io.nokv.fsmeta.record.DentryRecord;
+import io.nokv.fsmeta.record.InodeRecord;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.Span;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches the rows of many inodes and names from remote regions in a few rounds of calls, before code that reads them one by one. It does nothing where
+ * the rows are local. Not thread-safe.
+ */
+public final class RowPrefetch {
+    private static final int REMOTE_BATCH = 4_096;
+    private static final int SPAN_BYTES = 2 << 20;
+    /** Further rounds would evict the rows of the first ones. */
+    private static final int MAX_SPAN_ROUNDS = 3;
+
+    private final NamespaceReads reads;
+    private final Set<Long> inodes = new LinkedHashSet<>();
+    private final Set<Long> directories = new LinkedHashSet<>();
+    private final List<EntryKey> names = new ArrayList<>();
+    private final List<Span> spans = new ArrayList<>();
+    private boolean withAncestors;
+    private boolean withOpenFiles;
+
+    /** Returns how many inodes a caller should process together. */
+    public static int batchSize(NamespaceReads reads) {
+        return reads.remote() == null ? Limits.BATCH : REMOTE_BATCH;
+    }
+
+    public RowPrefetch(NamespaceReads reads) {
+        this.reads = reads;
+    }
+
+    /** Adds an inode with its attributes, names and extended attributes. Invalid numbers are ignored, here and below. */
+    public RowPrefetch inode(long inode) {
+        if (inode > 0) {
+            inodes.add(inode);
+        }
+        return this;
+    }
+
+    /** Adds a name, its directory, and the inode that it has. */
+    public RowPrefetch name(long parent, @Nullable FileName name) {
+        if (parent > 0 && Inodes.mayBeDirectory(parent) && name != null) {
+            directories.add(parent);
+            names.add(new EntryKey(parent, name));
+        }
+        return this;
+    }
+
+    /** Adds the entries of a directory whose names start with {@code prefix}. */
+    public RowPrefetch entries(long directory, byte[] prefix) {
+        spans.add(Span
+                .ofPrefix(Bytes.concat(Keys.kindPrefix(reads.mount, Inodes.group(directory), RowKind.DENTRY), prefix)));
+        return this;
+    }
+
+    /** Sets whether to fetch the way from each directory to its root, which takes a round for each level. */
+    public RowPrefetch ancestors(boolean wanted) {
+        withAncestors = wanted;
+        return this;
+    }
+
+    /** Sets whether to fetch the rows that say whether a file is open. */
+    public RowPrefetch openFiles(boolean wanted) {
+        withOpenFiles = wanted;
+        return this;
+    }
+
+    public void run() {
+        RemoteReads remote = reads.remote();
+        if (remote == null) {
+            return;
+        }
+        long mount = reads.mount;
+        List<byte[]> keys = new ArrayList<>();
+        names.forEach(name -> keys.add(Keys.dentry(mount, name.parent(), name.name())));
+        remote.prefetch(withInodes(keys));
+        for (EntryKey name : names) {
+            NamespaceReads.Found found = reads.dentry(name.parent(), name.name());
+            inode(found == null ? 0 : found.inode());
+        }
+        remote.prefetch(withInodes(new ArrayList<>()));
+        List<Long> linked = fetchAttributes(remote);
+        for (int round = 0; round < MAX_SPAN_ROUNDS; round++) {
+            remote.prefetch(spans, SPAN_BYTES);
+        }
+        linked.forEach(
+                inode -> reads.linkNames(inode, Limits.MAX_NAMES_TOLD).forEach(name -> directories.add(name.parent())));
+        remote.prefetch(withInodes(new ArrayList<>()));
+        if (withAncestors) {
+            fetchAncestors(remote);
+        }
+    }
+
+    private List<byte[]> withInodes(List<byte[]> keys) {
+        for (Set<Long> some : List.of(inodes, directories)) {
+            for (long inode : some) {
+                keys.add(Keys.inode(reads.mount, inode));
+                if (Inodes.mayBeDirectory(inode)) {
+                    keys.add(Keys.directory(reads.mount, inode));
+                }
+            }
+        }
+        return keys;
+    }
+
+    /** Fetches the entries that hold the attributes of the inodes, notes their further rows, and returns the inodes with several names. */
+    private List<Long> fetchAttributes(RemoteReads remote) {
+        long mount = reads.mount;
+        Map<Long, NamespaceReads.FoundInode> found = new LinkedHashMap<>();
+        List<byte[]> keys = new ArrayList<>();
+        for (long inode : inodes) {
+            NamespaceReads.FoundInode row = reads.inode(inode);
+            if (row != null) {
+                found.put(inode, row);
+            }
+            if (row != null && row.record() instanceof InodeRecord.Located at) {
+                directories.add(at.parent());
+                keys.add(Keys.dentry(mount, at.parent(), at.name()));
+            }
+            if (withOpenFiles) {
+                keys.add(Keys.openings(mount, inode));
+                spans.add(Span.ofPrefix(Keys.openFiles(mount, inode)));
+            }
+        }
+        remote.prefetch(withInodes(keys));
+        List<Long> linked = new ArrayList<>();
+        found.forEach((inode, row) -> {
+            NamespaceReads.Found dentry = row.record() instanceof InodeRecord.Located at
+                    ? reads.dentry(at.parent(), at.name())
+                    : null;
+            boolean hasNone = dentry != null && dentry.version() != 0
+                    && dentry.record() instanceof DentryRecord.Embedded embedded && !embedded.body().hasXattrs();
+            wantXattrs(remote, mount, inode, !hasNone, spans);
+            if (row.record() instanceof InodeRecord.Whole) {
+                linked.add(inode);
+                spans.add(Span.ofPrefix(Keys.linkNames(mount, inode)));
+            } else if (row.version() != 0) {
+                remote.assumeEmpty(Span.ofPrefix(Keys.linkNames(mount, inode)));
+            }
+        });
+        return linked;
+    }
+
+    /** Adds the span of an inode's extended attributes to {@code spans}, or caches that it is empty. */
+    public static void wantXattrs(RemoteReads remote, long mount, long inode, boolean mayHaveAny, List<Span> spans) {
+        Span span = Inodes.seq(inode) == Inodes.SEQ_MASK
+                ? Span.ofPrefix(Keys.xattrs(mount, inode))
+                : new Span(Keys.xattrs(mount, inode), Keys.xattrs(mount, inode + 1));
+        if (mayHaveAny) {
+            spans.add(span);
+        } else {
+            remote.assumeEmpty(span);
+        }
+    }
+
+    private void fetchAncestors(RemoteReads remote) {
+        Set<Long> seen = new HashSet<>(directories);
+        for (List<Long> level = List.copyOf(directories); !level.isEmpty();) {
+            List<Long> above = new ArrayList<>();
+            for (long directory : level) {
+                NamespaceReads.FoundInode row = reads.inode(directory);
+                if (row != null && row.record() instanceof InodeRecord.Located at && seen.add(at.parent())) {
+                    above.add(at.parent());
+                }
+            }
+            remote.prefetch(above.stream().map(directory -> Keys.inode(reads.mount, directory)).toList());
+            level = above;
+        }
+    }
+}
