@@ -25,7 +25,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
 
     /** Known names, as documented in {@link NokvDriver}. */
     static final Set<String> NAMES = Set.of("user", "password", "passwordFile", "mount", "timeZone",
-            "statementTimeoutMillis", "maxStalenessMillis", "dialect",
+            "statementTimeoutMillis", "maxStalenessMillis", "dialect", "snapshot",
             "connectTimeoutMillis", "networkTimeoutMillis", "fetchSize", "ssl", "sslmode", "sslrootcert", "sslcert",
             "sslkey");
 

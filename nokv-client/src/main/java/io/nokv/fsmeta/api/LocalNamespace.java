@@ -16,6 +16,8 @@ public interface LocalNamespace extends Namespace {
     /** Who may use the database. */
     Users users();
 
+    StoredViews storedViews();
+
     /** Versions below this are refused. */
     long safePoint();
 

@@ -221,7 +221,12 @@ public interface Namespace extends AutoCloseable {
     // ---- snapshots --------------------------------------------------------------------------------------------
 
     /** Publishes the current version of a subtree; {@code label} may be empty. NOT_A_DIRECTORY. */
-    SnapshotInfo snapshotSubtree(String mount, long rootInode, String label);
+    default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
+        return snapshotSubtree(mount, rootInode, label, 0);
+    }
+
+    /** Publishes a snapshot that is retired automatically after {@code ttlMillis}; 0 for never. */
+    SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis);
 
     /** SNAPSHOT_NOT_FOUND. */
     SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion);

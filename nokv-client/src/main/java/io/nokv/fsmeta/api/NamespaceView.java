@@ -18,6 +18,11 @@ public interface NamespaceView extends AutoCloseable {
 
     List<Mount> mounts();
 
+    /** Returns the directories at which the caller's part of a mount starts, or null if neither grants nor modes restrict the caller. */
+    default Set<Long> grantedDirectories(String mount) {
+        return null;
+    }
+
     Entry lookup(String mount, long parent, FileName name);
 
     Entry lookupPath(String mount, byte[] path, boolean followLast);

@@ -4,9 +4,19 @@ package io.nokv.fsmeta.api;
  * A published version of a subtree: reads at {@code readVersion} give the same answers until it is retired.
  *
  * @param owner the id of the user who published it, or {@link Principals#NO_ID}; it is not sent to clients
+ * @param expiresAtMillis when it is retired automatically; 0 for never
  */
 public record SnapshotInfo(String mount, long rootInode, long readVersion, String label, long createdAtMillis,
-        long owner) {
+        long owner, long expiresAtMillis) {
+    /** The longest lifetime of a snapshot that expires: 100 years. */
+    public static final long MAX_TTL_MILLIS = 36_525L * 86_400_000;
+
+    /** Creates a snapshot that does not expire. */
+    public SnapshotInfo(String mount, long rootInode, long readVersion, String label, long createdAtMillis,
+            long owner) {
+        this(mount, rootInode, readVersion, label, createdAtMillis, owner, 0);
+    }
+
     /** Creates a snapshot without an owner. */
     public SnapshotInfo(String mount, long rootInode, long readVersion, String label, long createdAtMillis) {
         this(mount, rootInode, readVersion, label, createdAtMillis, Principals.NO_ID);

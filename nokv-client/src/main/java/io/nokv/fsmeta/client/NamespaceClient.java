@@ -513,9 +513,10 @@ public final class NamespaceClient implements Namespace {
     // ---- snapshots --------------------------------------------------------------------------------------------
 
     @Override
-    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
+    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
         return WireValues.snapshot(call(Rpc.SNAPSHOT_SUBTREE,
-                SnapshotSubtreeRequest.newBuilder().setMount(mount).setRootInode(rootInode).setLabel(label).build()));
+                SnapshotSubtreeRequest.newBuilder().setMount(mount).setRootInode(rootInode).setLabel(label)
+                        .setTtlMs(ttlMillis).build()));
     }
 
     @Override

@@ -31,6 +31,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
@@ -131,6 +132,14 @@ final class GuardedNamespace implements LocalNamespace {
     @Override
     public Users users() {
         return new GuardedUsers(all.users(), rights);
+    }
+
+    @Override
+    public StoredViews storedViews() {
+        return new GuardedViews(all.storedViews(), rights, (mount, action) -> change(List.of(mount), () -> {
+            action.run();
+            return mount;
+        }));
     }
 
     // ---- mounts -----------------------------------------------------------------------------------------------
@@ -444,9 +453,9 @@ final class GuardedNamespace implements LocalNamespace {
     // ---- snapshots --------------------------------------------------------------------------------------------
 
     @Override
-    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
+    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
         requireWrite(mount, rootInode);
-        return change(List.of(mount), () -> all.snapshotSubtree(mount, rootInode, label));
+        return change(List.of(mount), () -> all.snapshotSubtree(mount, rootInode, label, ttlMillis));
     }
 
     @Override

@@ -87,6 +87,11 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     }
 
     @Override
+    public Set<Long> grantedDirectories(String mount) {
+        return rights.requireRead(mount);
+    }
+
+    @Override
     public List<Mount> mounts() {
         return all.mounts().stream().filter(mount -> rights.sees(mount.name())).toList();
     }

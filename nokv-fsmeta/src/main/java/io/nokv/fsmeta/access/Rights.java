@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.Users;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -68,6 +69,13 @@ final class Rights {
     /** Returns whether {@code owner} is the id of this user. */
     boolean owns(long owner) {
         return owner != Principals.NO_ID && owner == id;
+    }
+
+    /** Returns whether {@code ids} has the id of this user or of one of the user's roles. */
+    boolean isAmong(List<Long> ids) {
+        User user = user();
+        return user == null || ids.contains(id) || user.inherited().keySet().stream().map(users::find)
+                .anyMatch(role -> role != null && ids.contains(role.id()));
     }
 
     NamespaceException notOwner(String what) {

@@ -33,6 +33,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
@@ -59,7 +60,6 @@ import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.session.FileLocks;
 import io.nokv.fsmeta.exec.session.Sessions;
 import io.nokv.fsmeta.exec.snapshot.RestoreRequest;
-import io.nokv.fsmeta.exec.snapshot.Snapshots;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
 import io.nokv.fsmeta.exec.snapshot.TouchedInodes;
 import io.nokv.fsmeta.exec.snapshot.TreeComparison;
@@ -138,15 +138,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     /** Returns the lowest version that a snapshot or an unfinished restore needs, or {@link Long#MAX_VALUE}. Reads the latest version. */
     public long oldestSnapshot() {
-        return call(() -> {
-            View view = parts.runner.latest();
-            long oldest = Long.MAX_VALUE;
-            for (Mounts.Registered mount : parts.mounts.own(view)) {
-                oldest = Math.min(oldest,
-                        Math.min(Snapshots.oldest(view, mount.mount()), parts.restores.oldest(view, mount)));
-            }
-            return oldest;
-        });
+        return call(parts::oldestSnapshot);
     }
 
     /** Returns the number that a mount has in keys, or 0 if no call has used the mount yet. */
@@ -188,6 +180,11 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public Users users() {
         return parts.users;
+    }
+
+    @Override
+    public StoredViews storedViews() {
+        return parts.newStoredViews(this::call, this::change);
     }
 
     /** {@code told} runs after every change of a user, before its call returns. */
@@ -517,8 +514,8 @@ public final class NamespaceExecutor implements LocalNamespace {
     // ---- snapshots --------------------------------------------------------------------------------------------
 
     @Override
-    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
-        return change(() -> parts.snapshots.publish(mount, rootInode, label));
+    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
+        return change(() -> parts.snapshots.publish(mount, rootInode, label, ttlMillis));
     }
 
     @Override

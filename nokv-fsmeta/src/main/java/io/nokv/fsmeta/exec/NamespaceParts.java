@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.LockWaits;
@@ -12,6 +13,7 @@ import io.nokv.fsmeta.exec.mount.JobLeases;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountSettings;
 import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.mount.ViewTable;
 import io.nokv.fsmeta.exec.quota.Quotas;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.quota.UsageConversion;
@@ -80,7 +82,7 @@ final class NamespaceParts {
         leases = new JobLeases(runner, ports, attempts);
         numbers = new InodeNumbers(runner, ports.scheduler(), attempts, options);
         quotas = new Quotas(runner, options, counters, attempts, mounts, led, usage, conversion);
-        snapshots = new Snapshots(runner, ports, attempts, mounts);
+        snapshots = new Snapshots(runner, ports, attempts, mounts, led);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = new UserTable(runner, ports, attempts, mounts);
         TrashKnowledge trash = new TrashKnowledge(runner);
@@ -104,6 +106,19 @@ final class NamespaceParts {
 
     View viewAt(long version) {
         return ReadViews.at(runner, asyncLeader, version);
+    }
+
+    long oldestSnapshot() {
+        View view = runner.latest();
+        long oldest = Long.MAX_VALUE;
+        for (Mounts.Registered mount : mounts.own(view)) {
+            oldest = Math.min(oldest, Math.min(Snapshots.oldest(view, mount.mount()), restores.oldest(view, mount)));
+        }
+        return oldest;
+    }
+
+    StoredViews newStoredViews(ViewTable.Gate reading, ViewTable.Gate changing) {
+        return new ViewTable(runner, attempts, mounts, users, reading, changing);
     }
 
     Sessions newSessions() {

@@ -28,6 +28,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
@@ -124,6 +125,11 @@ public final class ForwardingNamespace implements LocalNamespace {
     @Override
     public Users users() {
         return users;
+    }
+
+    @Override
+    public StoredViews storedViews() {
+        return executor.get().storedViews();
     }
 
     @Override
@@ -310,8 +316,8 @@ public final class ForwardingNamespace implements LocalNamespace {
     }
 
     @Override
-    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
-        return executor.get().snapshotSubtree(mount, rootInode, label);
+    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
+        return executor.get().snapshotSubtree(mount, rootInode, label, ttlMillis);
     }
 
     @Override

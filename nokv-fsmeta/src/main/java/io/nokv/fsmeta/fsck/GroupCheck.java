@@ -78,7 +78,7 @@ final class GroupCheck {
             case RowKey.Reserved r ->
                 context.finding(Kind.STRAY_ROW, directory, null, "a row of the reserved kind " + r.kind());
             case RowKey.Request _ -> RequestRecord.decode(value);
-            case RowKey.CounterList _,RowKey.Reservation _,RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.IndexBuild _,RowKey.IndexEntry _ ->
+            case RowKey.CounterList _,RowKey.Reservation _,RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.View _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.IndexBuild _,RowKey.IndexEntry _ ->
                 context.finding(Kind.STRAY_ROW, directory, null, Bytes.show(raw) + " belongs to group 0");
         }
     }

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.SessionRecord;
 import io.nokv.fsmeta.record.SnapshotRecord;
 import io.nokv.fsmeta.record.Usage;
+import io.nokv.fsmeta.record.ViewRecord;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,6 +107,7 @@ final class SpanCheck {
             case RowKey.Quota _ -> QuotaRecord.decode(value);
             case RowKey.Request _ -> RequestRecord.decode(value);
             case RowKey.Snapshot _ -> SnapshotRecord.decode(value);
+            case RowKey.View v -> ViewRecord.decode(v.name(), value);
             case RowKey.Session _ -> SessionRecord.decode(value);
             case RowKey.Openings _,RowKey.Locks _,RowKey.OpenFile _,RowKey.SessionFile _,RowKey.Anchor _ ->
                 openFiles.row(parsed, key, value);

@@ -80,7 +80,8 @@ final class AdminCalls {
 
     SnapshotDetails snapshot(SnapshotSubtreeRequest q) {
         return WireValues.snapshot(
-                namespace.snapshotSubtree(WireRequests.mount(q.getMount()), q.getRootInode(), q.getLabel()));
+                namespace.snapshotSubtree(WireRequests.mount(q.getMount()), q.getRootInode(), q.getLabel(),
+                        q.getTtlMs()));
     }
 
     SnapshotDetails retireSnapshot(RetireSnapshotSubtreeRequest q) {

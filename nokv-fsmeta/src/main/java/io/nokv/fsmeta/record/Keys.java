@@ -108,6 +108,10 @@ public final class Keys {
         return start(SYSTEM_MOUNT, mount, RowKind.SNAPSHOT).orderedUnsigned(root).orderedUnsigned(version).toBytes();
     }
 
+    public static byte[] view(long mount, String name) {
+        return start(SYSTEM_MOUNT, mount, RowKind.VIEW).raw(name.getBytes(StandardCharsets.UTF_8)).toBytes();
+    }
+
     /** Every session of the mount begins with this. */
     public static byte[] sessions(long mount) {
         return kindPrefix(mount, MOUNT_GROUP, RowKind.SESSION);

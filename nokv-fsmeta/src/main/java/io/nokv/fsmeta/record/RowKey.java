@@ -37,6 +37,8 @@ public sealed interface RowKey {
 
     record Snapshot(long mount, long root, long version) implements RowKey {}
 
+    record View(long mount, String name) implements RowKey {}
+
     record Dentry(long mount, long parent, FileName name) implements RowKey {}
 
     record Inode(long mount, long inode) implements RowKey {}
@@ -133,6 +135,7 @@ public sealed interface RowKey {
                 case Reservation _ -> "the quota reserved for a restore";
                 case Request _ -> "the answer to a request id";
                 case Snapshot s -> "a snapshot of directory " + s.root;
+                case View _ -> "a stored view";
                 case Dentry d -> "an entry of directory " + d.parent;
                 case LinkName l -> "a name of inode " + l.inode;
                 case Inode i -> "inode " + i.inode;
@@ -228,6 +231,7 @@ public sealed interface RowKey {
             case REQUEST -> new Request(mount, group, new RequestId(in.u64(), in.u64()),
                     in.remaining() == 0 ? 0 : in.orderedUnsigned());
             case SNAPSHOT -> new Snapshot(ofSettings, in.orderedUnsigned(), in.orderedUnsigned());
+            case VIEW -> new View(ofSettings, new String(in.rest(), StandardCharsets.UTF_8));
             case DENTRY -> new Dentry(mount, Inodes.directory(group), FileName.of(in.rest()));
             case INODE -> new Inode(mount, Inodes.of(group, seq(in)));
             case LINK_NAME -> new LinkName(mount, Inodes.of(group, seq(in)), in.orderedUnsigned(),

@@ -9,7 +9,7 @@ public enum RowKind {
     OPEN_FILE('O'), LINK_NAME('P'), QUOTA('Q'),
     REQUEST('R'),
     DIRECTORY('S'), USAGE('U'), SNAPSHOT('V'), XATTR('X'), INDEX_ENTRY('Y'),
-    RESERVATION('T'), USAGE_COUNTER('W'), COUNTER_LIST('Z');
+    RESERVATION('T'), USAGE_COUNTER('W'), COUNTER_LIST('Z'), VIEW('v');
 
     private final int letter;
 
@@ -50,6 +50,7 @@ public enum RowKind {
             case 'T' -> RESERVATION;
             case 'W' -> USAGE_COUNTER;
             case 'Z' -> COUNTER_LIST;
+            case 'v' -> VIEW;
             default -> null;
         };
     }

@@ -19,6 +19,7 @@
  *   state of the mount                     n    M                       {@link io.nokv.fsmeta.record.MountRecord}
  *   limits of a quota scope                n    Q   inode               {@link io.nokv.fsmeta.record.QuotaRecord}
  *   a snapshot                             n    V   inode version       {@link io.nokv.fsmeta.record.SnapshotRecord}
+ *   a stored SQL view                      n    v   name bytes          {@link io.nokv.fsmeta.record.ViewRecord}
  *
  * mount n, group 0: what concerns the whole mount
  *   the next free group                    0    F                       {@link io.nokv.fsmeta.record.GroupFenceRecord}

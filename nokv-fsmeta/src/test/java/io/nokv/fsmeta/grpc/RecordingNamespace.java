@@ -265,8 +265,8 @@ public final class RecordingNamespace implements Namespace {
     }
 
     @Override
-    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
-        return call("snapshotSubtree", mount, rootInode, label);
+    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
+        return call("snapshotSubtree", mount, rootInode, label, ttlMillis);
     }
 
     @Override

@@ -40,7 +40,8 @@ class RecordsTest {
                 new RowKey.Fence(3),
                 new RowKey.Quota(3, 1L << 24), new RowKey.Request(3, 0, new RequestId(-1, 5), 0),
                 new RowKey.Request(3, 300, new RequestId(-1, 5), 2),
-                new RowKey.Snapshot(3, 7L << 24, 1L << 60), new RowKey.Dentry(3, 300L << 24, NAME),
+                new RowKey.Snapshot(3, 7L << 24, 1L << 60), new RowKey.View(3, "training"),
+                new RowKey.Dentry(3, 300L << 24, NAME),
                 new RowKey.Inode(3, 300L << 24), new RowKey.Inode(3, (300L << 24) + 16_777_215),
                 new RowKey.LinkName(3, (300L << 24) + 9, 1L << 24, NAME), new RowKey.Directory(3, 300L << 24),
                 new RowKey.Usage(3, 300L << 24), new RowKey.Grant(3, 300L << 24),
@@ -67,6 +68,7 @@ class RecordsTest {
             case RowKey.Request r -> r.part() == 0
                     ? Keys.request(r.mount(), r.group(), r.id())
                     : Keys.requestPart(r.mount(), r.group(), r.id(), r.part());
+            case RowKey.View v -> Keys.view(v.mount(), v.name());
             case RowKey.Snapshot s -> Keys.snapshot(s.mount(), s.root(), s.version());
             case RowKey.Dentry d -> Keys.dentry(d.mount(), d.parent(), d.name());
             case RowKey.Inode i -> Keys.inode(i.mount(), i.inode());

@@ -244,7 +244,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         health = new NodeHealth(membership, regions, scheduler);
         opened.register(health);
         nodes.belongTo(membership::clusterId, health::isIsolated);
-        whole = new WholeDatabase(namespace.forClients(), regions, topology, engine, ports);
+        whole = new WholeDatabase(namespace.forClients(), regions, topology, engine, ports,
+                config.jdbc().tempFileBytes());
         opened.register(whole);
         whole.serveFragments();
         opened.register(namespace);

@@ -70,7 +70,8 @@ final class ReplicaServer implements AutoCloseable {
     }
 
     private void open() {
-        WholeDatabase opened = new WholeDatabase(regions.namespace().forReaders(), regions, topology, engine, ports);
+        WholeDatabase opened = new WholeDatabase(regions.namespace().forReaders(), regions, topology, engine, ports,
+                config.jdbc().tempFileBytes());
         try {
             warmUp(opened);
             keep(opened, health.guard(ClientServers.start(opened, config, tls, health::reasonNotReady)));

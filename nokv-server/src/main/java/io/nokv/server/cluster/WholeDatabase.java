@@ -24,12 +24,13 @@ final class WholeDatabase implements ServedDatabase, AutoCloseable {
     private final Ports ports;
     private final NokvSqlEngine sql;
 
-    WholeDatabase(LocalNamespace namespace, NodeRegions regions, Topology topology, Engine engine, Ports ports) {
+    WholeDatabase(LocalNamespace namespace, NodeRegions regions, Topology topology, Engine engine, Ports ports,
+            long tempFileBytes) {
         this.namespace = namespace;
         this.regions = regions;
         this.engine = engine;
         this.ports = ports;
-        this.sql = Database.openSql(namespace, ports, topology);
+        this.sql = Database.openSql(namespace, ports, tempFileBytes, topology);
     }
 
     @Override

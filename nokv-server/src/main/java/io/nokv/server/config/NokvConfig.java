@@ -174,9 +174,11 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
      * @param idleTimeoutMillis sessions without a request for so long are closed
      * @param replicaPort where a node of a cluster answers reads from its own replica; 0 lets the system choose
      * @param dialect of sessions that do not choose one, in both SQL protocols
+     * @param tempFileBytes the disk space of all temporary tables and spilled rows, in both SQL protocols
      */
     public record JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
-            Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort, String dialect) {
+            Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort, String dialect,
+            Long tempFileBytes) {
         private static final EndpointOptions LAYER = EndpointOptions.defaults();
         static final Bounds PORT = Bounds.port("jdbc.port", LAYER.address().getPort());
         static final Bounds MAX_REQUEST_BYTES = new Bounds("jdbc.maxRequestBytes", LAYER.maxRequestBytes(), 64 << 10,
@@ -188,6 +190,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
         static final Bounds IDLE_TIMEOUT_MILLIS = new Bounds("jdbc.idleTimeoutMillis",
                 MetaOptions.defaults().idleNanos() / 1_000_000, 10_000, 7 * 86_400_000);
         static final Bounds REPLICA_PORT = Bounds.port("jdbc.replicaPort", 0);
+        static final Bounds TEMP_FILE_BYTES = new Bounds("jdbc.tempFileBytes", 16L << 30, 0, 64L << 40);
 
         public JdbcSection {
             port = PORT.of(port);
@@ -196,6 +199,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
             statementTimeoutMillis = STATEMENT_TIMEOUT_MILLIS.of(statementTimeoutMillis);
             idleTimeoutMillis = IDLE_TIMEOUT_MILLIS.of(idleTimeoutMillis);
             replicaPort = REPLICA_PORT.of(replicaPort);
+            tempFileBytes = TEMP_FILE_BYTES.of(tempFileBytes);
             dialect = dialect == null ? "nokv" : dialect;
             if (!dialect.equals("nokv") && !dialect.equals("postgresql")) {
                 throw new ConfigException(
@@ -205,12 +209,13 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
 
         public JdbcSection(Integer port, Integer maxRequestBytes, Integer maxConnections,
                 Integer statementTimeoutMillis, Integer idleTimeoutMillis, Integer replicaPort) {
-            this(port, maxRequestBytes, maxConnections, statementTimeoutMillis, idleTimeoutMillis, replicaPort, null);
+            this(port, maxRequestBytes, maxConnections, statementTimeoutMillis, idleTimeoutMillis, replicaPort, null,
+                    null);
         }
 
         JdbcSection withPort(int other) {
             return new JdbcSection(other, maxRequestBytes, maxConnections, statementTimeoutMillis, idleTimeoutMillis,
-                    replicaPort, dialect);
+                    replicaPort, dialect, tempFileBytes);
         }
     }
 
@@ -271,6 +276,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                 EngineSection.ROW_CACHE_BYTES, JdbcSection.PORT,
                 JdbcSection.MAX_REQUEST_BYTES, JdbcSection.MAX_CONNECTIONS,
                 JdbcSection.STATEMENT_TIMEOUT_MILLIS, JdbcSection.IDLE_TIMEOUT_MILLIS, JdbcSection.REPLICA_PORT,
+                JdbcSection.TEMP_FILE_BYTES,
                 PostgresSection.PORT, PostgresSection.REPLICA_PORT,
                 GrpcSection.PORT,
                 GrpcSection.MAX_MESSAGE_BYTES, GrpcSection.MAX_CALLS_PER_CONNECTION, GrpcSection.REPLICA_PORT,

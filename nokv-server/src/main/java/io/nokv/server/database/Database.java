@@ -174,7 +174,7 @@ public final class Database implements ServedDatabase, AutoCloseable {
             database.opened.register(directory);
             fill(database.ports.vfs(), options, rows);
             DatabaseOptions looking = new DatabaseOptions(options.engine(), options.transactions(), Long.MAX_VALUE,
-                    options.mount());
+                    options.mount(), options.tempFileBytes());
             database.openStore(DataDirectory.ENGINE, looking);
             database.serve(looking, false);
             return database;
@@ -193,7 +193,7 @@ public final class Database implements ServedDatabase, AutoCloseable {
         Database database = new Database(shown, files);
         try {
             DatabaseOptions looking = new DatabaseOptions(DatabaseOptions.toLook(options.engine()),
-                    options.transactions(), Long.MAX_VALUE, options.mount());
+                    options.transactions(), Long.MAX_VALUE, options.mount(), options.tempFileBytes());
             if (DataDirectory.isOfNode(layout)) {
                 StoppedNode.detach(DataDirectory.ENGINE, looking.engine(), database.ports);
             }
@@ -320,13 +320,16 @@ public final class Database implements ServedDatabase, AutoCloseable {
         if (fresh || namespace.mountNames().isEmpty()) {
             namespace.registerMount(options.mount());
         }
-        sql = openSql(served, ports, null);
+        sql = openSql(served, ports, options.tempFileBytes(), null);
         opened.register(sql);
     }
 
     /** As a server has it. @param topology null when this process has the database alone */
-    public static NokvSqlEngine openSql(LocalNamespace namespace, Ports ports, Topology topology) {
-        return NokvSqlEngine.open(namespace, ports, Runtime.getRuntime().maxMemory() / STATEMENTS_SHARE, topology);
+    public static NokvSqlEngine openSql(LocalNamespace namespace, Ports ports, long tempFileBytes, Topology topology) {
+        long share = Runtime.getRuntime().maxMemory() / STATEMENTS_SHARE;
+        // Without a disk, temporary files are on the heap.
+        return NokvSqlEngine.open(namespace, ports, share,
+                ports.vfs() instanceof MemVfs ? Math.min(share, tempFileBytes) : tempFileBytes, topology);
     }
 
     /**

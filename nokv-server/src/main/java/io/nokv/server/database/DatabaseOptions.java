@@ -15,8 +15,10 @@ import io.nokv.server.config.NokvConfig;
  * @param transactions how long history is kept, above all
  * @param trashMillis how long removed trees can be restored; Long.MAX_VALUE: nothing that was removed goes
  * @param mount registered when the database is new; default of SQL sessions
+ * @param tempFileBytes the space for the temporary files of SQL
  */
-public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount) {
+public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount,
+        long tempFileBytes) {
     /**
      * The rows of a directory share what is up to its group ({@link io.nokv.fsmeta.record.Keys#groupPrefix}): five bytes, the mount's
      * number and the group's, as they are stored. A listing passes over tables that have nothing of it.
@@ -25,13 +27,18 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
 
     private static final long LOOKING_SEGMENT_BYTES = 1 << 20;
 
+    /** Creates options with the default space for temporary files. */
+    public DatabaseOptions(EngineOptions engine, KvOptions transactions, long trashMillis, String mount) {
+        this(engine, transactions, trashMillis, mount, NokvConfig.defaults().jdbc().tempFileBytes());
+    }
+
     /** As configured. */
     public static DatabaseOptions of(NokvConfig config) {
         EngineOptions engine = EngineOptions.defaults().withMemtableBytes(config.engine().memtableBytes())
                 .withBlockCacheBytes(fitting(config.engine().blockCacheBytes()))
                 .withRowCacheBytes(config.engine().rowCacheBytes()).withPrefix(Family.WRITE, DIRECTORIES);
         return new DatabaseOptions(engine, KvOptions.defaults().withRetentionMillis(config.retentionMillis()),
-                config.trashMillis(), config.mount());
+                config.trashMillis(), config.mount(), config.jdbc().tempFileBytes());
     }
 
     /** At most half of the heap that this process has, which may be less than that of the server that the sizes are for. */
@@ -51,7 +58,7 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
 
     /** The same, and {@code listener} hears what the store does. */
     public DatabaseOptions withListener(EngineListener listener) {
-        return new DatabaseOptions(engine.withListener(listener), transactions, trashMillis, mount);
+        return new DatabaseOptions(engine.withListener(listener), transactions, trashMillis, mount, tempFileBytes);
     }
 
     /** Of what works on the store. */

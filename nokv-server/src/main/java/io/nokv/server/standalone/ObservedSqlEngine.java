@@ -7,6 +7,7 @@ import io.nokv.server.access.UserQuotas;
 import io.nokv.server.console.Statements;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.Notifications;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
@@ -209,6 +210,11 @@ final class ObservedSqlEngine implements SqlEngine {
         @Override
         public void attach(Backend backend) {
             session.attach(backend);
+        }
+
+        @Override
+        public Notifications listen(String directory) {
+            return session.listen(directory);
         }
 
         @Override

@@ -40,4 +40,19 @@ public interface PreparedSql {
 
     /** One per '?', in order. */
     List<Column.Type> parameters();
+
+    /** Returns the parameter types that a client is shown. A version is described as a BIGINT, although it also accepts a label. */
+    default List<Column.Type> describedParameters() {
+        return parameters();
+    }
+
+    /** Returns whether it changes only the temporary tables and views of the session, which a read-only session may do. */
+    default boolean isSessionLocal() {
+        return false;
+    }
+
+    /** Returns PostgreSQL's command tag, or null if it follows from the first word of the statement. */
+    default String tag(long count) {
+        return null;
+    }
 }

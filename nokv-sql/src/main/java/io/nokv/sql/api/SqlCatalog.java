@@ -9,6 +9,9 @@ import java.util.List;
  * @param twins other schemas with the same tables
  */
 public record SqlCatalog(String schema, List<String> twins, List<Table> tables, List<Function> functions) {
+    /** The type of a temporary table. */
+    public static final String TEMPORARY_TABLE = "LOCAL TEMPORARY";
+
     /** @param primaryKey column names in key order; empty for views */
     public record Table(String name, String type, String remarks, List<Column> columns, List<String> primaryKey) {}
 

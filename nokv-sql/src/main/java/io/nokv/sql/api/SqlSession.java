@@ -123,6 +123,11 @@ public interface SqlSession extends AutoCloseable {
     /** The indexes of its mount beside the primary keys, for DatabaseMetaData. */
     List<SqlCatalog.Index> indexes();
 
+    /** Starts to follow the changes below a directory, with the rights of the session's user. The caller must close the result. */
+    default Notifications listen(String directory) {
+        throw new UnsupportedOperationException("this session cannot listen");
+    }
+
     /** Rolls back and closes open results. */
     @Override
     void close();

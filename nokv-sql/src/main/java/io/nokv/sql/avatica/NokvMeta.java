@@ -9,6 +9,7 @@ import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
+import io.nokv.sql.catalog.ServerSettings;
 import io.nokv.sql.limit.SharedLimit;
 import io.nokv.sql.type.Dialect;
 import java.sql.Connection;
@@ -178,8 +179,13 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                     context.principal().isEmpty() ? open.user() : Principals.name(context.principal()),
                     context.principal(),
                     open.zone()).withMaxStalenessMillis(open.maxStalenessMillis()));
-            if (open.dialect() != Dialect.NOKV) {
-                session.setSettings(Map.of(Dialect.SETTING, open.dialect().label()));
+            if (open.dialect() != Dialect.NOKV || !open.snapshot().isEmpty()) {
+                session.setSettings(
+                        Map.of(Dialect.SETTING, open.dialect().label(), ServerSettings.SNAPSHOT, open.snapshot()));
+            }
+            if (!open.snapshot().isEmpty()) {
+                // The first query resolves the snapshot, so a wrong name fails the connection attempt.
+                session.execute(session.prepare("SELECT 1"), List.of(), 0, 0, 0).close();
             }
             added = connections.add(new ClientConnection(ch.id, context.principal(), session,
                     open, options, connections.clock(), scheduler, keptFrames, connections.comesBack(ch.id)));

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /**
  * The properties with which a client opens a connection, read through an allowlist: user, mount, timeZone (or
- * timezone), instants, statementTimeoutMillis, maxStalenessMillis, dialect, and an empty password, which client tools send unasked. Everything else is
+ * timezone), instants, statementTimeoutMillis, maxStalenessMillis, dialect, snapshot, and an empty password, which client tools send unasked. Everything else is
  * refused by name, because a property may name classes to load or files to read.
  *
  * @param zone of the session; UTC when the client names none
@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * @param statementTimeoutMillis 0 for none
  */
 record OpenOptions(String user, String mount, ZoneId zone, boolean instants, long statementTimeoutMillis,
-        long maxStalenessMillis, Dialect dialect) {
+        long maxStalenessMillis, Dialect dialect, String snapshot) {
     private static final int MAX_LENGTH = 1_024;
 
     /** @param defaultTimeoutMillis when the client names none */
@@ -28,6 +28,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
         Dialect dialect = defaultDialect;
         String user = "";
         String mount = "";
+        String snapshot = "";
         ZoneId zone = ZoneOffset.UTC;
         boolean instants = false;
         long timeout = defaultTimeoutMillis;
@@ -42,6 +43,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
             switch (name) {
                 case "user" -> user = value;
                 case "mount" -> mount = value;
+                case "snapshot" -> snapshot = value;
                 case "timeZone", "timezone" -> zone = zone(name, value);
                 case "instants" -> instants = Boolean.parseBoolean(value);
                 case "statementTimeoutMillis" -> timeout = millis(name, value);
@@ -61,7 +63,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
             throw Failures.of("22023", "BAD_PROPERTY",
                     "connection property 'maxStalenessMillis' is at most " + CallContext.MOST_STALENESS_MILLIS);
         }
-        return new OpenOptions(user, mount, zone, instants, timeout, staleness, dialect);
+        return new OpenOptions(user, mount, zone, instants, timeout, staleness, dialect, snapshot);
     }
 
     private static Dialect dialect(String value) {

@@ -95,7 +95,7 @@ final class WireTypes {
             columns.add(column(c, columns.size(), schema));
         }
         List<AvaticaParameter> parameters = new ArrayList<>(prepared.parameters().size());
-        for (Column.Type type : prepared.parameters()) {
+        for (Column.Type type : prepared.describedParameters()) {
             Wire w = wire(type);
             parameters.add(new AvaticaParameter(w.signed, 0, 0, w.jdbcType, w.name, w.className,
                     "?" + (parameters.size() + 1)));

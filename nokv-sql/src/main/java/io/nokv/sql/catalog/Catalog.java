@@ -4,6 +4,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlCatalog;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,9 +31,6 @@ public final class Catalog {
     /** The same tables, with the rows of every mount. */
     public static final String ALL_MOUNTS = "ALL_MOUNTS";
 
-    /** Part of every plan's key: plans made for another catalog are never used. */
-    public static final int VERSION = 1;
-
     private Catalog() {}
 
     /** @param operators of the table functions. For Calcite: a root with four schemas; no functions, nothing that could load a class by name. */
@@ -43,6 +41,18 @@ public final class Catalog {
         root.add(ALL_MOUNTS, schema(tables(false, operators)));
         root.add(SystemTable.INFORMATION_SCHEMA, schema(systemTables(SystemTable.INFORMATION_SCHEMA)));
         root.add(SystemTable.PG_CATALOG, schema(ofPostgres));
+        return root;
+    }
+
+    /** Returns a root with the schemas of {@code shared}, and those of a session's temporary tables. */
+    public static CalciteSchema withTemporary(CalciteSchema shared, Collection<TempTable> temporary) {
+        CalciteSchema root = CalciteSchema.createRootSchema(false, false);
+        shared.getSubSchemaMap().forEach((name, schema) -> root.add(name, schema.schema));
+        for (TempTable.Form form : TempTable.Form.values()) {
+            Map<String, Table> tables = new TreeMap<>();
+            temporary.forEach(table -> tables.put(table.name(), new TempTable.Relation(table, form)));
+            root.add(form.schema(), schema(tables));
+        }
         return root;
     }
 

@@ -49,6 +49,9 @@ public enum NamespaceTable {
                     List.of(EntryColumns.nameBytes(s -> (Entry) s),
                             EntryColumns.inode(s -> ((Entry) s).attributes())),
                     EntryColumns.attributes(s -> ((Entry) s).attributes()))),
+    /** Source rows: {@link FileRow}. */
+    FILES(2, 1e6, "entries by path, with symlink targets and extended attributes", FileRow.columns()),
+
     /** Source rows: {@link InodeXattr}. */
     XATTRS(3, 1e5, "extended attributes of inodes", List.of(EntryColumns.mount(),
             bigint("inode", "whose they are", (_, s) -> ((InodeXattr) s).inode()),
@@ -185,11 +188,11 @@ public enum NamespaceTable {
         return all;
     }
 
-    /** Returns the type of the columns with this name, which is the same in every table, or null if there is none. */
+    /** Returns the type of the columns with this name, which is the same in every table, or null if there is none. {@code files} does not count: queries often use its column names for other values. */
     public static SqlTypeName typeOfColumn(String name) {
         for (NamespaceTable table : values()) {
             int index = table.column(name.toLowerCase(Locale.ROOT));
-            if (index >= 0) {
+            if (index >= 0 && table != FILES) {
                 return table.columns().get(index).type();
             }
         }

@@ -107,6 +107,7 @@ public enum PostgresType {
             case BIGINT -> INT8;
             case VARBINARY -> BYTEA;
             case TIMESTAMP -> TIMESTAMPTZ;
+
             default -> VARCHAR;
         };
     }

@@ -9,6 +9,8 @@ import java.util.TreeMap;
 public final class ServerSettings {
     /** The version of PostgreSQL that clients may assume. */
     public static final String POSTGRES_VERSION = "15.0";
+    /** The setting that pins a session to a snapshot label, a time or a version. */
+    public static final String SNAPSHOT = "nokv.snapshot";
     public static final String PRODUCT_VERSION = Objects
             .requireNonNullElse(ServerSettings.class.getPackage().getImplementationVersion(), "(source tree)");
 
@@ -33,7 +35,7 @@ public final class ServerSettings {
             Map.entry("enable_seqscan", "on"), Map.entry("max_parallel_workers_per_gather", "1"),
             Map.entry("password_encryption", "scram-sha-256"), Map.entry("session_authorization", ""),
             Map.entry("backslash_quote", "safe_encoding"), Map.entry("tcp_keepalives_idle", "0"),
-            Map.entry("nokv.dialect", "nokv"));
+            Map.entry("nokv.dialect", "nokv"), Map.entry(SNAPSHOT, ""));
 
     /** The defaults of settings that only a session of the PostgreSQL endpoint has. */
     private static final Map<String, String> OF_ENDPOINT = Map.of("DateStyle", "ISO, MDY", "TimeZone", "UTC",

@@ -49,11 +49,11 @@ public enum TableFunction {
                             EntryColumns.inode(s -> ((TreeRow) s).entry().attributes())),
                     EntryColumns.attributes(s -> ((TreeRow) s).entry().attributes()))),
     /** Source rows: {@link SnapshotInfo}. */
-    SNAPSHOT_SUBTREE("SNAPSHOT_SUBTREE(path) or (mount, root_inode) [, label => text]",
+    SNAPSHOT_SUBTREE("SNAPSHOT_SUBTREE(path) or (mount, root_inode) [, label => text] [, ttl => interval]",
             "publishes a snapshot of a directory and everything below", true,
             List.of(Parameter.text("path"), Parameter.text("mount"), Parameter.number("root_inode"),
-                    Parameter.text("label")),
-            List.of(List.of("path"), List.of("mount", "root_inode")), List.of("label"), snapshotColumns()),
+                    Parameter.text("label"), Parameter.number("ttl")),
+            List.of(List.of("path"), List.of("mount", "root_inode")), List.of("label", "ttl"), snapshotColumns()),
     /** Source rows: {@link SnapshotInfo}. */
     RETIRE_SNAPSHOT("RETIRE_SNAPSHOT(mount, root_inode, read_version)", "retires a snapshot", true,
             List.of(Parameter.text("mount"), Parameter.number("root_inode"), Parameter.number("read_version")),

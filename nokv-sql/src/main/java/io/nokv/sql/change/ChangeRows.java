@@ -1,13 +1,17 @@
 package io.nokv.sql.change;
 
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.parse.Change;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The rows of a change's query, by column: what is there and what the statement gives. */
 final class ChangeRows {
@@ -15,21 +19,29 @@ final class ChangeRows {
     private final Map<String, Integer> given = new HashMap<>();
     private final List<Object[]> rows;
 
-    private ChangeRows(Change change, List<Object[]> rows) {
+    /** @param offset the index of the change's first column in each row */
+    ChangeRows(Change change, List<Object[]> rows, int offset) {
         for (String column : change.known()) {
-            known.put(column, known.size());
+            known.put(column, offset + known.size());
         }
         for (String column : change.given()) {
-            given.put(column, known.size() + given.size());
+            given.put(column, offset + known.size() + given.size());
         }
         this.rows = rows;
     }
 
-    /** Reads all before anything changes; 54000 for more than {@link Changes#MAX_ROWS}, 53200 for more than
-     * the memory of a statement. */
-    static ChangeRows read(Change change, Cursor cursor, MemoryBudget budget) {
+    /**
+     * Reads all rows before anything changes. Of the rows that a join finds several times, it keeps the first.
+     *
+     * @throws SqlFailure 54000 for more than {@link Changes#MAX_ROWS}, 53200 for more than the memory of a statement
+     */
+    static List<Object[]> read(Change change, Cursor cursor, MemoryBudget budget) {
         List<Object[]> rows = new ArrayList<>();
+        Set<List<Object>> found = new HashSet<>();
         for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
+            if (change.joined() && !found.add(Arrays.asList(row).subList(0, change.known().size()))) {
+                continue;
+            }
             if (rows.size() == Changes.MAX_ROWS) {
                 throw SqlState.LIMIT_EXCEEDED.failure("a statement changes at most " + Changes.MAX_ROWS
                         + " rows; split it by a condition on the key");
@@ -37,7 +49,7 @@ final class ChangeRows {
             budget.charge(MemoryBudget.weight(row));
             rows.add(row);
         }
-        return new ChangeRows(change, rows);
+        return rows;
     }
 
     List<Object[]> rows() {

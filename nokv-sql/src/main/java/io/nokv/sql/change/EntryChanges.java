@@ -1,25 +1,34 @@
 package io.nokv.sql.change;
 
+import com.google.common.collect.Iterables;
 import io.nokv.base.port.Clock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.json.Jsonb;
 import io.nokv.sql.parse.Change;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** Changes of names and attributes as mutations of one transaction. */
 final class EntryChanges {
     private static final long MAX_OWNER = 0xFFFF_FFFFL;
     private static final int FILE_MODE = 0644;
-    private static final int DIRECTORY_MODE = 0755;
+    static final int DIRECTORY_MODE = 0755;
+    private static final int SYMLINK_MODE = 0777;
     private static final List<String> ATTRIBUTES = List.of("size", "mode", "uid", "gid", "atime", "mtime", "ctime",
             "atime_ns", "mtime_ns", "ctime_ns");
 
@@ -29,8 +38,10 @@ final class EntryChanges {
     private final String defaultMount;
     private final Clock clock;
     private final ReturnedRows returned;
-    /** Keys of rows to return as they are in the end. */
-    private final List<Object[]> changed = new ArrayList<>();
+    private final ParentDirectories parents;
+    private final boolean byPath;
+    private long skipped;
+    private final Set<Place> tagged = new HashSet<>();
 
     EntryChanges(Change change, ChangeRows rows, NamespaceTxn txn, String defaultMount, Clock clock,
             ReturnedRows returned) {
@@ -40,15 +51,20 @@ final class EntryChanges {
         this.defaultMount = defaultMount;
         this.clock = clock;
         this.returned = returned;
+        this.parents = new ParentDirectories(portions);
+        this.byPath = change.table() == NamespaceTable.FILES;
     }
 
-    /** How many rows were changed: all, or a failure is thrown and the caller rolls back. */
+    /** Returns the number of changed rows. After a failure the caller rolls back. */
     long apply() {
         if (change.verb() == Change.Verb.DELETE && returned.areWanted()) {
-            rows.rows().forEach(row -> returned.add(rows.known(row, "mount"), rows.known(row, "parent"),
-                    rows.known(row, "name")));
+            rows.rows().forEach(row -> returned.add(byPath
+                    ? new Object[]{rows.known(row, "mount"), rows.known(row, "path")}
+                    : new Object[]{rows.known(row, "mount"), rows.known(row, "parent"), rows.known(row, "name")}));
         }
-        List<Object[]> ordered = change.verb() == Change.Verb.DELETE ? childrenFirst() : rows.rows();
+        List<Object[]> ordered = change.verb() == Change.Verb.DELETE
+                ? childrenFirst()
+                : rows.gives("path") ? directoriesFirst() : rows.rows();
         portions.run(ordered, row -> {
             switch (change.verb()) {
                 case INSERT -> insert(row);
@@ -56,38 +72,83 @@ final class EntryChanges {
                 case DELETE -> delete(row);
             }
         });
-        changed.forEach(returned::add);
-        return ordered.size();
+        return ordered.size() - skipped;
     }
 
-    private void changed(Object... key) {
-        if (returned.areWanted()) {
-            changed.add(key);
-        }
+    /** A directory that the statement names must exist before the rows below it would create it as their parent. */
+    private List<Object[]> directoriesFirst() {
+        return rows.rows().stream().sorted(Comparator.comparingInt(row -> {
+            boolean directory = change.verb() == Change.Verb.INSERT
+                    ? FileType.DIRECTORY.name().equalsIgnoreCase((String) rows.given(row, "type"))
+                    : isDirectory(row);
+            return directory ? FileRow.depth((String) rows.required(row, "path")) : Integer.MAX_VALUE;
+        })).toList();
+    }
+
+    /** Notes the place that a row has after the change. */
+    private void changed(Object[] row, String mount, long parent, FileName name) {
+        returned.addLater(row, () -> byPath
+                ? new Object[]{mount, parents.pathOf(mount, parent, name)}
+                : new Object[]{mount, parent, name.escaped()});
     }
 
     private void insert(Object[] row) {
-        String where = rows.givenMount(row, defaultMount);
-        long parent = ((Number) rows.required(row, "parent")).longValue();
-        FileName name = name(row);
-        changed(where, parent, name.escaped());
-        Object inode = rows.given(row, "inode");
-        if (inode != null) {
+        String mount = rows.givenMount(row, defaultMount);
+        ParentDirectories.Target target = byPath
+                ? parents.create(mount, (String) rows.required(row, "path"),
+                        orZero(owner("uid", rows.given(row, "uid"))),
+                        orZero(owner("gid", rows.given(row, "gid"))))
+                : new ParentDirectories.Target(((Number) rows.required(row, "parent")).longValue(), name(row));
+        Mutation mutation;
+        if (rows.given(row, "inode") instanceof Number inode) {
             requireNoAttributes(row);
-            portions.add(new Mutation.Link(where, ((Number) inode).longValue(), parent, name));
-            return;
+            mutation = new Mutation.Link(mount, inode.longValue(), target.parent(), target.name());
+        } else {
+            mutation = new Mutation.Create(mount, target.parent(), target.name(), newInode(row));
         }
-        FileType type = type((String) rows.given(row, "type"));
+        Object xattrs = rows.given(row, "xattrs");
+        if (xattrs == null && !change.skipsConflicts()) {
+            portions.add(mutation);
+        } else {
+            MutationResult result = change.skipsConflicts()
+                    ? portions.applyUnlessPresent(mutation)
+                    : portions.applyNow(mutation);
+            if (result == null) {
+                skipped++;
+                return;
+            }
+            if (xattrs != null) {
+                XattrObjects.differences(mount, result.entry().inode(), null, (Jsonb) xattrs).forEach(portions::add);
+            }
+        }
+        changed(row, mount, target.parent(), target.name());
+    }
+
+    private NewInode newInode(Object[] row) {
+        byte[] target = rows.given(row, "target") instanceof String text ? NameEscapes.unescape(text) : null;
+        FileType type = rows.given(row, "type") instanceof String text
+                ? type(text)
+                : target == null ? FileType.FILE : FileType.SYMLINK;
+        if (type == FileType.SYMLINK && !byPath) {
+            throw SqlState.NOT_SUPPORTED.failure("a symlink needs a target; insert it into the table files");
+        }
+        if ((type == FileType.SYMLINK) != (target != null)) {
+            throw SqlState.INVALID_PARAMETER.failure("a symlink needs a target, and no other type has one");
+        }
         Integer mode = integer(row, "mode");
         long size = rows.given(row, "size") == null ? 0 : ((Number) rows.given(row, "size")).longValue();
         if (size < 0) {
             throw SqlState.INVALID_PARAMETER.failure("size must not be negative: " + size);
         }
-        NewInode made = new NewInode(type,
-                mode == null ? type == FileType.DIRECTORY ? DIRECTORY_MODE : FILE_MODE : requireMode(mode),
-                orZero(owner("uid", rows.given(row, "uid"))), orZero(owner("gid", rows.given(row, "gid"))), size, 0,
-                times(row), null);
-        portions.add(new Mutation.Create(where, parent, name, made));
+        int usual = switch (type) {
+            case DIRECTORY -> DIRECTORY_MODE;
+            case SYMLINK -> SYMLINK_MODE;
+            default -> FILE_MODE;
+        };
+        return new NewInode(type, mode == null ? usual : requireMode(mode),
+                orZero(owner("uid", rows.given(row, "uid"))),
+                orZero(owner("gid", rows.given(row, "gid"))), target == null ? size : target.length, 0, times(row),
+                target);
     }
 
     private FileName name(Object[] row) {
@@ -104,7 +165,7 @@ final class EntryChanges {
     }
 
     private void requireNoAttributes(Object[] row) {
-        for (String column : ATTRIBUTES) {
+        for (String column : Iterables.concat(ATTRIBUTES, List.of("target", "xattrs"))) {
             if (rows.given(row, column) != null) {
                 throw SqlState.NOT_SUPPORTED.failure("a row with an inode is a further name for it and has its "
                         + "attributes; leave out " + column);
@@ -113,15 +174,9 @@ final class EntryChanges {
     }
 
     private static FileType type(String text) {
-        if (text == null) {
-            return FileType.FILE;
-        }
+
         for (FileType type : FileType.values()) {
             if (type.name().equals(text.toUpperCase(Locale.ROOT))) {
-                if (type == FileType.SYMLINK) {
-                    throw SqlState.NOT_SUPPORTED.failure("a symlink needs a target, which no table has;"
-                            + " create it through the file system interface");
-                }
                 return type;
             }
         }
@@ -185,15 +240,17 @@ final class EntryChanges {
     private void update(Object[] row) {
         String mount = (String) rows.known(row, "mount");
         long inode = rows.knownLong(row, "inode");
-        if (rows.gives("parent") || rows.gives("name")) {
+        if (change.table() == NamespaceTable.INODES) {
+            returned.addLater(row, () -> new Object[]{mount, inode});
+        } else {
             rename(row, mount);
         }
-        if (change.table() == NamespaceTable.INODES) {
-            changed(mount, inode);
-        } else {
-            Object name = rows.given(row, "name");
-            changed(mount, rows.gives("parent") ? rows.givenLong(row, "parent") : rows.known(row, "parent"),
-                    name == null ? rows.known(row, "name") : FileName.ofEscaped((String) name).escaped());
+        if (rows.givenNotNull(row, "xattrs") instanceof Jsonb xattrs) {
+            // Another name of the same inode may have changed them already.
+            if (tagged.add(new Place(mount, inode))) {
+                XattrObjects.differences(mount, inode, (Jsonb) rows.known(row, "xattrs"), xattrs)
+                        .forEach(portions::add);
+            }
         }
         boolean attributes = ATTRIBUTES.stream().anyMatch(rows::gives);
         if (attributes) {
@@ -216,10 +273,19 @@ final class EntryChanges {
         Object toText = rows.givenNotNull(row, "name");
         FileName toName = toText == null ? name : FileName.ofEscaped((String) toText);
         long target = toParent == null ? parent : toParent;
+        if (rows.givenNotNull(row, "path") instanceof String path) {
+            ParentDirectories.Target moved = parents.create(mount, path, 0, 0);
+            target = moved.parent();
+            toName = moved.name();
+        }
+        changed(row, mount, target, toName);
         if (target == parent && toName.equals(name)) {
             return;
         }
         portions.add(new Mutation.Rename(mount, parent, name, mount, target, toName, Mutation.RenameMode.NO_REPLACE));
+        if (isDirectory(row)) {
+            parents.forget();
+        }
     }
 
     private void delete(Object[] row) {

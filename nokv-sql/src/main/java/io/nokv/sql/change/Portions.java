@@ -1,7 +1,10 @@
 package io.nokv.sql.change;
 
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,6 +25,30 @@ final class Portions {
         if (waiting.size() == SIZE) {
             flush();
         }
+    }
+
+    /** Applies a change whose result is needed, after those that wait. */
+    MutationResult applyNow(Mutation mutation) {
+        return current().apply(mutation);
+    }
+
+    /** Works like {@link #applyNow}, but returns null if the change's key exists already. */
+    MutationResult applyUnlessPresent(Mutation mutation) {
+        NamespaceTxn current = current();
+        try {
+            return current.apply(mutation);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.ALREADY_EXISTS) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** Returns the transaction with all changes so far. */
+    NamespaceTxn current() {
+        flush();
+        return txn;
     }
 
     private void flush() {

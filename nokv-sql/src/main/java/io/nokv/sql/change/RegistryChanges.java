@@ -19,6 +19,7 @@ final class RegistryChanges {
     private final ChangeRows rows;
     private final LocalNamespace namespace;
     private final String defaultMount;
+    private long skipped;
 
     RegistryChanges(Change change, ChangeRows rows, LocalNamespace namespace, String defaultMount) {
         this.change = change;
@@ -34,11 +35,19 @@ final class RegistryChanges {
                 case QUOTAS, OWNER_QUOTAS -> quota(row);
                 case SESSIONS ->
                     namespace.destroySession((String) rows.known(row, "mount"), rows.knownLong(row, "session"));
-                case DENTRIES, INODES, ENTRIES, XATTRS, INDEXES, SNAPSHOTS, OPEN_FILES, LOCKS, SUBTREES ->
+                case DENTRIES, INODES, ENTRIES, FILES, XATTRS, INDEXES, SNAPSHOTS, OPEN_FILES, LOCKS, SUBTREES ->
                     throw new AssertionError(change.table());
             }
         }
-        return rows.rows().size();
+        return rows.rows().size() - skipped;
+    }
+
+    /** Skips a row whose key exists under ON CONFLICT DO NOTHING, and otherwise fails with 23505. */
+    private void conflict(String message) {
+        if (!change.skipsConflicts()) {
+            throw SqlState.ALREADY_EXISTS.failure(message);
+        }
+        skipped++;
     }
 
     private void mount(Object[] row) {
@@ -46,7 +55,8 @@ final class RegistryChanges {
             case INSERT -> {
                 String name = (String) rows.required(row, "mount");
                 if (namespace.mounts().stream().anyMatch(m -> m.name().equals(name))) {
-                    throw SqlState.ALREADY_EXISTS.failure("mount " + name + " is registered already");
+                    conflict("mount " + name + " is registered already");
+                    return;
                 }
                 namespace.registerMount(name);
             }
@@ -70,8 +80,8 @@ final class RegistryChanges {
             long scope = givenScope(row);
             for (Quota quota : namespace.quotas(mount)) {
                 if (quota.scope() == scope && (quota.limitBytes() != 0 || quota.limitInodes() != 0)) {
-                    throw SqlState.ALREADY_EXISTS.failure("mount " + mount + " has a quota "
-                            + QuotaScope.describe(scope) + " already");
+                    conflict("mount " + mount + " has a quota " + QuotaScope.describe(scope) + " already");
+                    return;
                 }
             }
             namespace.setQuota(mount, scope, limit(row, "limit_bytes", 0), limit(row, "limit_inodes", 0));

@@ -5,13 +5,17 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
 
 /** What RETURNING gives for the rows of a change: one query by key each. */
 final class ReturnedRows {
     private final Operator query;
     private final Execution execution;
     private final List<Object[]> rows = new ArrayList<>();
+    private final IdentityHashMap<Object[], Supplier<Object[]>> later = new IdentityHashMap<>();
 
     /** @param query with the key as its last parameters; null: nothing is returned */
     ReturnedRows(Operator query, Execution execution) {
@@ -38,7 +42,18 @@ final class ReturnedRows {
         }
     }
 
-    List<Object[]> rows() {
+    /** Notes a row that is returned as it is at the end of the statement, with the key that it has then. */
+    void addLater(Object[] source, Supplier<Object[]> key) {
+        if (query != null) {
+            later.put(source, key);
+        }
+    }
+
+    /** Returns the result. The rows of {@link #addLater} have the order of their sources. */
+    List<Object[]> finish(List<Object[]> sources) {
+        if (!later.isEmpty()) {
+            sources.stream().map(later::get).filter(Objects::nonNull).forEach(key -> add(key.get()));
+        }
         return rows;
     }
 }

@@ -16,6 +16,7 @@ final class XattrChanges {
     private final Portions portions;
     private final String defaultMount;
     private final ReturnedRows returned;
+    private long count;
 
     XattrChanges(Change change, ChangeRows rows, NamespaceTxn txn, String defaultMount, ReturnedRows returned) {
         this.change = change;
@@ -25,24 +26,32 @@ final class XattrChanges {
         this.returned = returned;
     }
 
-    /** How many rows were changed: all, or a failure is thrown and the caller rolls back. */
+    /** Returns the number of changed rows. After a failure the caller rolls back. */
     long apply() {
         if (change.verb() == Change.Verb.DELETE) {
-            rows.rows().forEach(this::addReturned);
+            rows.rows().forEach(row -> returned.add(key(row)));
         }
-        portions.run(rows.rows(), row -> portions.add(switch (change.verb()) {
-            case INSERT -> new Mutation.SetXattr(mount(row), inode(row), name(row), value(row), XattrMode.CREATE);
-            case UPDATE -> new Mutation.SetXattr(mount(row), inode(row), name(row), value(row), XattrMode.REPLACE);
-            case DELETE -> new Mutation.RemoveXattr(mount(row), inode(row), name(row));
-        }));
-        if (change.verb() != Change.Verb.DELETE) {
-            rows.rows().forEach(this::addReturned);
-        }
-        return rows.rows().size();
+        portions.run(rows.rows(), row -> {
+            Mutation mutation = switch (change.verb()) {
+                case INSERT -> new Mutation.SetXattr(mount(row), inode(row), name(row), value(row), XattrMode.CREATE);
+                case UPDATE -> new Mutation.SetXattr(mount(row), inode(row), name(row), value(row), XattrMode.REPLACE);
+                case DELETE -> new Mutation.RemoveXattr(mount(row), inode(row), name(row));
+            };
+            if (!change.skipsConflicts()) {
+                portions.add(mutation);
+            } else if (portions.applyUnlessPresent(mutation) == null) {
+                return;
+            }
+            count++;
+            if (change.verb() != Change.Verb.DELETE) {
+                returned.addLater(row, () -> key(row));
+            }
+        });
+        return count;
     }
 
-    private void addReturned(Object[] row) {
-        returned.add(mount(row), inode(row), name(row).escaped());
+    private Object[] key(Object[] row) {
+        return new Object[]{mount(row), inode(row), name(row).escaped()};
     }
 
     private boolean isNew() {

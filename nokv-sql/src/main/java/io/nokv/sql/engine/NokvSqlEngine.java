@@ -12,6 +12,8 @@ import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.api.Topology;
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.TempDefinitions;
+import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.FragmentRunner;
@@ -20,6 +22,7 @@ import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.plan.SqlPlanner;
+import io.nokv.sql.scratch.ScratchSpace;
 import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -50,18 +53,21 @@ public final class NokvSqlEngine implements SqlEngine {
     private final PlanCache plans;
     private final SharedMemory memory;
     private final int longScan;
+    private final ScratchSpace scratch;
     /** Clients take turns with the warm-up: two threads that initialize Calcite's classes gain nothing and may deadlock. */
     private final ReentrantLock coldPlanner = new ReentrantLock(true);
     private volatile boolean warmingUp;
     private volatile boolean hasPlannedFragment;
     private volatile boolean closed;
 
-    private NokvSqlEngine(LocalNamespace namespace, Ports ports, long memoryBytes, boolean plain, int longScan,
+    private NokvSqlEngine(LocalNamespace namespace, Ports ports, long memoryBytes, long tempFileBytes, boolean plain,
+            int longScan,
             Topology topology) {
         this.topology = topology == null
                 ? Topology.alone(() -> namespace.mounts().stream().map(Mount::name).toList())
                 : topology;
         this.longScan = longScan;
+        this.scratch = new ScratchSpace(ports, tempFileBytes);
         this.memory = new SharedMemory(memoryBytes);
         this.namespace = namespace;
         this.ports = ports;
@@ -70,7 +76,7 @@ public final class NokvSqlEngine implements SqlEngine {
 
     /** The first engine of a process loads Calcite's classes; {@link #warmUp} brings that forward. */
     public static NokvSqlEngine open(LocalNamespace namespace, Ports ports) {
-        return open(namespace, ports, UNBOUNDED, null);
+        return open(namespace, ports, UNBOUNDED, UNBOUNDED, null);
     }
 
     /**
@@ -78,20 +84,22 @@ public final class NokvSqlEngine implements SqlEngine {
      *
      * @param memoryBytes what all statements together may keep in memory for sorting, grouping and joining; each has 64 MiB at
      *        most
+     * @param tempFileBytes the limit for all temporary tables and spilled rows together
      * @param topology of the database; null when this process has it alone
      */
-    public static NokvSqlEngine open(LocalNamespace namespace, Ports ports, long memoryBytes, Topology topology) {
-        return new NokvSqlEngine(namespace, ports, memoryBytes, false, LONG_SCAN, topology);
+    public static NokvSqlEngine open(LocalNamespace namespace, Ports ports, long memoryBytes, long tempFileBytes,
+            Topology topology) {
+        return new NokvSqlEngine(namespace, ports, memoryBytes, tempFileBytes, false, LONG_SCAN, topology);
     }
 
     /** For comparisons in tests: statements run as they are written, by scans and loops, without any rewriting. */
     public static NokvSqlEngine openPlain(LocalNamespace namespace, Ports ports) {
-        return new NokvSqlEngine(namespace, ports, UNBOUNDED, true, Integer.MAX_VALUE, null);
+        return new NokvSqlEngine(namespace, ports, UNBOUNDED, UNBOUNDED, true, Integer.MAX_VALUE, null);
     }
 
     /** For comparisons in tests: the shortest scan is divided between threads if a long one would be. */
     public static NokvSqlEngine openDividing(LocalNamespace namespace, Ports ports) {
-        return new NokvSqlEngine(namespace, ports, UNBOUNDED, false, 1, null);
+        return new NokvSqlEngine(namespace, ports, UNBOUNDED, UNBOUNDED, false, 1, null);
     }
 
     @Override
@@ -142,37 +150,52 @@ public final class NokvSqlEngine implements SqlEngine {
 
     /** Plans alone until a plan exists. The first fragments arrive together, and a dedicated store has no warm-up. */
     private PlannedStatement planForFragment(StatementFragments.Text text) {
-        PlannedStatement plan = hasPlannedFragment
-                ? plan(text.sql(), text.declared(), text.dialect(), () -> closed)
-                : planAlone(text.sql(), text.declared(), text.dialect(), () -> closed);
-        hasPlannedFragment = true;
-        return plan;
+        boolean cold = !hasPlannedFragment;
+        if (cold) {
+            coldPlanner.lock();
+        }
+        try {
+            PlannedStatement plan = plan(text.sql(), text.declared(), text.dialect(), TempDefinitions.NONE, _ -> null,
+                    () -> closed).plan();
+            hasPlannedFragment = true;
+            return plan;
+        } finally {
+            if (cold) {
+                coldPlanner.unlock();
+            }
+        }
     }
 
     @Override
     public void warmUp() {
         warmingUp = true;
         try {
-            TYPICAL.forEach(sql -> planAlone(sql, List.of(), Dialect.NOKV, () -> closed));
+            TYPICAL.forEach(sql -> plan(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE, _ -> null, () -> closed));
         } finally {
             warmingUp = false;
         }
     }
 
-    private PlannedStatement planAlone(String sql, List<Column.Type> declared, Dialect dialect,
-            BooleanSupplier cancelled) {
-        coldPlanner.lock();
-        try {
-            return plans.get(sql, declared, dialect, cancelled);
-        } finally {
-            coldPlanner.unlock();
-        }
-    }
-
-    /** @param cancelled asked while planning, which then fails with 57014 */
-    PlannedStatement plan(String sql, List<Column.Type> declared, Dialect dialect, BooleanSupplier cancelled) {
+    /**
+     * Plans a statement, or finds its plan in the cache.
+     *
+     * @param stored returns the stored view with a name, or null
+     * @param cancelled is polled while planning, which then fails with 57014
+     */
+    Prepared plan(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
+            Function<String, ViewDefinition> stored, BooleanSupplier cancelled) {
         requireOpen();
-        return warmingUp ? planAlone(sql, declared, dialect, cancelled) : plans.get(sql, declared, dialect, cancelled);
+        boolean cold = warmingUp;
+        if (cold) {
+            coldPlanner.lock();
+        }
+        try {
+            return plans.get(sql, declared, dialect, temporary, stored, cancelled);
+        } finally {
+            if (cold) {
+                coldPlanner.unlock();
+            }
+        }
     }
 
     /** Parses a statement without planning it. */
@@ -193,6 +216,11 @@ public final class NokvSqlEngine implements SqlEngine {
 
     Ports ports() {
         return ports;
+    }
+
+    /** Returns the temporary files of all sessions. */
+    public ScratchSpace scratch() {
+        return scratch;
     }
 
     SharedMemory memory() {

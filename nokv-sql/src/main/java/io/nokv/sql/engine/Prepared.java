@@ -2,15 +2,40 @@ package io.nokv.sql.engine;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.catalog.TempDefinitions;
+import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.parse.ControlStatement;
 import io.nokv.sql.plan.PlannedStatement;
+import io.nokv.sql.type.Dialect;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
-/** A planned statement as the API shows it. */
-record Prepared(PlannedStatement plan) implements PreparedSql {
+/**
+ * A planned statement, with all that its plan depends on.
+ *
+ * @param declared the parameter types that the client declared
+ * @param temporary the session's temporary relations when it was planned
+ * @param views the stored views that it uses
+ * @param versions the indexes of the parameters that are versions
+ */
+record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
+        Map<String, ViewDefinition> views, BitSet versions) implements PreparedSql {
     @Override
     public List<Column.Type> parameters() {
         return plan.parameters();
+    }
+
+    @Override
+    public List<Column.Type> describedParameters() {
+        List<Column.Type> types = parameters();
+        return versions.isEmpty()
+                ? types
+                : IntStream.range(0, types.size()).mapToObj(
+                        i -> versions.get(i) && types.get(i) == Column.Type.VARCHAR ? Column.Type.BIGINT : types.get(i))
+                        .toList();
     }
 
     @Override
@@ -30,11 +55,21 @@ record Prepared(PlannedStatement plan) implements PreparedSql {
 
     @Override
     public boolean isBrief() {
-        return plan.brief();
+        return plan.brief() && views.isEmpty() && !isSessionLocal();
+    }
+
+    @Override
+    public boolean isSessionLocal() {
+        return plan.change() != null && plan.change().temporary() != null;
     }
 
     @Override
     public List<Column> columns() {
         return plan.columns();
+    }
+
+    /** Returns whether the stored views that the plan uses are unchanged and still readable. */
+    boolean hasCurrentViews(Function<String, ViewDefinition> stored) {
+        return views.isEmpty() || views.values().stream().allMatch(view -> view.equals(stored.apply(view.name())));
     }
 }

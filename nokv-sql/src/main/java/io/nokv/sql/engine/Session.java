@@ -1,7 +1,5 @@
 package io.nokv.sql.engine;
 
-import io.nokv.base.port.Clock;
-import io.nokv.base.port.TimeLimit;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
@@ -9,6 +7,7 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.DirectChange;
+import io.nokv.sql.api.Notifications;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
@@ -16,22 +15,29 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.api.Topology;
+import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.change.Changes;
 import io.nokv.sql.change.IndexChanges;
+import io.nokv.sql.change.TempChanges;
 import io.nokv.sql.change.UserChanges;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.OuterSlots;
 import io.nokv.sql.expr.ParameterValues;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.parse.ControlStatement;
 import io.nokv.sql.parse.IndexStatement;
+import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.pgcatalog.CatalogNames;
 import io.nokv.sql.plan.PlannedStatement;
+import io.nokv.sql.temp.TempRows;
+import io.nokv.sql.temp.TempSchema;
+import io.nokv.sql.temp.TempWriter;
 import io.nokv.sql.type.Dialect;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -40,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -59,7 +66,11 @@ final class Session implements SqlSession {
     private final List<QueryResult> open = new ArrayList<>();
     private final Map<Long, Execution> running = new ConcurrentHashMap<>();
     private Map<String, String> settings = Map.of();
-    private Dialect dialect = Dialect.NOKV;
+    private final TempTables temporary;
+    private final StoredViewDefinitions views;
+    private final SessionPlans plans;
+    private final TempCommands tempCommands;
+    private final SnapshotPin pin = new SnapshotPin();
     /** Null unless the client uses PostgreSQL's protocol. */
     private Backend backend;
     private boolean autoCommit = true;
@@ -81,6 +92,11 @@ final class Session implements SqlSession {
         this.options = options;
         this.namespace = namespace;
         this.readOnly = namespace.isReadOnly();
+        this.temporary = new TempTables(engine,
+                () -> open.stream().map(result -> result.execution().terms().workspace().temporary()));
+        this.views = new StoredViewDefinitions(namespace, options.mount());
+        this.plans = new SessionPlans(engine, temporary, views::find, () -> ending);
+        this.tempCommands = new TempCommands(temporary, plans);
     }
 
     @Override
@@ -89,9 +105,12 @@ final class Session implements SqlSession {
         return switch (StatementParser.definition(sql)) {
             case UserStatement statement -> new PreparedUserStatement(statement);
             case IndexStatement statement -> new PreparedIndexStatement(sql, statement);
-            case null, default -> new Prepared(engine.plan(sql,
-                    declared.stream().allMatch(Column.Type.NULL::equals) ? List.of() : List.copyOf(declared), dialect,
-                    () -> ending));
+            case RelationStatement statement -> new PreparedRelationStatement(sql, statement,
+                    statement instanceof RelationStatement.CreateTableAs table
+                            ? plans.prepare(table.query(), declared)
+                            : null,
+                    tempCommands.handles(statement));
+            case null, default -> plans.prepare(sql, declared);
         };
     }
 
@@ -106,7 +125,8 @@ final class Session implements SqlSession {
             long timeoutMillis) {
         requireOpen();
         if (statement instanceof DirectChange change) {
-            return inTime(timeoutMillis, () -> changeDirectly(change, statementId, timeoutMillis));
+            return StatementTime.limit(engine.ports().clock(), timeoutMillis,
+                    () -> changeDirectly(change, statementId, timeoutMillis));
         }
         if (statement instanceof PreparedUserStatement prepared) {
             return changeUsers(prepared.statement());
@@ -114,50 +134,100 @@ final class Session implements SqlSession {
         if (statement instanceof PreparedIndexStatement prepared) {
             return changeIndexes(prepared.statement(), statementId, timeoutMillis);
         }
-        Prepared prepared = (Prepared) statement;
-        PlannedStatement plan = prepared.plan();
         try {
+            if (statement instanceof PreparedRelationStatement prepared) {
+                return StatementTime.limit(engine.ports().clock(), timeoutMillis,
+                        () -> define(prepared, parameters, statementId, timeoutMillis));
+            }
+            PlannedStatement plan = plans.current((Prepared) statement).plan();
             if (plan.control() != null) {
                 control(plan.control());
                 return new UpdateResult(0);
             }
             Object[] bound = ParameterValues.bind(parameters, plan.parameters(),
                     options.zone());
-            if (plan.returning() != null) {
+            if (plan.returning() != null && plan.change().table() != null) {
                 bound = Arrays.copyOf(bound, bound.length + plan.change().table().keyColumns());
             }
             Run run = new Run(plan, bound, statementId, maxRows, timeoutMillis);
-            return inTime(timeoutMillis, () -> plan.change() == null ? query(run) : change(run));
+            return StatementTime.limit(engine.ports().clock(), timeoutMillis,
+                    () -> plan.change() == null ? query(run) : change(run));
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             throw SqlErrors.of(e);
         }
     }
 
-    /** Makes waits for other nodes end at the statement's time limit. The statement checks the time of its own work itself. */
-    private SqlResult inTime(long timeoutMillis, Supplier<SqlResult> work) {
-        if (timeoutMillis <= 0) {
-            return work.get();
+    // ---- temporary tables and views ----------------------------------------------------------------------------
+
+    private SqlResult define(PreparedRelationStatement prepared, List<Object> parameters, long statementId,
+            long timeoutMillis) {
+        RelationStatement statement = prepared.statement();
+        if (statement instanceof RelationStatement.CreateTableAs table) {
+            if (!tempCommands.isNew(table.name(), table.ifNotExists())) {
+                return new UpdateResult(0);
+            }
+            PlannedStatement query = plans.current(prepared.query()).plan();
+            Run run = new Run(query, ParameterValues.bind(parameters, query.parameters(), options.zone()), statementId,
+                    0,
+                    timeoutMillis);
+            TempRows empty = tempCommands.create(table, query.columns());
+            return changeTemporary(run, new Change(Change.Verb.INSERT, null, empty.table(), List.of(),
+                    empty.table().columnNames(), false, null),
+                    table.withData() ? query.operator() : _ -> Cursor.empty(), empty);
         }
-        Clock clock = engine.ports().clock();
-        long end = clock.monotonicNanos() + timeoutMillis * 1_000_000L;
+        if (tempCommands.handles(statement)) {
+            changeTemporary(() -> tempCommands.apply(statement));
+        } else {
+            requireImmediate("stored views");
+            new ViewCommands(views, plans).apply(statement);
+        }
+        return new UpdateResult(0);
+    }
+
+    /** Installs the schema that a statement computes. If the statement fails, nothing has changed. */
+    private void changeTemporary(Supplier<TempSchema> statement) {
         try {
-            return TimeLimit.within(() -> end - clock.monotonicNanos(), work);
-        } catch (RuntimeException e) {
-            SqlFailure failure = SqlErrors.of(e);
-            throw failure.reason().equals(SqlState.OVERLOADED.name()) && clock.monotonicNanos() - end >= 0
-                    ? SqlState.CANCELLED.failure("the statement took longer than its limit of " + timeoutMillis
-                            + " ms: " + failure.getMessage())
-                    : failure;
+            if (inBlock()) {
+                begin();
+            }
+            temporary.set(statement.get());
+            if (!inBlock()) {
+                temporary.commit();
+            }
+        } finally {
+            temporary.releaseUnused();
         }
     }
 
-    private SqlResult changeUsers(UserStatement statement) {
+    private SqlResult changeTemporary(Run run, Change change, Operator query, TempRows target) {
+        List<SqlResult> result = new ArrayList<>(1);
+        changeTemporary(() -> {
+            try (NamespaceView own = run.plan.brief() && txn != null && !pin.isSet() ? null : ownView()) {
+                TempWriter writer = new TempWriter(target);
+                result.add(returning(run, own == null ? txn : own,
+                        execution -> new TempChanges(change, writer, run.plan.returning(), execution).apply(query)));
+                return temporary.current().with(writer.finish());
+            }
+        });
+        return result.getFirst();
+    }
+
+    /** Checks that a change which is not part of transactions is possible now. */
+    private void requireImmediate(String what) {
         if (isReadOnly()) {
-            throw SqlState.READ_ONLY_TRANSACTION.failure("cannot change users in a read-only transaction");
+            throw SqlState.READ_ONLY_TRANSACTION.failure("cannot change " + what + readOnlyCause());
         }
         if (inBlock()) {
-            throw SqlState.ACTIVE_TRANSACTION.failure("users change at once and cannot be part of a transaction");
+            throw SqlState.ACTIVE_TRANSACTION.failure(what + " change at once and cannot be part of a transaction");
         }
+    }
+
+    private String readOnlyCause() {
+        return pin.isSet() ? " in a session that is pinned to a snapshot" : " in a read-only transaction";
+    }
+
+    private SqlResult changeUsers(UserStatement statement) {
+        requireImmediate("users");
         try {
             UserChanges.apply(statement, namespace, options.mount());
             return new UpdateResult(0);
@@ -167,12 +237,11 @@ final class Session implements SqlSession {
     }
 
     private SqlResult changeIndexes(IndexStatement statement, long statementId, long timeoutMillis) {
-        if (isReadOnly()) {
-            throw SqlState.READ_ONLY_TRANSACTION.failure("cannot change indexes in a read-only transaction");
+        if (statement instanceof IndexStatement.Drop drop && tempCommands.isTemporary(drop)) {
+            changeTemporary(() -> tempCommands.drop(drop));
+            return new UpdateResult(0);
         }
-        if (inBlock()) {
-            throw SqlState.ACTIVE_TRANSACTION.failure("indexes change at once and cannot be part of a transaction");
-        }
+        requireImmediate("indexes");
         try (NamespaceView view = namespace.view(0);
                 Execution execution = new Execution(namespace, view, engine.ports(), terms(timeoutMillis),
                         new Object[0], OuterSlots.NONE)) {
@@ -214,7 +283,7 @@ final class Session implements SqlSession {
     }
 
     private boolean isReadOnly() {
-        return readOnly || block && blockReadOnly || namespace.isReadOnly();
+        return readOnly || pin.isSet() || block && blockReadOnly || namespace.isReadOnly();
     }
 
     private Execution.Terms terms(long timeoutMillis) {
@@ -227,7 +296,7 @@ final class Session implements SqlSession {
         return new Execution.Terms(options.mount(), options.user(), options.zone(), options.ofPostgres(),
                 Math.max(0, timeoutMillis) * 1_000_000L,
                 engine.memory(), effectsRefused, longScan(), this::topology, settings, administers, backend,
-                CatalogNames.INSTANCE);
+                CatalogNames.INSTANCE, temporary.workspace());
     }
 
     private int longScan() {
@@ -256,18 +325,23 @@ final class Session implements SqlSession {
         return execution;
     }
 
-    private SqlResult query(Run run) {
-        NamespaceView own = null;
-        NamespaceView view;
-        if (!inBlock()) {
-            own = CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis())
-                    .call(() -> namespace.view(0));
-            view = own;
-        } else {
+    /** Opens the view that a query reads. Returns null if it must read through the transaction. */
+    private NamespaceView ownView() {
+        if (inBlock()) {
             begin();
-            own = dirty ? null : namespace.view(txn.version());
-            view = own == null ? txn : own;
         }
+        if (pin.isSet()) {
+            return namespace.view(pin.version(namespace, options, engine.ports().clock()));
+        }
+        if (inBlock()) {
+            return dirty ? null : namespace.view(txn.version());
+        }
+        return CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis()).call(() -> namespace.view(0));
+    }
+
+    private SqlResult query(Run run) {
+        NamespaceView own = ownView();
+        NamespaceView view = own == null ? txn : own;
         Execution execution = null;
         try {
             execution = execution(run, view);
@@ -298,6 +372,7 @@ final class Session implements SqlSession {
     private void ended(QueryResult result) {
         running.remove(result.statementId(), result.execution());
         open.remove(result);
+        temporary.releaseUnused();
     }
 
     private void begin() {
@@ -317,9 +392,11 @@ final class Session implements SqlSession {
 
     private SqlResult change(Run run) {
         Change change = run.plan.change();
+        if (change.temporary() != null) {
+            return changeTemporary(run, change, run.plan.operator(), temporary.current().rows(change.tableName()));
+        }
         if (isReadOnly()) {
-            throw SqlState.READ_ONLY_TRANSACTION.failure("cannot change " + change.table().tableName()
-                    + " in a read-only transaction");
+            throw SqlState.READ_ONLY_TRANSACTION.failure("cannot change " + change.tableName() + readOnlyCause());
         }
         if (!Changes.isTransactional(change)) {
             return changeRegistry(run);
@@ -361,13 +438,18 @@ final class Session implements SqlSession {
         }
     }
 
-    /** What RETURNING gives is in memory before the change is committed. */
     private SqlResult apply(Run run, NamespaceTxn into) {
-        Execution execution = execution(run, into);
+        return returning(run, into,
+                execution -> Changes.apply(run.plan.change(), run.plan.operator(), run.plan.returning(),
+                        execution, into, engine.ports().clock()));
+    }
+
+    /** Runs a change. The rows of RETURNING are in memory before the change is committed. */
+    private SqlResult returning(Run run, NamespaceView view, Function<Execution, Changes.Done> change) {
+        Execution execution = execution(run, view);
         SqlResult returned = null;
         try {
-            Changes.Done done = Changes.apply(run.plan.change(), run.plan.operator(), run.plan.returning(), execution,
-                    into, engine.ports().clock());
+            Changes.Done done = change.apply(execution);
             if (run.plan.returning() == null) {
                 return new UpdateResult(done.count());
             }
@@ -414,6 +496,7 @@ final class Session implements SqlSession {
                 end(true);
             }
             case ROLLBACK -> end(false);
+            case DISCARD_TEMP -> changeTemporary(() -> TempSchema.EMPTY);
         }
     }
 
@@ -427,7 +510,11 @@ final class Session implements SqlSession {
                     ending.commit();
                 }
             }
+            if (commit) {
+                temporary.commit();
+            }
         } finally {
+            temporary.rollback();
             block = false;
             blockReadOnly = false;
             dirty = false;
@@ -509,7 +596,8 @@ final class Session implements SqlSession {
 
     @Override
     public void setSettings(Map<String, String> settings) {
-        this.dialect = Dialect.of(settings);
+        plans.setDialect(Dialect.of(settings));
+        pin.set(settings);
         this.settings = settings;
     }
 
@@ -524,7 +612,9 @@ final class Session implements SqlSession {
         requireBlock();
         try {
             begin();
-            return txn.mark();
+            int mark = txn.mark();
+            temporary.savepoint(mark);
+            return mark;
         } catch (RuntimeException e) {
             throw SqlErrors.of(e);
         }
@@ -536,6 +626,7 @@ final class Session implements SqlSession {
         requireBlock();
         detachResults();
         txn.rollbackTo(savepoint);
+        temporary.rollbackTo(savepoint);
     }
 
     private void requireBlock() {
@@ -569,18 +660,19 @@ final class Session implements SqlSession {
 
     @Override
     public SqlCatalog catalog() {
-        return engine.catalog();
+        return new SessionCatalog(views, temporary).extend(engine.catalog());
     }
 
     @Override
     public List<SqlCatalog.Index> indexes() {
         requireOpen();
-        try {
-            return namespace.indexes(options.mount()).stream().map(index -> new SqlCatalog.Index(index.name(), "xattrs",
-                    "value", "name = '" + index.attribute().escaped().replace("'", "''") + "'")).toList();
-        } catch (RuntimeException e) {
-            throw SqlErrors.of(e);
-        }
+        return new SessionCatalog(views, temporary).indexes();
+    }
+
+    @Override
+    public Notifications listen(String directory) {
+        requireOpen();
+        return SubtreeNotifications.open(namespace, directory, options.mount());
     }
 
     private void requireOpen() {
@@ -598,6 +690,7 @@ final class Session implements SqlSession {
         for (QueryResult result : List.copyOf(open)) {
             result.close();
         }
+        temporary.close();
         if (txn != null) {
             txn.close();
             txn = null;

@@ -48,7 +48,7 @@ public final class Execution implements Frame, AutoCloseable {
     public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, long timeoutNanos,
             SharedMemory memory,
             SqlFailure effectsRefused, int longScan, Supplier<Topology> topology, Map<String, String> settings,
-            BooleanSupplier administers, Backend backend, ObjectNames objectNames) {}
+            BooleanSupplier administers, Backend backend, ObjectNames objectNames, Workspace workspace) {}
 
     private final LocalNamespace namespace;
     private final NamespaceView view;
@@ -77,6 +77,7 @@ public final class Execution implements Frame, AutoCloseable {
     /** The scan that {@link #open} is opening, and its input; null otherwise. */
     private TableScan slicedScan;
     private ScanExtent.Slice slice;
+    private long effects;
     private volatile boolean cancelled;
     private volatile boolean partsCancelled;
     /** The execution that this is a part of, or null. */
@@ -316,7 +317,13 @@ public final class Execution implements Frame, AutoCloseable {
         if (terms.effectsRefused() != null) {
             throw terms.effectsRefused();
         }
+        effects += constant ? 0 : 1;
         return constant ? stateOf(function, effect) : effect.get();
+    }
+
+    /** Returns the number of calls so far that would change the database again if their operator were run again. */
+    public long effects() {
+        return effects;
     }
 
     /** Returns the state that its owner, such as an operator, keeps for this execution. */
@@ -441,6 +448,10 @@ public final class Execution implements Frame, AutoCloseable {
 
     @Override
     public long versionAsOf(long millis) {
+        if (millis < 0 && -millis >= VersionTime.MIN_VERSION) {
+            // FOR VERSION AS OF passes the negated version in place of a time.
+            return -millis;
+        }
         if (whole != null) {
             return whole.versionAsOf(millis);
         }

@@ -237,7 +237,7 @@ public final class FunctionScans {
         return new Located(done.getFirst().mount(), Source.of(done));
     }
 
-    /** (path, mount, root_inode, label) */
+    /** (path, mount, root_inode, label, ttl in seconds) */
     private static List<SnapshotInfo> publish(Execution x, Object[] a) {
         String mount = (String) a[1];
         long root;
@@ -251,7 +251,12 @@ public final class FunctionScans {
                 throw SqlState.NULL_NOT_ALLOWED.failure("the mount is NULL");
             }
         }
-        return List.of(x.namespace().snapshotSubtree(mount, root, a[3] == null ? "" : (String) a[3]));
+        long seconds = a[4] == null ? 0 : Values.whole(a[4]);
+        if (a[4] != null && (seconds <= 0 || seconds > SnapshotInfo.MAX_TTL_MILLIS / 1_000)) {
+            throw SqlState.INVALID_PARAMETER.failure(
+                    "the ttl of a snapshot must be between 1 second and 100 years, not " + seconds + " seconds");
+        }
+        return List.of(x.namespace().snapshotSubtree(mount, root, a[3] == null ? "" : (String) a[3], seconds * 1_000));
     }
 
     /** (mount, root_inode, read_version) */

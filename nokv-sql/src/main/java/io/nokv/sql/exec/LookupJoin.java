@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.expr.Expr;
@@ -29,9 +30,10 @@ public final class LookupJoin implements Operator {
     private final JoinKind kind;
     private final Expr condition;
     private final Expr asOf;
+    private final boolean withXattrs;
 
     /**
-     * @param table entries, dentries or inodes
+     * @param table entries, files, dentries or inodes
      * @param bounds points for the whole key, over the left row
      * @param columns of the right side
      * @param condition over left and right fields; null: none
@@ -45,12 +47,13 @@ public final class LookupJoin implements Operator {
         this.kind = kind;
         this.condition = condition;
         this.asOf = asOf;
+        this.withXattrs = table == NamespaceTable.FILES && FileScan.readsXattrs(columns);
     }
 
     /** Whether rows of this table can be looked up by key in batches. */
     public static boolean supports(NamespaceTable table) {
         return switch (table) {
-            case ENTRIES, DENTRIES, INODES -> true;
+            case ENTRIES, FILES, DENTRIES, INODES -> true;
             case MOUNTS, XATTRS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES ->
                 false;
         };
@@ -106,7 +109,7 @@ public final class LookupJoin implements Operator {
                     wanted.add(keysOfRow);
                 }
                 batch = LEFT_ROWS_PER_BATCH;
-                List<List<Object>> found = fetch(view, wanted);
+                List<List<Object>> found = fetch(x, view, wanted);
                 for (int i = 0; i < leftRows.size(); i++) {
                     emit(leftRows.get(i), wanted.get(i), found.get(i));
                 }
@@ -148,6 +151,10 @@ public final class LookupJoin implements Operator {
     private List<Wanted> keys(Object[] row, Execution x) {
         List<Wanted> keys = new ArrayList<>(1);
         for (String mount : KeyRanges.texts(bounds, 0, row, x)) {
+            if (table == NamespaceTable.FILES) {
+                KeyRanges.texts(bounds, 1, row, x).forEach(path -> keys.add(new Wanted(mount, path)));
+                continue;
+            }
             for (KeyRanges.Longs number : KeyRanges.longs(bounds, 1, row, x)) {
                 if (table == NamespaceTable.INODES) {
                     keys.add(new Wanted(mount, number.from()));
@@ -162,7 +169,7 @@ public final class LookupJoin implements Operator {
     }
 
     /** Answers in the shape of the questions; null where there is no row. */
-    private List<List<Object>> fetch(NamespaceView view, List<List<Wanted>> wanted) {
+    private List<List<Object>> fetch(Execution x, NamespaceView view, List<List<Wanted>> wanted) {
         TreeMap<String, List<Object>> keysByMount = new TreeMap<>();
         for (List<Wanted> row : wanted) {
             for (Wanted one : row) {
@@ -170,7 +177,7 @@ public final class LookupJoin implements Operator {
             }
         }
         TreeMap<String, java.util.Iterator<?>> answers = new TreeMap<>();
-        keysByMount.forEach((mount, keys) -> answers.put(mount, lookUp(view, mount, keys).iterator()));
+        keysByMount.forEach((mount, keys) -> answers.put(mount, lookUp(x, view, mount, keys).iterator()));
         List<List<Object>> found = new ArrayList<>(wanted.size());
         for (List<Wanted> row : wanted) {
             List<Object> ofRow = new ArrayList<>(row.size());
@@ -182,13 +189,20 @@ public final class LookupJoin implements Operator {
         return found;
     }
 
-    private List<?> lookUp(NamespaceView view, String mount, List<Object> keys) {
+    private List<?> lookUp(Execution x, NamespaceView view, String mount, List<Object> keys) {
         try {
             List<Object> all = new ArrayList<>(keys.size());
             for (int from = 0; from < keys.size(); from += EntrySource.BATCH) {
                 List<Object> part = keys.subList(from, Math.min(keys.size(), from + EntrySource.BATCH));
                 if (table == NamespaceTable.INODES) {
                     all.addAll(view.batchGetAttr(mount, part.stream().map(k -> (Long) k).toList()));
+                } else if (table == NamespaceTable.FILES) {
+                    FileReader reader = FileReader.of(this, x, view, mount);
+                    List<FileRow> files = reader.lookUp(part.stream().map(k -> (String) k).toList());
+                    if (withXattrs) {
+                        reader.addXattrs(files);
+                    }
+                    all.addAll(files);
                 } else {
                     all.addAll(view.batchLookup(mount, part.stream().map(k -> (EntryKey) k).toList()));
                 }

@@ -40,7 +40,7 @@ public final class MemoryBudget implements AutoCloseable {
     }
 
     /** As {@link #charge}; false, with nothing charged, when it is used up. */
-    boolean tryCharge(long bytes) {
+    public boolean tryCharge(long bytes) {
         usedBytes += bytes;
         boolean fits = usedBytes + rememberedBytes <= takenBytes || take();
         usedBytes -= fits ? 0 : bytes;
@@ -52,7 +52,7 @@ public final class MemoryBudget implements AutoCloseable {
     }
 
     /** What is charged: whoever closes an operator that he opened again and again releases what that added. */
-    long used() {
+    public long used() {
         return usedBytes;
     }
 
@@ -107,6 +107,13 @@ public final class MemoryBudget implements AutoCloseable {
         }
         takenBytes += step;
         return true;
+    }
+
+    /** Returns to the other statements the memory that is no longer charged. */
+    public void shrink() {
+        long spare = Math.max(0, takenBytes - usedBytes - rememberedBytes);
+        shared.giveBack(spare);
+        takenBytes -= spare;
     }
 
     /** Gives everything back. Idempotent. */

@@ -175,7 +175,7 @@ public final class RowOperators {
         };
     }
 
-    static long count(Object value, String clause) {
+    public static long count(Object value, String clause) {
         BigDecimal number = switch (value) {
             case null -> throw SqlState.INVALID_PARAMETER.failure(clause + " must not be NULL");
             case BigDecimal d -> d.setScale(0, RoundingMode.HALF_UP);

@@ -6,6 +6,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -34,10 +35,13 @@ public final class StatementFragments {
     private static final ScopedValue<StatementFragments> PLANNED = ScopedValue.newInstance();
 
     private final Text text;
+    private final BooleanSupplier isSelfContained;
     private final List<Fragment> fragments = new ArrayList<>(0);
 
-    public StatementFragments(Text text) {
+    /** @param isSelfContained whether a store can plan the text, which it cannot with the views and temporary tables of a session */
+    public StatementFragments(Text text, BooleanSupplier isSelfContained) {
         this.text = text;
+        this.isSelfContained = isSelfContained;
     }
 
     /** Runs {@code planning}, and collects the fragments that it creates. */
@@ -47,7 +51,7 @@ public final class StatementFragments {
 
     /** Returns the collection of the statement that the calling thread plans, or null if its fragments are not collected. */
     static @Nullable StatementFragments planned() {
-        return PLANNED.isBound() ? PLANNED.get() : null;
+        return PLANNED.isBound() && PLANNED.get().isSelfContained.getAsBoolean() ? PLANNED.get() : null;
     }
 
     Text text() {

@@ -197,7 +197,7 @@ public final class TableScan implements Operator {
 
     private Source byKey(Execution x, NamespaceView view, String mount) {
         return switch (table) {
-            case MOUNTS -> throw new AssertionError(table);
+            case MOUNTS, FILES -> throw new AssertionError(table);
             case DENTRIES, ENTRIES -> bounds.pairs().isEmpty()
                     ? source(x, view, extent(x, mount))
                     : new ListedEntrySource(view, mount, bounds.pairs(), x);

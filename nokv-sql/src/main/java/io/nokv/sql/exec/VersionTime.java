@@ -7,6 +7,9 @@ public final class VersionTime {
     /** Bits of a version below the milliseconds. */
     static final int LOGICAL_BITS = 18;
 
+    /** Every real version is above this, and no timestamp is as far from 1970 in milliseconds. */
+    public static final long MIN_VERSION = 1L << 56;
+
     private VersionTime() {}
 
     /**
@@ -17,7 +20,7 @@ public final class VersionTime {
      * @param now the time of the statement
      * @param latest the latest version
      */
-    static long versionAsOf(long millis, long now, long latest) {
+    public static long versionAsOf(long millis, long now, long latest) {
         if (millis > Math.max(now, latest >>> LOGICAL_BITS)) {
             throw SqlState.VERSION_IN_FUTURE.failure("FOR SYSTEM_TIME AS OF a time in the future: "
                     + java.time.Instant.ofEpochMilli(millis));

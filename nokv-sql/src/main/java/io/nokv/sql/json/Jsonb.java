@@ -132,6 +132,13 @@ public final class Jsonb implements JsonValue, Comparable<Jsonb> {
         return new Jsonb(Kind.OBJECT, "", List.copyOf(sorted.keySet()), List.copyOf(sorted.values()));
     }
 
+    /** Creates an object of strings. A null value becomes JSON's null. */
+    public static Jsonb ofTexts(Map<String, @Nullable String> members) {
+        return object(members.entrySet().stream()
+                .map(member -> Map.entry(member.getKey(), member.getValue() == null ? NULL : of(member.getValue())))
+                .toList());
+    }
+
     private static int utf8Length(String text) {
         int bytes = text.length();
         for (int i = 0; i < text.length(); i++) {

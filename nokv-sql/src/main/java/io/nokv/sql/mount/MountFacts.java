@@ -2,6 +2,7 @@ package io.nokv.sql.mount;
 
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.TableFunction;
+import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.unnest.Unnest;
 import java.util.ArrayList;
@@ -252,7 +253,9 @@ final class MountFacts {
 
     private List<Field> table(TableScan scan) {
         Catalog.CatalogTable table = scan.getTable().unwrap(Catalog.CatalogTable.class);
-        List<Field> round = table == null ? recursive.get(Util.last(scan.getTable().getQualifiedName())) : null;
+        List<Field> round = table == null && scan.getTable().unwrap(TempTable.Relation.class) == null
+                ? recursive.get(Util.last(scan.getTable().getQualifiedName()))
+                : null;
         if (round != null) {
             return round;
         }

@@ -87,7 +87,7 @@ public final class MountScope extends RelHomogeneousShuttle {
         return new MountFacts(target, new Paths(root.getCluster().getRexBuilder())).of(root, List.of()).get(target);
     }
 
-    /** Returns the only table in the FROM of a change, or null if a constant condition has removed it. */
+    /** Returns the first table in the FROM of a change, or null if a constant condition has removed it. */
     private static TableScan first(RelNode rel) {
         return rel instanceof TableScan scan ? scan : rel.getInputs().isEmpty() ? null : first(rel.getInput(0));
     }
@@ -99,7 +99,9 @@ public final class MountScope extends RelHomogeneousShuttle {
 
     /** Returns whether the statement changes the table {@code mounts}, whose scan is never limited to one mount. */
     private boolean changesMounts() {
-        return target != null && target.getTable().unwrap(Catalog.CatalogTable.class).table() == NamespaceTable.MOUNTS;
+        return target != null
+                && target.getTable().unwrap(Catalog.CatalogTable.class) instanceof Catalog.CatalogTable table
+                && table.table() == NamespaceTable.MOUNTS;
     }
 
     @Override

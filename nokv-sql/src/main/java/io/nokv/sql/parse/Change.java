@@ -1,18 +1,40 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.TempTable;
 import java.util.List;
 
 /**
- * What a change does with each row of its query. The first columns of the query are those in {@link #known}, then one
- * per name in {@link #given}.
+ * The action of a change on each row of its query. The first columns of the query are those in {@link #known}, then one per name in {@link #given}.
  *
- * @param known columns of the row as it is, which tell what to change; empty for an insert
+ * @param table null if the target is a temporary table
+ * @param temporary null if the target is a table of the namespace
+ * @param known columns of the row as it is, which identify what to change; empty for an insert
  * @param given columns that the statement sets
- * @param everyMount whether the table is named as one of all mounts
+ * @param joined whether a join may find a row several times
+ * @param conflict null without ON CONFLICT
  */
-public record Change(Verb verb, NamespaceTable table, List<String> known, List<String> given, boolean everyMount) {
+public record Change(Verb verb, NamespaceTable table, TempTable temporary, List<String> known, List<String> given,
+        boolean joined, Conflict conflict) {
     public enum Verb {
         INSERT, UPDATE, DELETE
+    }
+
+    /**
+     * The action of ON CONFLICT. With DO UPDATE, the inserted values in each row are followed by the columns of that update, which are NULL without a
+     * conflict, and by whether its WHERE holds.
+     *
+     * @param key the columns on which a conflict is handled; empty for every unique key
+     * @param update null for DO NOTHING
+     */
+    public record Conflict(List<String> key, Change update) {}
+
+    public String tableName() {
+        return table == null ? temporary.name() : table.tableName();
+    }
+
+    /** Returns whether a row that exists already is skipped. */
+    public boolean skipsConflicts() {
+        return conflict != null && conflict.update == null;
     }
 }

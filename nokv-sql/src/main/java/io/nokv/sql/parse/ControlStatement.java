@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /** The transaction control statements that the engine executes. The PostgreSQL endpoint builds the others on top of these. */
 public enum ControlStatement {
-    BEGIN, BEGIN_READ_ONLY, COMMIT, ROLLBACK;
+    BEGIN, BEGIN_READ_ONLY, COMMIT, ROLLBACK, DISCARD_TEMP;
 
     /** Returns the statement for a command. Fails with 0A000 for the commands that only the PostgreSQL endpoint executes. */
     public static ControlStatement of(SessionCommand command) {
@@ -17,6 +17,7 @@ public enum ControlStatement {
             case SessionCommand.Assign set when set.assignments().getFirst().name().equals("TimeZone") ->
                 throw SqlState.NOT_SUPPORTED
                         .failure("the time zone belongs to the connection: set its property timeZone");
+            case SessionCommand.Discard discard when discard.target().equals("TEMP") -> DISCARD_TEMP;
             case SessionCommand.Savepoint _,SessionCommand.Release _,SessionCommand.RollbackTo _ ->
                 throw SqlState.NOT_SUPPORTED.failure("savepoints are not supported");
             default -> throw SqlState.NOT_SUPPORTED

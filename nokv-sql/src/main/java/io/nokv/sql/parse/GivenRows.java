@@ -9,7 +9,6 @@ import java.util.Locale;
 import java.util.Map;
 import org.apache.calcite.sql.SqlCharStringLiteral;
 import org.apache.calcite.sql.SqlDynamicParam;
-import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNumericLiteral;
@@ -39,11 +38,12 @@ public record GivenRows(List<TableColumn> columns, List<List<Cell>> rows, List<S
     /** @param mount field with the mount of the row, in which a path has to be looked up; -1: the session's, or no matter */
     public record SharedCell(SqlNode expression, TableColumn column, int mount) {}
 
-    static GivenRows of(List<List<SqlNode>> given, List<TableColumn> columns) {
+    /** @param ofNamespace whether a column called mount is the mount of the row */
+    static GivenRows of(List<List<SqlNode>> given, List<TableColumn> columns, boolean ofNamespace) {
         List<List<Cell>> rows = new ArrayList<>(given.size());
         List<SharedCell> shared = new ArrayList<>();
         Map<String, Shared> known = new HashMap<>();
-        int mount = columns.stream().map(TableColumn::name).toList().indexOf("mount");
+        int mount = ofNamespace ? columns.stream().map(TableColumn::name).toList().indexOf("mount") : -1;
         for (List<SqlNode> row : given) {
             List<Cell> cells = new ArrayList<>(row.size());
             for (int i = 0; i < row.size(); i++) {
@@ -70,8 +70,10 @@ public record GivenRows(List<TableColumn> columns, List<List<Cell>> rows, List<S
     private static Shared shared(SqlNode expression, TableColumn column, int mount, List<SharedCell> shared,
             Map<String, Shared> known) {
         String text = column.name() + " " + mount + " " + expression;
-        // Two parameters look the same.
-        Shared before = text.indexOf('?') < 0 ? known.get(text) : null;
+        // Two parameters, or two random values, look the same.
+        Shared before = text.indexOf('?') < 0 && !text.toUpperCase(Locale.ROOT).contains("RANDOM")
+                ? known.get(text)
+                : null;
         if (before != null) {
             return before;
         }
@@ -89,7 +91,7 @@ public record GivenRows(List<TableColumn> columns, List<List<Cell>> rows, List<S
             case SqlCharStringLiteral text when column.type() == org.apache.calcite.sql.type.SqlTypeName.VARCHAR ->
                 new Value(text.getValueAs(String.class));
             case SqlLiteral literal when literal.getValue() == null -> new Value(null);
-            default -> given.getKind() == SqlKind.DEFAULT && !column.name().equals("mount") ? new Value(null) : null;
+            default -> null;
         };
     }
 

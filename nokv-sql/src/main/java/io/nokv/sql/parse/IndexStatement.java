@@ -1,5 +1,7 @@
 package io.nokv.sql.parse;
 
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.error.SqlState;
 import java.util.List;
 
 /** CREATE INDEX and DROP INDEX: what PostgreSQL calls a partial index, over the values of one extended attribute. */
@@ -15,6 +17,12 @@ public sealed interface IndexStatement extends ParsedStatement {
                 IndexStatement {}
 
     record Drop(List<String> names, boolean ifExists) implements IndexStatement {}
+
+    /** Returns the error for any other index on a table of the namespace. */
+    static SqlFailure unsupported() {
+        return SqlState.NOT_SUPPORTED.failure("an index is over the values of one extended attribute:"
+                + " CREATE INDEX ON xattrs (value) WHERE name = 'user.label'");
+    }
 
     /** As PostgreSQL tells what was done. */
     default String tag() {

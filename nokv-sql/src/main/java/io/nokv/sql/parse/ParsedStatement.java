@@ -6,7 +6,8 @@ import org.apache.calcite.sql.SqlSelect;
 import org.jspecify.annotations.Nullable;
 
 /** A statement as the parser returns it. */
-public sealed interface ParsedStatement permits ParsedStatement.Planned, SessionCommand, UserStatement, IndexStatement {
+public sealed interface ParsedStatement
+        permits ParsedStatement.Planned, SessionCommand, UserStatement, IndexStatement, RelationStatement {
     /**
      * A query or a change, which needs a plan. Validation modifies the trees, so they can be planned only once.
      *
@@ -14,7 +15,11 @@ public sealed interface ParsedStatement permits ParsedStatement.Planned, Session
      * @param explain null unless the statement is under EXPLAIN
      * @param parameters the indexes of the parameters that occur, from 0
      */
-    record Planned(SqlNode tree, @Nullable SqlSelect returning, @Nullable ExplainOptions explain, BitSet parameters)
-            implements
-                ParsedStatement {}
+    record Planned(SqlNode tree, @Nullable SqlSelect returning, @Nullable ExplainOptions explain, BitSet parameters,
+            ChangeClauses clauses) implements ParsedStatement {
+        /** Creates a query. */
+        public Planned(SqlNode tree, @Nullable ExplainOptions explain, BitSet parameters) {
+            this(tree, null, explain, parameters, ChangeClauses.NONE);
+        }
+    }
 }

@@ -5,19 +5,16 @@ import static io.nokv.sql.parse.TreeRewriter.at;
 import io.nokv.sql.catalog.Catalog;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.error.SqlState;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.sql.SqlCall;
-import org.apache.calcite.sql.SqlDelete;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlIdentifier;
-import org.apache.calcite.sql.SqlInsert;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlSelect;
-import org.apache.calcite.sql.SqlUpdate;
-import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.util.SqlBasicVisitor;
@@ -27,40 +24,37 @@ public final class ReturningClause {
     private ReturningClause() {}
 
     /**
-     * @param query the list behind RETURNING, as a SELECT without a FROM
-     * @param statement the change as it was parsed
-     * @param parameters how many the whole statement has; one for each column of the key follows them
+     * Returns the query of one changed row.
+     *
+     * @param parameters how many the whole statement has; in the namespace, one for each column of the key follows them
      */
-    public static ChangeRewriter.Rewritten query(SqlSelect query, SqlNode statement, int parameters) {
-        SqlNode change = statement instanceof SqlWith with ? with.body : statement;
+    public static ChangeRewriter.Rewritten query(ParsedStatement.Planned parsed, int parameters,
+            RelationResolver relations) {
+        SqlSelect query = parsed.returning();
         requirePlain(query);
-        SqlNode target = switch (change) {
-            case SqlInsert insert -> insert.getTargetTable();
-            case SqlUpdate update -> update.getTargetTable();
-            default -> ((SqlDelete) change).getTargetTable();
-        };
-        SqlIdentifier alias = switch (change) {
-            case SqlUpdate update -> update.getAlias();
-            case SqlDelete delete -> delete.getAlias();
-            default -> target instanceof SqlCall as ? as.operand(1) : null;
-        };
-        NamespaceTable table = ChangeRewriter.table(target);
+        if (parsed.clauses().from() != null && query.getSelectList().stream()
+                .anyMatch(item -> item instanceof SqlIdentifier star && star.isStar() && star.names.size() == 1)) {
+            throw SqlState.NOT_SUPPORTED.failure(
+                    "RETURNING has only the columns of the changed table; qualify * with its name" + at(query));
+        }
+        ChangeTarget target = new ChangeTarget(ChangeRewriter.body(parsed.tree()), relations);
+        NamespaceTable table = target.table();
+        if (table == null) {
+            query.setFrom(target.in(TempTable.Form.CURRENT.schema()));
+            return new ChangeRewriter.Rewritten(new TreeRewriter().rewrite(query), null, null);
+        }
         if (table.changesAtOnce()) {
             throw SqlState.NOT_SUPPORTED.failure("changes of " + table.tableName() + " return no rows" + at(query));
         }
-
-        SqlParserPos pos = target.getParserPosition();
-        SqlIdentifier name = alias == null ? new SqlIdentifier(table.tableName(), pos) : alias;
-        SqlIdentifier everywhere = new SqlIdentifier(List.of(Catalog.ALL_MOUNTS, table.tableName()), pos);
-        query.setFrom(SqlStdOperatorTable.AS.createCall(pos, everywhere, name));
+        SqlParserPos pos = target.position();
+        query.setFrom(target.in(Catalog.ALL_MOUNTS));
         List<SqlNode> key = new ArrayList<>();
         for (TableColumn column : table.columns().subList(0, table.keyColumns())) {
-            key.add(SqlStdOperatorTable.EQUALS.createCall(pos,
-                    new SqlIdentifier(List.of(name.getSimple(), column.name()), pos),
+            key.add(SqlStdOperatorTable.EQUALS.createCall(pos, target.column(column.name()),
                     new SqlDynamicParam(parameters + key.size(), pos)));
         }
         query.setWhere(key.stream().reduce((a, b) -> SqlStdOperatorTable.AND.createCall(pos, a, b)).orElseThrow());
-        return new ChangeRewriter.Rewritten(new TreeRewriter().rewrite(query), null);
+        return new ChangeRewriter.Rewritten(new TreeRewriter().rewrite(query), null, null);
     }
 
     private static void requirePlain(SqlSelect clause) {

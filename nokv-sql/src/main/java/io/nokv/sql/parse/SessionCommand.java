@@ -40,8 +40,10 @@ public sealed interface SessionCommand extends ParsedStatement {
     /** DISCARD. The target is ALL, PLANS, SEQUENCES or TEMP. */
     record Discard(String target) implements SessionCommand {}
 
-    /** UNLISTEN. No session can listen, so it has no effect. */
-    record Unlisten() implements SessionCommand {}
+    record Listen(String channel) implements SessionCommand {}
+
+    /** UNLISTEN. The channel is null for all. */
+    record Unlisten(@Nullable String channel) implements SessionCommand {}
 
     /** PREPARE. The types of the parameters and the statement are text. */
     record Prepare(String name, List<String> types, String statement) implements SessionCommand {}

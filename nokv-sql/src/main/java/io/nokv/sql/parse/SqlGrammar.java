@@ -2,6 +2,7 @@ package io.nokv.sql.parse;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.catalog.TypeSystem;
 import io.nokv.sql.composite.WholeRows;
 import io.nokv.sql.error.SqlState;
@@ -9,6 +10,7 @@ import io.nokv.sql.parameter.ParameterValidator;
 import io.nokv.sql.pgcatalog.CatalogFunctions;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.TypeFactory;
+import java.util.Collection;
 import java.util.List;
 import java.util.Properties;
 import org.apache.calcite.config.CalciteConnectionConfigImpl;
@@ -51,9 +53,23 @@ public final class SqlGrammar {
                     + "; saffron.properties of this module must be found by the context class loader first");
         }
         CalciteSchema root = Catalog.forCalcite(FunctionOperator::of);
+        this.catalog = reader(root);
+    }
+
+    private SqlGrammar(SqlGrammar shared, Collection<TempTable> temporary) {
+        this.types = shared.types;
+        this.catalog = reader(Catalog.withTemporary(shared.catalog.getRootSchema(), temporary));
+    }
+
+    /** Returns a grammar whose catalog also has these temporary tables. */
+    public SqlGrammar with(Collection<TempTable> temporary) {
+        return temporary.isEmpty() ? this : new SqlGrammar(this, temporary);
+    }
+
+    private CalciteCatalogReader reader(CalciteSchema root) {
         Properties properties = new Properties();
         properties.setProperty(CalciteConnectionProperty.CASE_SENSITIVE.camelName(), "false");
-        this.catalog = new CalciteCatalogReader(root, List.of(Catalog.SCHEMA), types,
+        return new CalciteCatalogReader(root, List.of(Catalog.SCHEMA), types,
                 new CalciteConnectionConfigImpl(properties));
     }
 

@@ -1,12 +1,16 @@
 package io.nokv.sql.parse;
 
 import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.composite.ArrayExpressions;
+import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.pgcatalog.CatalogFunctions;
 import io.nokv.sql.row.RowPredicates;
+import io.nokv.sql.row.Trees;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.typing.TypedCall;
 import io.nokv.sql.unnest.ScalarAliases;
 import io.nokv.sql.unnest.SetElement;
 import io.nokv.sql.unnest.SetFunctions;
@@ -15,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlAbstractDateTimeLiteral;
 import org.apache.calcite.sql.SqlBasicTypeNameSpec;
 import org.apache.calcite.sql.SqlCall;
@@ -50,6 +55,9 @@ import org.apache.calcite.util.NlsString;
 final class TreeRewriter extends SqlShuttle {
     private static final int MAX_TREE_DEPTH = 450;
     private static final Set<String> VERSIONS = Set.of("snapshot", "version", "to_version", "cursor");
+    /** The parameters that also take a label or a time. */
+    private static final Set<String> NAMED_VERSIONS = Set.of("snapshot", "version", "from_version", "to_version",
+            "read_version");
     private static final Set<SqlOperator> ASSOCIATIVE = Set.of(SqlStdOperatorTable.AND, SqlStdOperatorTable.OR,
             SqlStdOperatorTable.UNION, SqlStdOperatorTable.UNION_ALL);
     private static final List<Function<SqlCall, SqlNode>> COMPOSITE_VALUES = List.of(SetFunctions::rewrite,
@@ -174,6 +182,11 @@ final class TreeRewriter extends SqlShuttle {
         return SqlStdOperatorTable.CAST.createCall(pos, value, new SqlDataTypeSpec(name, pos));
     }
 
+    /** Returns the conversion of a value that is assigned to a column. */
+    static SqlNode cast(SqlNode value, TableColumn column) {
+        return column.type() == SqlTypeName.OTHER ? TypedCall.cast(value, column.id()) : cast(value, column.type(), 0);
+    }
+
     private static boolean isAssociative(SqlCall call) {
         return ASSOCIATIVE.contains(call.getOperator());
     }
@@ -233,6 +246,10 @@ final class TreeRewriter extends SqlShuttle {
             }
         }
         requireShape(function, values, call);
+        // A path or mount that is known in advance selects among snapshots with the same label.
+        SqlNode place = Stream.of(values).limit(2).filter(value -> value != null).findFirst()
+                .filter(value -> value instanceof SqlCharStringLiteral || value instanceof SqlDynamicParam)
+                .orElse(null);
         for (int i = 0; i < values.length; i++) {
             SqlTypeName type = parameters.get(i).type();
             if (values[i] == null) {
@@ -240,10 +257,15 @@ final class TreeRewriter extends SqlShuttle {
                 continue;
             }
             boolean literal = values[i] instanceof SqlLiteral && !SqlUtil.isNullLiteral(values[i], false);
-            if (values[i] instanceof SqlDynamicParam) {
+            String name = parameters.get(i).name();
+            if (NAMED_VERSIONS.contains(name)) {
+                values[i] = Trees.call(VersionFunctions.VERSION, values[i].getParserPosition(),
+                        place == null ? List.of(values[i]) : List.of(values[i], Trees.copy(place)));
+            } else if (name.equals("ttl")) {
+                values[i] = Trees.call(VersionFunctions.SECONDS, values[i].getParserPosition(), List.of(values[i]));
+            } else if (values[i] instanceof SqlDynamicParam) {
                 values[i] = cast(values[i], type, 0);
             }
-            String name = parameters.get(i).name();
             if (!literal && VERSIONS.contains(name) && function.optional().contains(name)) {
                 // An omitted argument is NULL too, and selects the latest version.
                 SqlParserPos pos = values[i].getParserPosition();

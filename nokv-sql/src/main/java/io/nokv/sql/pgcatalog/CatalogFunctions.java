@@ -4,6 +4,7 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.array.ArrayValue;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.function.Builtins;
+import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
 import io.nokv.sql.typing.Coercions;
@@ -89,6 +90,7 @@ public final class CatalogFunctions {
             SessionFunctions.register(functions);
             Keywords.register(functions);
             FormatFunctions.register(functions.table);
+            DatasetFunctions.register(functions.table);
             return functions.table;
         });
     }

@@ -5,16 +5,21 @@ import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.catalog.ServerSettings;
+import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.SystemTable;
+import io.nokv.sql.catalog.TempDefinitions;
+import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.expr.Frame;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +42,7 @@ final class CatalogSnapshot {
     /** The values that this statement has assigned with set_config. */
     private final Map<String, String> assigned = new HashMap<>();
     private @Nullable Relations relations;
+    private @Nullable List<ViewDefinition> views;
     private @Nullable Map<String, Role> roles;
     private @Nullable Map<String, Long> databases;
 
@@ -64,9 +70,38 @@ final class CatalogSnapshot {
 
     Relations relations() {
         if (relations == null) {
-            relations = Relations.with(execution.view().indexes(database()));
+            relations = Relations.with(execution.view().indexes(database()), views(), temporary());
         }
         return relations;
+    }
+
+    private TempDefinitions temporary() {
+        return execution.terms().workspace().temporary().definitions();
+    }
+
+    private List<ViewDefinition> views() {
+        if (views == null) {
+            views = new StoredViewDefinitions(execution.namespace(), database()).all();
+        }
+        return views;
+    }
+
+    /** Returns the schemas. pg_temp exists only while the session has a temporary relation. */
+    List<Schema> schemas() {
+        return Stream.of(Schema.values())
+                .filter(schema -> schema != Schema.PG_TEMP || !temporary().equals(TempDefinitions.NONE)).toList();
+    }
+
+    /** Returns the query of a view that a user has defined, or null for any other relation. */
+    @Nullable
+    String definition(Relation relation) {
+        Collection<ViewDefinition> all = switch (relation.schema()) {
+            case NOKV -> views();
+            case PG_TEMP -> temporary().views().values();
+            default -> List.of();
+        };
+        return all.stream().filter(view -> relation.kind() == Relation.Kind.VIEW && view.name().equals(relation.name()))
+                .map(ViewDefinition::query).findFirst().orElse(null);
     }
 
     /** Returns the OIDs of the mounts by their names. */
@@ -138,7 +173,9 @@ final class CatalogSnapshot {
 
     /** Returns a schema's name for information_schema. JDBC's metadata has NoKV's schemas in upper case. */
     String standardName(Schema schema) {
-        return schema.isSystem() || execution.isOfPostgres() ? schema.label() : schema.name();
+        return schema.isSystem() || schema == Schema.PG_TEMP || execution.isOfPostgres()
+                ? schema.label()
+                : schema.name();
     }
 
     /** Returns the session's value of a setting, or null for an unknown name. A JDBC session has the defaults and its own zone. */

@@ -63,6 +63,8 @@ final class DescriptionFunctions {
         }
         for (List<Column.Type> parameters : List.of(List.of(OID), List.of(OID, BOOLEAN))) {
             into.add("pg_get_constraintdef", TEXT, parameters, DescriptionFunctions::constraintDefinition);
+            into.add("pg_get_viewdef", TEXT, parameters,
+                    (catalog, a) -> catalog.relations().find(a.number(0)).map(catalog::definition).orElse(null));
         }
         // The catalog stores expressions as SQL text.
         into.add("pg_get_expr", TEXT, List.of(TEXT, OID), (_, a) -> a.text(0));
@@ -143,7 +145,7 @@ final class DescriptionFunctions {
     /** Registers the functions about objects and figures that NoKV does not have, such as triggers, SQL text of built-in views, and sizes. */
     private static void absentObjects(CatalogFunctions into) {
         CatalogFunctions.Body unknown = (_, _) -> null;
-        for (String name : List.of("pg_get_viewdef", "pg_get_triggerdef", "pg_get_ruledef")) {
+        for (String name : List.of("pg_get_triggerdef", "pg_get_ruledef")) {
             into.add(name, TEXT, List.of(OID), unknown);
             into.add(name, TEXT, List.of(OID, BOOLEAN), unknown);
         }
@@ -169,6 +171,7 @@ final class DescriptionFunctions {
         }
         into.add("pg_relation_is_publishable", BOOLEAN, List.of(REGCLASS), (_, _) -> false);
         into.add("pg_is_other_temp_schema", BOOLEAN, List.of(OID), (_, _) -> false);
-        into.add("pg_my_temp_schema", OID, List.of(), (_, _) -> 0L);
+        into.add("pg_my_temp_schema", OID, List.of(),
+                (catalog, _) -> catalog.schemas().contains(Schema.PG_TEMP) ? Schema.PG_TEMP.oid() : 0L);
     }
 }

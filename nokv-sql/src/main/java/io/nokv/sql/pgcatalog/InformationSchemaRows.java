@@ -1,6 +1,7 @@
 package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.User;
+import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
 import io.nokv.sql.pgcatalog.Relation.Attribute;
 import io.nokv.sql.pgcatalog.Relation.Kind;
@@ -76,7 +77,7 @@ final class InformationSchemaRows {
     }
 
     private void schemas() {
-        for (Schema schema : Schema.values()) {
+        for (Schema schema : catalog.schemas()) {
             rows.add().set("catalog_name", catalog.database()).set("schema_name", catalog.standardName(schema))
                     .set("schema_owner", CatalogSnapshot.OWNER);
         }
@@ -84,7 +85,11 @@ final class InformationSchemaRows {
 
     private void tables() {
         for (Relation table : visible()) {
-            row(table).set("table_type", table.kind() == Kind.TABLE ? "BASE TABLE" : "VIEW")
+            row(table)
+                    .set("table_type",
+                            table.kind() != Kind.TABLE
+                                    ? "VIEW"
+                                    : table.schema() == Schema.PG_TEMP ? SqlCatalog.TEMPORARY_TABLE : "BASE TABLE")
                     .set("is_insertable_into", yesOrNo(table.access().superuser().contains("a"))).set("is_typed", NO);
         }
     }
@@ -92,7 +97,8 @@ final class InformationSchemaRows {
     private void views() {
         for (Relation view : visible()) {
             if (view.kind() == Kind.VIEW) {
-                row(view).set("check_option", "NONE").set("is_updatable", NO).set("is_insertable_into", NO)
+                row(view).set("view_definition", catalog.definition(view)).set("check_option", "NONE")
+                        .set("is_updatable", NO).set("is_insertable_into", NO)
                         .set("is_trigger_updatable", NO).set("is_trigger_deletable", NO)
                         .set("is_trigger_insertable_into", NO);
             }
@@ -126,7 +132,11 @@ final class InformationSchemaRows {
             case "float4" -> row.set("numeric_precision", 24).set("numeric_precision_radix", 2);
             case "timestamptz" -> row.set("datetime_precision", 3);
             default -> {
-                if (column.modifier() > 0) {
+                if (column.modifier() > 0 && column.type().name().equals("numeric")) {
+                    int digits = column.modifier() - CatalogType.MODIFIER_OFFSET;
+                    row.set("numeric_precision", digits >> 16).set("numeric_precision_radix", 10).set("numeric_scale",
+                            digits & 0xFFFF);
+                } else if (column.modifier() > 0) {
                     int length = column.modifier() - CatalogType.MODIFIER_OFFSET;
                     row.set("character_maximum_length", length).set("character_octet_length", MAX_UTF8_BYTES * length);
                 }

@@ -54,7 +54,8 @@ record Relation(long oid, Schema schema, String name, Kind kind, @Nullable Strin
      * @param keys the numbers of the table's columns, from 1
      * @param predicate null unless it is a partial index
      */
-    record Index(Relation table, List<Integer> keys, boolean primary, boolean valid, @Nullable String predicate) {
+    record Index(Relation table, List<Integer> keys, boolean primary, boolean unique, boolean valid,
+            @Nullable String predicate) {
         List<Attribute> columns() {
             return keys.stream().map(key -> table.columns.get(key - 1)).toList();
         }
@@ -96,7 +97,7 @@ record Relation(long oid, Schema schema, String name, Kind kind, @Nullable Strin
     String indexDefinition(boolean pretty) {
         return index == null
                 ? null
-                : "CREATE " + (index.primary ? "UNIQUE " : "") + "INDEX " + Identifiers.quote(name) + " ON "
+                : "CREATE " + (index.unique ? "UNIQUE " : "") + "INDEX " + Identifiers.quote(name) + " ON "
                         + (pretty ? index.table.shortName() : index.table.qualifiedName()) + " USING btree "
                         + index.columnList() + (index.predicate == null ? "" : " WHERE " + index.predicate);
     }

@@ -29,7 +29,7 @@ final class RelationRows {
     }
 
     private static void schemas(CatalogSnapshot catalog, SystemRows rows) {
-        for (Schema schema : Schema.values()) {
+        for (Schema schema : catalog.schemas()) {
             rows.add().set("oid", schema.oid()).set("nspname", schema.label()).set("nspowner", Oids.OWNER);
         }
     }
@@ -44,7 +44,8 @@ final class RelationRows {
             rows.add().set("oid", relation.oid()).set("relname", relation.name())
                     .set("relnamespace", relation.schema().oid()).set("relowner", Oids.OWNER).set("relam", method)
                     .set("relfilenode", method == 0 ? 0 : relation.oid()).set("reltuples", -1)
-                    .set("relhasindex", catalog.relations().hasIndex(relation)).set("relpersistence", "p")
+                    .set("relhasindex", catalog.relations().hasIndex(relation))
+                    .set("relpersistence", relation.schema() == Schema.PG_TEMP ? "t" : "p")
                     .set("relkind", relation.kind().code()).set("relnatts", relation.columns().size())
                     .set("relispopulated", true).set("relreplident", relation.kind() == Kind.TABLE ? "d" : "n")
                     .set("relacl", acl(catalog, relation));
@@ -53,7 +54,8 @@ final class RelationRows {
 
     /** Returns the effective privileges of the visible roles, or null for a relation that has no grants. */
     private static @Nullable List<String> acl(CatalogSnapshot catalog, Relation relation) {
-        if (relation.schema().isSystem() || relation.kind() == Kind.INDEX) {
+        if (relation.schema().isSystem() || relation.schema() == Schema.PG_TEMP || relation.kind() == Kind.INDEX
+                || catalog.definition(relation) != null) {
             return null;
         }
         return catalog.roles().values().stream().filter(role -> !catalog.privileges(role.user(), relation).isEmpty())
@@ -98,7 +100,7 @@ final class RelationRows {
         catalog.relations().forEachIndex((relation, index) -> {
             int count = index.keys().size();
             rows.add().set("indexrelid", relation.oid()).set("indrelid", index.table().oid())
-                    .set("indnatts", count).set("indnkeyatts", count).set("indisunique", index.primary())
+                    .set("indnatts", count).set("indnkeyatts", count).set("indisunique", index.unique())
                     .set("indisprimary", index.primary()).set("indimmediate", true).set("indisvalid", index.valid())
                     .set("indisready", true).set("indislive", true).set("indkey", index.keys())
                     .set("indcollation", index.columns().stream().map(key -> key.type().collation()).toList())
@@ -151,7 +153,7 @@ final class RelationRows {
     private static void views(CatalogSnapshot catalog, SystemRows rows) {
         for (Relation view : catalog.relations().ofKind(Kind.VIEW)) {
             rows.add().set("schemaname", view.schema().label()).set("viewname", view.name())
-                    .set("viewowner", CatalogSnapshot.OWNER);
+                    .set("viewowner", CatalogSnapshot.OWNER).set("definition", catalog.definition(view));
         }
     }
 

@@ -3,9 +3,13 @@ package io.nokv.sql.pgcatalog;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.PostgresType;
 import io.nokv.sql.catalog.SystemTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
+import io.nokv.sql.catalog.TempDefinitions;
+import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.pgcatalog.Relation.Access;
 import io.nokv.sql.pgcatalog.Relation.Attribute;
 import io.nokv.sql.pgcatalog.Relation.Index;
@@ -40,9 +44,9 @@ final class Relations {
         }
     }
 
-    /** Returns the built-in relations and the given indexes. */
-    static Relations with(List<XattrIndex> indexes) {
-        if (indexes.isEmpty()) {
+    /** Returns the built-in relations and those that users have defined. */
+    static Relations with(List<XattrIndex> indexes, List<ViewDefinition> views, TempDefinitions temporary) {
+        if (indexes.isEmpty() && views.isEmpty() && temporary.equals(TempDefinitions.NONE)) {
             return BUILT_IN;
         }
         Relation xattrs = BUILT_IN.find(Schema.NOKV, NamespaceTable.XATTRS.tableName()).orElseThrow();
@@ -50,10 +54,33 @@ final class Relations {
         Oids oids = new Oids();
         for (XattrIndex index : indexes) {
             all.add(Relation.ofIndex(oids.next(index.name()), index.name(),
-                    new Index(xattrs, List.of(NamespaceTable.XATTRS.column("value") + 1), false, index.ready(),
+                    new Index(xattrs, List.of(NamespaceTable.XATTRS.column("value") + 1), false, false, index.ready(),
                             "name = " + Identifiers.literal(index.attribute().escaped()))));
         }
+        views.forEach(view -> all.add(view(Schema.NOKV, view, oids)));
+        temporary.views().values().forEach(view -> all.add(view(Schema.PG_TEMP, view, oids)));
+        for (TempTable table : temporary.tables().values()) {
+            Relation relation = new Relation(oids.next(key(Schema.PG_TEMP, table.name())), Schema.PG_TEMP, table.name(),
+                    Kind.TABLE, null,
+                    attributes(table.columns(), column -> table.defaults().get(column.name())),
+                    new Access("arwd", "arwd", "arwd"), null);
+            all.add(relation);
+            table.indexes().forEach(
+                    index -> all.add(Relation.ofIndex(oids.next(key(Schema.PG_TEMP, index.name())), index.name(),
+                            new Index(relation, index.columns().stream().map(column -> column + 1).toList(),
+                                    index.primary(),
+                                    index.unique(), true, null))));
+        }
         return new Relations(all);
+    }
+
+    private static Relation view(Schema schema, ViewDefinition view, Oids oids) {
+        return new Relation(
+                oids.next(key(schema, view.name())), schema, view.name(), Kind.VIEW, null, view.columns().stream()
+                        .map(column -> new Attribute(column.label(), CatalogType.of(column.type()), -1, true, null,
+                                null))
+                        .toList(),
+                Access.READ_ONLY, null);
     }
 
     /** Returns the OID of a table of pg_catalog. */
@@ -77,7 +104,7 @@ final class Relations {
     Optional<Relation> find(@Nullable Schema schema, String name) {
         return schema != null
                 ? Optional.ofNullable(byName.get(key(schema, name)))
-                : find(Schema.PG_CATALOG, name).or(() -> find(Schema.NOKV, name));
+                : find(Schema.PG_TEMP, name).or(() -> find(Schema.PG_CATALOG, name)).or(() -> find(Schema.NOKV, name));
     }
 
     /** Passes each index with its definition to the action. */
@@ -112,7 +139,7 @@ final class Relations {
                         attributes(table.columns(), column -> initial(table, schema, column)), access(table, schema),
                         null);
                 Relation key = Relation.ofIndex(oid + 1, table.tableName() + "_pk", new Index(relation,
-                        IntStream.rangeClosed(1, table.keyColumns()).boxed().toList(), true, true, null));
+                        IntStream.rangeClosed(1, table.keyColumns()).boxed().toList(), true, true, true, null));
                 all.add(relation);
                 all.add(key);
                 oid = key.constraintOid() + 1;
@@ -137,9 +164,9 @@ final class Relations {
 
     private static List<Attribute> attributes(List<TableColumn> columns,
             Function<TableColumn, @Nullable String> initial) {
-        return columns.stream().map(column -> new Attribute(column.name(), CatalogType.of(column.type()),
-                column.type() == SqlTypeName.VARCHAR && column.precision() > 0 ? column.precision() + 4 : -1,
-                column.nullable(), column.remarks(), initial.apply(column))).toList();
+        return columns.stream().map(column -> new Attribute(column.name(), CatalogType.of(column.id()),
+                PostgresType.modifier(column.id(), column.precision(), column.scale()), column.nullable(),
+                column.remarks().isEmpty() ? null : column.remarks(), initial.apply(column))).toList();
     }
 
     /** Returns a column's default. It is NULL where the server computes the value; mappers then omit the column from an INSERT. */
@@ -147,11 +174,13 @@ final class Relations {
         if (!access(table, schema).superuser().contains("a")) {
             return null;
         }
+        boolean creates = table == NamespaceTable.ENTRIES || table == NamespaceTable.FILES;
         return switch (column.name()) {
             case "mount" -> table == NamespaceTable.MOUNTS ? null : "CURRENT_CATALOG";
-            case "parent", "name", "owner", "id", "value", "text" -> null;
-            case "inode" -> table == NamespaceTable.ENTRIES ? "NULL" : null;
-            case "type" -> table == NamespaceTable.ENTRIES ? "'FILE'" : "NULL";
+            case "path", "owner", "id", "value", "text" -> null;
+            case "parent", "name" -> table == NamespaceTable.FILES ? "NULL" : null;
+            case "inode" -> creates ? "NULL" : null;
+            case "type" -> creates ? "'FILE'" : "NULL";
             case "scope" -> Long.toString(Namespace.ROOT_INODE);
             case "size", "uid", "gid", "limit_bytes", "limit_inodes" -> "0";
             default -> column.type() == SqlTypeName.TIMESTAMP && !column.nullable() ? "CURRENT_TIMESTAMP" : "NULL";
@@ -161,7 +190,7 @@ final class Relations {
     private static Access access(NamespaceTable table, Schema schema) {
         String all = schema == Schema.ALL_MOUNTS ? "rwd" : "arwd";
         return switch (table) {
-            case ENTRIES, DENTRIES, XATTRS -> new Access("r", all, all);
+            case ENTRIES, FILES, DENTRIES, XATTRS -> new Access("r", all, all);
             case INODES -> new Access("r", "rw", "rw");
             case SESSIONS -> new Access("r", "rd", "rd");
             case MOUNTS, QUOTAS, OWNER_QUOTAS -> new Access("r", "r", all);

@@ -8,11 +8,14 @@ import io.nokv.sql.exec.Accumulators.Accumulator;
 import io.nokv.sql.exec.Aggregate;
 import io.nokv.sql.exec.ExactMoments;
 import io.nokv.sql.exec.IntervalSum;
+import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.Percentile;
 import io.nokv.sql.exec.RegionScan;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.WholeAverage;
 import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.spill.ExternalAggregate;
+import io.nokv.sql.spill.Spilling;
 import io.nokv.sql.type.NamedType;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -82,9 +85,19 @@ final class AggregateLowering {
             ordering = input.ordering().project(source);
         }
         double rows = group.length == 0 ? 1 : Math.max(1, input.rows() / 10);
-        return new PlanNode(sorted ? "StreamAggregate" : "HashAggregate", detail, List.of(input), type,
-                rows, ordering, RegionScan.aggregate(input.operator(),
-                        new Aggregate(input.operator(), group, sets, calls, sorted), detail + sorted));
+        return new PlanNode(sorted ? "StreamAggregate" : "HashAggregate", detail, List.of(input), type, rows, ordering,
+                operator(input, group, sets, calls, sorted, detail));
+    }
+
+    static Operator operator(PlanNode input, int[] group, List<boolean[]> sets, List<Aggregate.Call> calls,
+            boolean sorted, String detail) {
+        Operator rows = input.operator();
+        int width = input.fields();
+        Operator aggregate = RegionScan.aggregate(rows, new Aggregate(rows, group, sets, calls, sorted),
+                detail + sorted);
+        return sorted || (group.length == 0 && calls.stream().noneMatch(Aggregate.Call::distinct))
+                ? aggregate
+                : new Spilling(aggregate, ExternalAggregate.of(rows, width, group, sets, calls));
     }
 
     /** The fields of the input that it looks at. */

@@ -1,15 +1,21 @@
 package io.nokv.sql.plan;
 
-import io.nokv.sql.exec.Aggregate;
+import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.exec.FileScan;
 import io.nokv.sql.exec.HashJoin;
 import io.nokv.sql.exec.JoinKind;
 import io.nokv.sql.exec.LookupJoin;
 import io.nokv.sql.exec.NestedJoin;
+import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
+import io.nokv.sql.exec.TableScan;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.OuterValue;
+import io.nokv.sql.spill.ExternalJoin;
+import io.nokv.sql.spill.Spilling;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
@@ -103,7 +109,8 @@ final class JoinLowering {
         PlanNode keys = new PlanNode(sorted ? "StreamAggregate" : "HashAggregate",
                 "by(" + String.join(", ", rightKeys.stream().map(right.type().getFieldNames()::get).toList()) + ")",
                 List.of(right), keyType.build(), right.rows(), RowOrdering.NONE,
-                new Aggregate(right.operator(), group, List.of(all), List.of(), sorted));
+                AggregateLowering.operator(right, group, List.of(all), List.of(), sorted,
+                        "distinct" + Arrays.toString(group) + sorted));
         List<RexNode> equal = new ArrayList<>();
         RexBuilder rex = left.getCluster().getRexBuilder();
         for (int i = 0; i < group.length; i++) {
@@ -276,9 +283,10 @@ final class JoinLowering {
             List<RexNode> conditions) {
         KeyAccess access = access(left, query, leaf, conditions);
         if (access == null) {
-            return null;
+            return leaf.table() == NamespaceTable.FILES ? byWalk(left, query, leaf, kind, conditions) : null;
         }
-        boolean wholeKey = access.points() == leaf.table().keyColumns() && LookupJoin.supports(leaf.table());
+        boolean wholeKey = access.way() == TableScan.Way.KEY && access.points() == leaf.table().keyColumns()
+                && LookupJoin.supports(leaf.table());
         double fanOut = Math.max(wholeKey ? 1 : access.rows(), 1);
         double cost = left.rows() * (wholeKey ? LOOKUP_COST : PREFIX_COST + access.rows());
         PlanNode node = wholeKey
@@ -287,6 +295,20 @@ final class JoinLowering {
         double rows = kind.showsRight() ? left.rows() * fanOut : left.rows();
         return new Choice(new PlanNode(node.name(), node.detail(), node.inputs(), node.type(), Math.max(1, rows),
                 left.ordering(), node.operator()), cost);
+    }
+
+    /** Returns a walk of {@code files} for each left row, or null unless that row limits the walk to a directory, a prefix or a pattern. */
+    private Choice byWalk(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, JoinKind kind,
+            List<RexNode> conditions) {
+        int width = left.fields();
+        List<RexNode> narrow = conditions.stream()
+                .filter(each -> !each.isA(SqlKind.ORDER_COMPARISON)
+                        && RelOptUtil.InputFinder.bits(each).nextSetBit(0) < width)
+                .map(each -> intoLeaf(each, width, query)).toList();
+        FileScan.Bounds bounds = new PathConditions(narrow, width).bounds();
+        return bounds.ranges() == null && bounds.glob() == null && bounds.parent() == null
+                ? null
+                : new Choice(byPrefix(left, query, leaf, kind, conditions), left.rows() * PREFIX_COST);
     }
 
     private PlanNode byKey(PlanNode left, LeafQuery query, LeafQuery.TableLeaf leaf, JoinKind kind, KeyAccess access,
@@ -407,10 +429,15 @@ final class JoinLowering {
     private Choice hash(PlanNode left, PlanNode right, JoinKind kind, HashKeys keys, HashLookup lookup) {
         List<String> names = new ArrayList<>(left.type().getFieldNames());
         names.addAll(right.type().getFieldNames());
-        HashJoin join = new HashJoin(left.operator(), right.operator(), lookup == null ? null : lookup.lookup,
-                keys.compiled(), left.fields(), right.fields(),
+        HashJoin.Keys compiled = keys.compiled();
+        Expr checked = keys.checked().isEmpty() ? null : LeafLowering.conjunction(keys.checked(), ExprCompiler.plain());
+        Operator external = new ExternalJoin(left.operator(), right.operator(), compiled, left.fields(), right.fields(),
                 kind,
-                keys.checked().isEmpty() ? null : LeafLowering.conjunction(keys.checked(), ExprCompiler.plain()));
+                checked, kind != JoinKind.FULL && !left.ordering().ascending().isEmpty());
+        Operator join = new Spilling(
+                new HashJoin(left.operator(), right.operator(), lookup == null ? null : lookup.lookup,
+                        compiled, left.fields(), right.fields(), kind, checked),
+                external);
         String detail = kind.name().toLowerCase(java.util.Locale.ROOT) + keys.shown(ExprText.of(names))
                 + (lookup == null ? "" : lookup.shown);
         boolean equal = !keys.isEmpty();

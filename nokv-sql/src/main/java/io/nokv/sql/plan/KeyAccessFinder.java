@@ -94,7 +94,10 @@ final class KeyAccessFinder {
                 combinations *= 2;
                 continue;
             }
-            addRange(candidates, parts, residual, shown);
+            // The ranges of paths are found by PathConditions.
+            if (table != NamespaceTable.FILES) {
+                addRange(candidates, parts, residual, shown);
+            }
             break;
         }
         boolean everyMount = !parts.isEmpty() && parts.getFirst() == Part.EVERY;
@@ -203,7 +206,7 @@ final class KeyAccessFinder {
     private int boundColumns() {
         return switch (table) {
             case MOUNTS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES -> 1;
-            case INODES, XATTRS -> 2;
+            case INODES, XATTRS, FILES -> 2;
             case DENTRIES, ENTRIES -> 3;
         };
     }

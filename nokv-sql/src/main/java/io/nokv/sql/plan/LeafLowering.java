@@ -4,6 +4,7 @@ import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.exec.BlockConditions;
 import io.nokv.sql.exec.EntryColumn;
+import io.nokv.sql.exec.FileScan;
 import io.nokv.sql.exec.FunctionScans;
 import io.nokv.sql.exec.IndexChoice;
 import io.nokv.sql.exec.KeyBounds;
@@ -19,6 +20,8 @@ import io.nokv.sql.expr.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.type.RelDataType;
@@ -53,7 +56,7 @@ final class LeafLowering {
     /** As {@link #access}, or by the inodes of entries when that reads less. */
     KeyAccess anyAccess(NamespaceTable table, List<RexNode> conditions, int offset, ExprText text) {
         KeyAccess byKey = access(table, conditions, offset, text);
-        KeyAccess byInode = plain || !table.hasEntries()
+        KeyAccess byInode = plain || !(table.hasEntries() || table == NamespaceTable.FILES)
                 ? null
                 : new KeyAccessFinder(table, offset, ExprCompiler.plain(), text).findByInode(conditions);
         return byInode != null && byInode.rows() < byKey.rows() ? byInode : byKey;
@@ -69,6 +72,9 @@ final class LeafLowering {
     private PlanNode table(LeafQuery query, LeafQuery.TableLeaf leaf) {
         ExprText text = ExprText.of(leaf.rowType().getFieldNames());
         KeyAccess access = anyAccess(leaf.table(), query.conditions(), 0, text);
+        if (leaf.table() == NamespaceTable.FILES) {
+            return files(query, leaf, access, text);
+        }
         if (!plain && leaf.table().hasEntries() && access.way() == TableScan.Way.KEY) {
             access = RowKeys.refine(access, query.conditions(),
                     new KeyAccessFinder(leaf.table(), 0, ExprCompiler.plain(), text), text);
@@ -80,6 +86,32 @@ final class LeafLowering {
         KeyAccess byValue = new KeyAccessFinder(leaf.table(), 0, ExprCompiler.plain(), text)
                 .findByValue(query.conditions());
         return byValue == null ? node : choice(node, table(query, leaf, byValue, text), byValue.bounds(), leaf);
+    }
+
+    private PlanNode files(LeafQuery query, LeafQuery.TableLeaf leaf, KeyAccess access, ExprText text) {
+        List<RexNode> residual = access.residual();
+        int[] columns = columns(query, residual);
+        ImmutableBitSet read = read(query, residual, columns);
+        int xattrs = leaf.table().column("xattrs");
+        Map<Boolean, List<RexNode>> late = residual.stream().collect(Collectors
+                .partitioningBy(each -> !read.get(xattrs) || RelOptUtil.InputFinder.bits(each).get(xattrs)));
+        PathConditions walk = new PathConditions(plain || access.parts() > 1 ? List.of() : residual, 0);
+        Operator scan = new FileScan(access.way(), access.bounds(), walk.bounds(),
+                new FileScan.Output(masked(columns, read), residual(late.get(false), columns),
+                        residual(late.get(true), columns)),
+                leaf.asOf() == null ? null : ExprCompiler.plain().compile(leaf.asOf()));
+        boolean bounded = !walk.used().isEmpty();
+        PlanNode node = new PlanNode(bounded ? "RangeScan" : accessName(leaf.table(), access),
+                detail(leaf.table().tableName() + (bounded ? " walk[" + text.all(walk.used(), " and ") + "]" : ""),
+                        leaf,
+                        access, "", read.toArray(), text),
+                List.of(), shape(leaf.rowType(), columns),
+                Math.max(1, access.rows() / (bounded ? 64 : residual.isEmpty() ? 1 : 4)),
+                access.way() == TableScan.Way.KEY
+                        ? new RowOrdering(List.of(0, 1), access.single()).project(columns)
+                        : RowOrdering.NONE,
+                scan);
+        return projected(node, query, columns, text);
     }
 
     /** Two plans for the same rows, the first of which is for mounts without the index. */

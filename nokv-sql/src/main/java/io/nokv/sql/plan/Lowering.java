@@ -17,6 +17,9 @@ import io.nokv.sql.exec.Sort;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.pgcatalog.SystemRows;
+import io.nokv.sql.spill.ExternalSort;
+import io.nokv.sql.spill.SortedRows;
+import io.nokv.sql.spill.Spilling;
 import io.nokv.sql.unnest.Unnest;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -165,6 +168,8 @@ final class Lowering {
                 new PlanNode("Unnest", ExprText.of(List.of()).all(call.getOperands(), ", "), List.of(),
                         scan.getRowType(), SET_ROWS, RowOrdering.NONE,
                         unnest.scan(compiler().compileAll(call.getOperands())));
+            case RandomColumns random -> random.lower(this, needed);
+            case TableScan scan when TempLowering.applies(scan) -> TempLowering.lower(scan, List.of(), needed);
             case RepeatUnion recursion -> recursion(recursion);
             case TableSpool spool -> lower(spool.getInput());
             case TableScan scan when scan.getTable().unwrap(SystemTable.class) instanceof SystemTable table ->
@@ -213,8 +218,10 @@ final class Lowering {
     }
 
     private PlanNode filter(LogicalFilter filter, ImmutableBitSet needed) {
-        PlanNode input = lower(filter.getInput(),
-                needed == null ? null : needed.union(RelOptUtil.InputFinder.bits(filter.getCondition())));
+        ImmutableBitSet read = needed == null ? null : needed.union(RelOptUtil.InputFinder.bits(filter.getCondition()));
+        PlanNode input = !plain && filter.getInput() instanceof TableScan scan && TempLowering.applies(scan)
+                ? TempLowering.lower(scan, RelOptUtil.conjunctions(filter.getCondition()), read)
+                : lower(filter.getInput(), read);
         return new PlanNode("Filter", ExprText.of(input.type().getFieldNames()).of(filter.getCondition()),
                 List.of(input), input.type(), Math.max(1, input.rows() / 4), input.ordering(),
                 RowOperators.filter(input.operator(), compiler().compile(filter.getCondition())));
@@ -258,7 +265,8 @@ final class Lowering {
                             RowOperators.limit(first, offset, fetch));
         }
         return new PlanNode(fetch == null ? "Sort" : "TopN", shown(order, input) + limits, List.of(input),
-                sort.getRowType(), rows, RowOrdering.NONE, new Sort(first, order, offset, fetch));
+                sort.getRowType(), rows, RowOrdering.NONE, new Spilling(new Sort(first, order, offset, fetch),
+                        RowOperators.limit(new ExternalSort(input.operator(), order), offset, fetch)));
     }
 
     private static String shown(RowOrder order, PlanNode input) {
@@ -278,10 +286,16 @@ final class Lowering {
                 + (choice.rows() == null ? "" : " fetch " + text.of(choice.rows()))
                 + (choice.hasTies() ? " with ties" : "")
                 + (sort.offset == null ? "" : " offset " + text.of(ComputedCount.unwrap(sort.offset)));
+        Expr offset = sort.offset == null ? null : compiler().compile(ComputedCount.unwrap(sort.offset));
+        Expr rows = choice.rows() == null ? null : compiler().compile(choice.rows());
+        int keys = choice.distinctKeys();
+        Operator chosen = new ChosenRows(input.operator(), order, keys, choice.hasTies(), offset, rows);
         return new PlanNode("TopN", detail, List.of(input), sort.getRowType(), Math.min(input.rows(), 100),
-                RowOrdering.NONE, new ChosenRows(input.operator(), order, choice.distinctKeys(), choice.hasTies(),
-                        sort.offset == null ? null : compiler().compile(ComputedCount.unwrap(sort.offset)),
-                        choice.rows() == null ? null : compiler().compile(choice.rows())));
+                RowOrdering.NONE, choice.hasTies()
+                        ? chosen
+                        : new Spilling(chosen,
+                                RowOperators.limit(SortedRows.firstOfEach(input.operator(), order, keys), offset,
+                                        rows)));
     }
 
     private PlanNode lateral(Lateral lateral, ImmutableBitSet needed) {

@@ -27,7 +27,8 @@ final class Optimiser {
         this.plain = plain;
     }
 
-    RelNode optimise(RelNode rel) {
+    RelNode optimise(RelNode given) {
+        RelNode rel = RandomColumns.extract(given);
         RelNode joined = plain ? rel : rel.accept(new SubQueryJoins(cluster.getRexBuilder()));
         Shape shape = new Shape();
         joined.accept(shape);

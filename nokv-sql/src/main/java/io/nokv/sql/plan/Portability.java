@@ -1,5 +1,6 @@
 package io.nokv.sql.plan;
 
+import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.typing.Computed;
 import java.util.List;
@@ -13,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides which expressions a store can evaluate: those that need only their row, the parameters, and the session's mount, user, zone and time. */
 final class Portability {
-    /** The functions that read the namespace with the user's rights. */
+    /** The functions that read the namespace with the user's rights, or use the session's random numbers. */
     private static final Set<String> READING = Set.of("PATH_OF", "INODE_OF", "NOKV_INODE_IN", "NOKV_INODE_BESIDE",
             "NOKV_INODE_FOR", "NOKV_VERSION_AT",
-            "NOKV_ONLY_MOUNT");
+            "NOKV_ONLY_MOUNT", "VERSION_OF", "VERSION", "SNAPSHOT_EXPIRY", "RANDOM", "SETSEED",
+            DatasetFunctions.SAMPLED);
 
     private Portability() {}
 

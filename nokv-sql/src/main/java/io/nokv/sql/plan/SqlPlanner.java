@@ -19,12 +19,14 @@ import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.GivenRows;
 import io.nokv.sql.parse.IndexStatement;
 import io.nokv.sql.parse.ParsedStatement;
+import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.ReturningClause;
 import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
 import io.nokv.sql.type.Dialect;
+import io.nokv.sql.relation.StatementRelations;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.calcite.plan.Contexts;
@@ -67,9 +69,9 @@ public final class SqlPlanner {
         this.plain = plain;
     }
 
-    /** As {@link #plan(String, List, BooleanSupplier)}, to the end. */
+    /** As {@link #plan(String, List, StatementRelations, BooleanSupplier)}, to the end. */
     public PlannedStatement plan(String sql) {
-        return plan(sql, List.of(), () -> false);
+        return plan(sql, List.of(), StatementRelations.none(), () -> false);
     }
 
     /**
@@ -78,11 +80,12 @@ public final class SqlPlanner {
      * @param declared the types that the client declared for the first parameters; NULL for one that it did not
      * @param cancelled asked now and then; then planning fails with 57014
      */
-    public PlannedStatement plan(String sql, List<Column.Type> declared, BooleanSupplier cancelled) {
+    public PlannedStatement plan(String sql, List<Column.Type> declared, StatementRelations relations,
+            BooleanSupplier cancelled) {
         try {
-            OneStatement statement = new OneStatement(sql, declared, cancelled);
+            OneStatement statement = new OneStatement(sql, declared, relations, cancelled);
             StatementFragments fragments = new StatementFragments(
-                    new StatementFragments.Text(sql, declared, Dialect.of(grammar.types())));
+                    new StatementFragments.Text(sql, declared, Dialect.of(grammar.types())), relations::areBuiltIn);
             PlannedStatement planned = LargeStack
                     .call(() -> plain ? statement.plan() : fragments.collect(statement::plan)).with(fragments);
             if (planned.control() == null) {
@@ -139,7 +142,12 @@ public final class SqlPlanner {
         private final List<Column.Type> declared;
         private final Deadline deadline;
 
-        OneStatement(String sql, List<Column.Type> declared, BooleanSupplier cancelled) {
+        private final StatementRelations relations;
+        private final SqlGrammar grammar;
+
+        OneStatement(String sql, List<Column.Type> declared, StatementRelations relations, BooleanSupplier cancelled) {
+            this.relations = relations;
+            this.grammar = SqlPlanner.this.grammar.with(relations.temporary().tables().values());
             this.declared = declared;
             this.sql = sql;
             this.deadline = new Deadline(cancelled);
@@ -157,19 +165,21 @@ public final class SqlPlanner {
                                 .failure("could not determine data type of parameter $" + (unused + 1));
                     }
                     yield parsed.explain() != null
-                            ? explain(parsed.tree(), parsed.explain())
-                            : plan(parsed.tree(), parsed.returning(), parsed.parameters().length());
+                            ? explain(parsed, parsed.explain())
+                            : plan(parsed);
                 }
                 case SessionCommand command -> new PlannedStatement(sql, List.of(), List.of(), null, OuterSlots.NONE,
                         null, null, ControlStatement.of(command), false);
-                case UserStatement _,IndexStatement _ ->
+                case UserStatement _,IndexStatement _,RelationStatement _ ->
                     throw new IllegalArgumentException("the statement needs no plan");
             };
         }
 
-        /** @param returning what stands behind the RETURNING of a change, or null */
-        private PlannedStatement plan(SqlNode tree, SqlSelect returning, int parameterCount) {
-            ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(tree);
+        private PlannedStatement plan(ParsedStatement.Planned parsed) {
+            SqlNode tree = parsed.tree();
+            SqlSelect returning = parsed.returning();
+            int parameterCount = parsed.parameters().length();
+            ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(parsed, relations);
             Converted converted = planned(rewritten);
             Operator operator = converted.plan.operator();
             Change change = rewritten.change();
@@ -184,7 +194,7 @@ public final class SqlPlanner {
                 return new PlannedStatement(sql, List.of(), converted.parameters, operator, converted.lowering.slots(),
                         change, null, null, converted.brief);
             }
-            Converted row = convert(ReturningClause.query(returning, tree, parameterCount),
+            Converted row = convert(ReturningClause.query(parsed, parameterCount, relations),
                     declared.subList(0, Math.min(declared.size(), parameterCount)), converted.parameters);
             List<Column.Type> parameters = row.parameters.subList(0, parameterCount);
             List<Column> columns = columns(row, returning);
@@ -197,8 +207,8 @@ public final class SqlPlanner {
             return ColumnLabels.readable(ResultColumns.of(converted.type, converted.origins), tree);
         }
 
-        private PlannedStatement explain(SqlNode explained, ExplainOptions options) {
-            ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(explained);
+        private PlannedStatement explain(ParsedStatement.Planned explained, ExplainOptions options) {
+            ChangeRewriter.Rewritten rewritten = ChangeRewriter.rewrite(explained, relations);
             Change change = rewritten.change();
             if (options.analyze() && change != null) {
                 throw SqlState.NOT_SUPPORTED.failure(
@@ -208,7 +218,7 @@ public final class SqlPlanner {
             String first = change == null
                     ? null
                     : "Change " + change.verb().name().toLowerCase(java.util.Locale.ROOT) + " "
-                            + change.table().tableName()
+                            + change.tableName()
                             + (change.given().isEmpty() ? "" : " (" + String.join(", ", change.given()) + ")");
             Operator lines = execution -> {
                 if (options.analyze()) {
@@ -253,6 +263,7 @@ public final class SqlPlanner {
             deadline.check();
             ParameterValidator validator = grammar.validator(given, deadline::check);
             validator.parameters().fix(fixed);
+            relations.findVersionParameters(rewritten.query());
             SqlNode validated = validator.validate(rewritten.query());
             if (!validated.isA(SqlKind.QUERY)) {
                 throw SqlState.NOT_SUPPORTED.failure(validated.getKind().sql + " is not supported");
@@ -268,8 +279,9 @@ public final class SqlPlanner {
             SqlToRelConverter converter = new TimedConverter(validator, grammar.catalog(), cluster,
                     (into, schema) -> new ConversionBuilder(into, schema, plain), deadline::check);
             RelRoot converted = convert(validated, converter);
-            MountScope.Scoped scoped = MountScope.apply(converted.rel, rewritten.change(), rewritten.rows(),
-                    grammar.catalog());
+            MountScope.Scoped scoped = rewritten.change() != null && rewritten.change().temporary() != null
+                    ? MountScope.apply(converted.rel, null, null, grammar.catalog())
+                    : MountScope.apply(converted.rel, rewritten.change(), rewritten.rows(), grammar.catalog());
             RelRoot root = converted.withRel(scoped.rel());
             deadline.check();
             Optimiser optimiser = new Optimiser(cluster, this::run, plain);

@@ -2,10 +2,13 @@ package io.nokv.sql.plan;
 
 import io.nokv.sql.composite.CollectingAggregate;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.Window;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.spill.ExternalWindow;
+import io.nokv.sql.spill.Spilling;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.plan.RelOptUtil;
@@ -48,8 +51,9 @@ final class WindowLowering {
                     group.keys.toList().stream().map(k -> new RowOrder.Key(k, false, false)).toList());
             groups.add(new Window.Group(partition, Lowering.order(group.orderKeys), frame, calls));
         }
+        Operator rows = input.operator();
         return new PlanNode("Window", String.join(", ", shown), List.of(input), window.getRowType(), input.rows(),
-                RowOrdering.NONE, new Window(input.operator(), groups));
+                RowOrdering.NONE, new Spilling(new Window(rows, groups), ExternalWindow.of(rows, groups)));
     }
 
     /** The fields of the input that it or anybody above looks at. */

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * order. The event loop takes the flow's place for prepared point queries that need no wait, which saves two thread switches
  * for each. The monitor guards the queue only.
  */
-final class ClientHandler extends ChannelInboundHandlerAdapter {
+final class ClientHandler extends ChannelInboundHandlerAdapter implements Listeners.Client {
     private static final int VERSION = 3;
     private static final int CANCEL = 80_877_102;
     private static final int TLS = 80_877_103;
@@ -49,6 +49,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     /** The client is gone, or is to go. */
     private boolean gone;
     private boolean ended;
+    /** Whether notifications have arrived since they were last sent. */
+    private boolean notified;
     /** Null once the client was let in. */
     private Login login;
     private volatile PostgresSession session;
@@ -263,7 +265,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** The connection ends when what is being served has ended. @param why null when nobody hears it */
-    void end(SqlFailure why) {
+    @Override
+    public void end(SqlFailure why) {
         synchronized (this) {
             if (!gone) {
                 gone = true;
@@ -275,9 +278,26 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
+    @Override
+    public void notificationsArrived() {
+        synchronized (this) {
+            // The end of a transaction sends them, and a client in one must not seem active.
+            notified |= !session.inTransaction();
+            if (notified && claim()) {
+                handOver();
+            }
+        }
+    }
+
+    private synchronized boolean takeNotified() {
+        boolean was = notified && !gone;
+        notified = false;
+        return was;
+    }
+
     /** Whether there is work that nobody serves; if so, it is the caller's until {@link #pause} or {@link #finish}. */
     private synchronized boolean claim() {
-        if (serving || ended || !gone && queue.isEmpty()) {
+        if (serving || ended || !gone && !notified && queue.isEmpty()) {
             return false;
         }
         serving = true;
@@ -321,7 +341,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
 
     /** False when there is something to do after all. @param most messages that may wait for those that follow them */
     private synchronized boolean pause(int most) {
-        if (gone || queue.size() > most) {
+        if (gone || notified || queue.size() > most) {
             return false;
         }
         serving = false;
@@ -346,6 +366,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
     /** @param mayTakeLong whether this is a flow of long work */
     private void serveAll(boolean mayTakeLong) {
         while (true) {
+            if (takeNotified()) {
+                sendNotifications();
+            }
             Frame frame = peek();
             if (frame == null) {
                 if (pause(0)) {
@@ -413,6 +436,15 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
+    private void sendNotifications() {
+        try {
+            session.sendNotifications();
+        } catch (SqlFailure _) {
+            // The client has gone.
+            end(null);
+        }
+    }
+
     private synchronized boolean isGone() {
         return gone;
     }
@@ -456,6 +488,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter {
         backend = new ConnectedClient(endpoint, this, opened, process, login.principal(), opened.mount(),
                 login.sessionUser(), clientAddress, serverAddress, endpoint.clock().wallMillis());
         opened.attach(backend);
+        opened.transaction().listeners().attach(this, endpoint.scheduler());
         if (!ctx.channel().isActive()) {
             opened.cancelAll();
         }

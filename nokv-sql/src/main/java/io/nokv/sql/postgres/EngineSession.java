@@ -68,6 +68,11 @@ final class EngineSession {
         inTransaction = false;
     }
 
+    void discardTemporary() {
+        requireNotLost();
+        control("DISCARD TEMP");
+    }
+
     int savepoint() {
         requireNotLost();
         return sql.savepoint();

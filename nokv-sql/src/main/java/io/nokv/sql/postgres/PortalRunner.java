@@ -153,7 +153,10 @@ final class PortalRunner {
                 yield null;
             }
             case SessionCommand.Discard discard -> discard(discard.target());
-            case SessionCommand.Unlisten _ -> new Completed("UNLISTEN");
+            case SessionCommand.Listen(String channel) ->
+                complete("LISTEN", () -> transaction.listeners().listen(channel));
+            case SessionCommand.Unlisten unlisten ->
+                complete("UNLISTEN", () -> transaction.listeners().unlisten(unlisten.channel()));
             case SessionCommand.Prepare prepare -> complete("PREPARE", () -> prepareCommands.prepare(prepare));
             case SessionCommand.Execute execute -> {
                 prepareCommands.execute(execute, portal, last);
@@ -180,14 +183,18 @@ final class PortalRunner {
                         .map(entry -> new Object[]{Settings.label(entry.getKey()), entry.getValue(), ""}).toList();
     }
 
-    /** A session has no temporary tables, sequences or plans of its own, so only DISCARD ALL has anything to discard. */
+    /** A session has no sequences or plans of its own. */
     private Outcome discard(String target) {
         if (target.equals("ALL")) {
             transaction.requireNoBlock("DISCARD ALL");
             portals.closeIf(_ -> true);
             statements.removeNamed();
             transaction.resetAll();
+            transaction.discardTemporary();
+            transaction.listeners().unlisten(null);
             transaction.finish();
+        } else if (target.equals("TEMP")) {
+            transaction.discardTemporary();
         }
         return new Completed("DISCARD " + target);
     }

@@ -54,7 +54,7 @@ final class PostgresSession implements AutoCloseable {
         this.out = out;
         this.reported = settings;
         this.engine = new EngineSession(sql, clock);
-        this.transaction = new Transaction(engine, portals, settings,
+        this.transaction = new Transaction(engine, portals, new Listeners(sql), settings,
                 (sqlState, message) -> Reply.fields(out.buffer(), 'N', ErrorFields.warning(sqlState, message)));
         this.preparer = new Preparer(sql, transaction, portals, statements);
         this.runner = new PortalRunner(transaction, engine, preparer, statements, portals, out);
@@ -247,7 +247,18 @@ final class PostgresSession implements AutoCloseable {
             settings.reportChanges(reported, (name, value) -> Reply.parameterStatus(out.buffer(), name, value));
             reported = settings;
         }
+        if (!inTransaction()) {
+            transaction.listeners().write(out);
+        }
         Reply.ready(out.buffer(), transaction.status());
+    }
+
+    /** Sends notifications to a client that is idle outside a transaction. Other clients get them with a later ReadyForQuery. */
+    void sendNotifications() {
+        if (idle && !inTransaction()) {
+            transaction.listeners().write(out);
+            out.send();
+        }
     }
 
     private void ready() {
@@ -508,6 +519,7 @@ final class PostgresSession implements AutoCloseable {
     @Override
     public void close() {
         endCopy();
+        transaction.listeners().close();
         portals.closeIf(_ -> true);
         sql.close();
     }

@@ -121,7 +121,7 @@ record Preparer(SqlSession sql, Transaction transaction, Portals portals, Prepar
     private Statement plan(String text, String verb, int[] declared) {
         transaction.applySettings();
         PreparedSql prepared = sql.prepare(text, Arrays.stream(declared).mapToObj(Preparer::declaredType).toList());
-        int[] types = types(prepared.parameters(), declared);
+        int[] types = types(prepared.describedParameters(), declared);
         if (verb.equals("WITH") && prepared.kind() == PreparedSql.Kind.CHANGE) {
             return new Statement(text, StatementParser.verb(text), null, prepared, prepared.columns(), types, null);
         }

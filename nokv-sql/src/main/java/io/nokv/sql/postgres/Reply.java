@@ -53,6 +53,15 @@ final class Reply {
         end(out, at);
     }
 
+    /** Writes a NotificationResponse. Its sender is process 0, because no session sends it. */
+    static void notification(ByteBuf out, String channel, String payload) {
+        int at = begin(out, 'A');
+        out.writeInt(0);
+        text(out, channel);
+        text(out, payload);
+        end(out, at);
+    }
+
     static void backendKey(ByteBuf out, int process, int secret) {
         int at = begin(out, 'K');
         out.writeInt(process).writeInt(secret);

@@ -2,6 +2,7 @@ package io.nokv.sql.postgres;
 
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.catalog.ServerSettings;
 import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.type.Dialect;
 import java.math.BigDecimal;
@@ -63,7 +64,7 @@ final class SettingRules {
     /** Validates a value, and returns it as SHOW prints it. */
     static String canonical(String name, String text, String current) {
         return switch (name) {
-            case "application_name" -> text;
+            case "application_name", ServerSettings.SNAPSHOT -> text;
             case Dialect.SETTING -> Dialect.parse(text).label();
             case "statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout", "idle_session_timeout" ->
                 duration(inRange(name, text, millis(name, text), 0, Integer.MAX_VALUE));

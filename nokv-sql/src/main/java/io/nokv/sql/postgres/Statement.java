@@ -49,6 +49,9 @@ record Statement(String sql, String verb, @Nullable SessionCommand command, @Nul
 
     /** Returns the command tag for a number of rows. */
     String tag(long count) {
+        if (prepared != null && prepared.tag(count) instanceof String own) {
+            return own;
+        }
         return switch (verb) {
             case "INSERT" -> "INSERT 0 " + count;
             case "UPDATE", "DELETE", "MERGE", "FETCH", "MOVE" -> verb + " " + count;

@@ -7,6 +7,7 @@ import io.nokv.sql.parse.SessionCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +40,11 @@ final class Transaction {
     private record SettingState(Settings current, Settings afterCommit) {}
 
     /** A savepoint. Its mark is valid once the engine's transaction has begun. */
-    private record Savepoint(String name, int mark, SettingState settings) {}
+    private record Savepoint(String name, int mark, SettingState settings, Set<String> channels) {}
 
     private final EngineSession engine;
     private final Portals portals;
+    private final Listeners listeners;
     private final BiConsumer<String, String> warnings;
     /** The values that RESET restores. */
     private final Settings initial;
@@ -56,9 +58,11 @@ final class Transaction {
     private boolean pipelined;
 
     /** Creates the state of a new session. {@code warnings} receives the SQLSTATE and the message of each warning. */
-    Transaction(EngineSession engine, Portals portals, Settings initial, BiConsumer<String, String> warnings) {
+    Transaction(EngineSession engine, Portals portals, Listeners listeners, Settings initial,
+            BiConsumer<String, String> warnings) {
         this.engine = engine;
         this.portals = portals;
+        this.listeners = listeners;
         this.initial = initial;
         this.warnings = warnings;
         settings = new SettingState(initial, initial);
@@ -82,6 +86,10 @@ final class Transaction {
     /** Passes the current settings to the engine, which needs them to plan. */
     void applySettings() {
         engine.applySettings(settings.current);
+    }
+
+    Listeners listeners() {
+        return listeners;
     }
 
     boolean isFailed() {
@@ -189,7 +197,10 @@ final class Transaction {
     void start(Portal portal, boolean last) {
         requireNotFailed();
         if (portal.statement.changes()) {
-            prepareChange(portal.statement.verb(), last);
+            if (!Objects.requireNonNull(portal.statement.prepared()).isSessionLocal()) {
+                requireWritable(portal.statement.verb());
+            }
+            prepareChange(last);
         } else if (state == State.OPEN) {
             beginEngine();
         }
@@ -199,12 +210,20 @@ final class Transaction {
     /** Inserts a batch of rows for COPY, and returns their number. */
     long insert(Statement insert, List<List<Object>> rows) {
         requireNotFailed();
-        prepareChange("COPY FROM", false);
+        requireWritable("COPY FROM");
+        prepareChange(false);
         return engine.executeBatch(Objects.requireNonNull(insert.prepared()), rows, settings.current);
     }
 
-    private void prepareChange(String verb, boolean last) {
-        requireWritable(verb);
+    /** Drops the session's temporary tables and views. */
+    void discardTemporary() {
+        if (state != State.DEFAULT) {
+            beginEngine();
+        }
+        engine.discardTemporary();
+    }
+
+    private void prepareChange(boolean last) {
         if (state == State.OPEN || !last || engine.inTransaction()) {
             beginEngine();
             startBoundQueries();
@@ -239,7 +258,8 @@ final class Transaction {
         if (!savepoints.isEmpty()) {
             try {
                 int mark = engine.savepoint();
-                savepoints.replaceAll(savepoint -> new Savepoint(savepoint.name, mark, savepoint.settings));
+                savepoints.replaceAll(
+                        savepoint -> new Savepoint(savepoint.name, mark, savepoint.settings, savepoint.channels));
             } catch (RuntimeException e) {
                 engine.rollback();
                 throw e;
@@ -332,12 +352,14 @@ final class Transaction {
             portal.depth = Portal.COMMITTED;
         }
         reset(settings.afterCommit);
+        listeners.endTransaction(true);
     }
 
     private void rollback() {
         portals.closeIf(portal -> portal.depth != Portal.COMMITTED);
         engine.rollback();
         reset(atStart.afterCommit);
+        listeners.endTransaction(false);
     }
 
     private void reset(Settings values) {
@@ -356,7 +378,8 @@ final class Transaction {
 
     void savepoint(String name) {
         requireExplicitBlock("SAVEPOINT");
-        savepoints.add(new Savepoint(name, engine.inTransaction() ? engine.savepoint() : 0, settings));
+        savepoints.add(
+                new Savepoint(name, engine.inTransaction() ? engine.savepoint() : 0, settings, listeners.savepoint()));
     }
 
     void release(String name) {
@@ -380,6 +403,7 @@ final class Transaction {
         }
         savepoints.subList(index + 1, savepoints.size()).clear();
         settings = savepoint.settings;
+        listeners.rollbackTo(savepoint.channels);
         state = State.OPEN;
     }
 

@@ -70,7 +70,8 @@ class CheckPointsTest {
             fs.file(NamespaceUnderTest.ROOT, "file-" + i);
         }
         engine = NokvSqlEngine.open(fs.namespace(),
-                new Ports(fs.ports.clock(), fs.ports.entropy(), new Counting(), fs.ports.vfs()), 80 * MIB, null);
+                new Ports(fs.ports.clock(), fs.ports.entropy(), new Counting(), fs.ports.vfs()), 80 * MIB,
+                Long.MAX_VALUE, null);
         session = engine.open(new SessionOptions(NamespaceUnderTest.MOUNT, ""));
     }
 
@@ -148,7 +149,9 @@ class CheckPointsTest {
             assertTrue(first.next() != null);
             assertTrue(engine.memory().takenBytes() > 38 * MIB, () -> "taken: " + engine.memory().takenBytes());
             SqlSession other = engine.open(new SessionOptions(NamespaceUnderTest.MOUNT, ""));
-            SqlResult second = other.execute(other.prepare(sorted), List.of(500), 1, 0, 0);
+            // A sort would continue on disk; an intersection cannot.
+            String wide = "SELECT a.name || b.name || repeat('x', 100000) FROM entries a, entries b";
+            SqlResult second = other.execute(other.prepare(wide + " INTERSECT " + wide), List.of(), 1, 0, 0);
             SqlFailure refused = assertThrows(SqlFailure.class, second::next);
             assertEquals("53200", refused.sqlState());
             assertTrue(refused.getMessage().contains("all statements together need more than the 80 MiB"),

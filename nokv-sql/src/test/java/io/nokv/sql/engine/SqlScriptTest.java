@@ -49,7 +49,8 @@ final class SqlScriptTest {
             "mounts.iq", "catalog.iq", "pg_catalog.iq", "returning.iq", "arrays.iq", "array-values.iq", "json.iq",
             "rows.iq",
             "clauses.iq", "recursive.iq", "xattrs.iq",
-            "indexes.iq", "quotas.iq", "origins.iq", "grammar.iq", "calcite.iq"})
+            "indexes.iq", "quotas.iq", "origins.iq", "grammar.iq", "calcite.iq", "files.iq", "temporary.iq",
+            "upserts.iq", "samples.iq", "views.iq"})
     void answersAsWritten(String script) throws IOException {
         String wanted = Files.readString(SCRIPTS.resolve(script));
         StringBuilder actual = new StringBuilder();
@@ -68,7 +69,10 @@ final class SqlScriptTest {
                 if (line.stripTrailing().endsWith(";")) {
                     List<String> answered = answer(sql, sql.session, statement.toString());
                     answered.forEach(each -> actual.append(each).append('\n'));
-                    sameWithoutRewriting(sql, plain, statement.toString(), answered);
+                    // The other session does not have the temporary tables.
+                    if (!script.equals("temporary.iq")) {
+                        sameWithoutRewriting(sql, plain, statement.toString(), answered);
+                    }
                     statement.setLength(0);
                 }
             }

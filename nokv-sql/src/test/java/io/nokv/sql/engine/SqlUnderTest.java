@@ -1,7 +1,9 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlEngine;
@@ -16,13 +18,16 @@ import java.util.List;
 /** An engine over a namespace with one mount "m", and one session; short words for what tests do with them. */
 public final class SqlUnderTest implements AutoCloseable {
     public final NamespaceUnderTest fs;
+    /** The ports of the namespace, with a file system for temporary files. */
+    public final Ports ports;
     public final NokvSqlEngine engine;
     public final SqlSession session;
     private long statements;
 
     private SqlUnderTest(NamespaceUnderTest fs) {
         this.fs = fs;
-        this.engine = NokvSqlEngine.open(fs.namespace(), fs.ports);
+        this.ports = new Ports(fs.ports.clock(), fs.ports.entropy(), fs.ports.scheduler(), new MemVfs());
+        this.engine = NokvSqlEngine.open(fs.namespace(), ports);
         this.session = openSession();
     }
 
@@ -36,7 +41,7 @@ public final class SqlUnderTest implements AutoCloseable {
 
     /** A session whose statements run as they are written, without any rewriting. */
     SqlSession openPlainSession() {
-        return NokvSqlEngine.openPlain(fs.namespace(), fs.ports)
+        return NokvSqlEngine.openPlain(fs.namespace(), ports)
                 .open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester"));
     }
 

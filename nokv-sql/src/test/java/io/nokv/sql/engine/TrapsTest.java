@@ -11,6 +11,8 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlCatalog;
+import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlState;
 import io.nokv.testing.Tier;
 import java.math.BigDecimal;
@@ -264,8 +266,11 @@ final class TrapsTest {
         String many = IntStream.range(0, 70).mapToObj(i -> "(" + i + ")").collect(Collectors.joining(", "));
         String huge = "(SELECT repeat('x', 1000) || c.i AS t FROM (VALUES " + many + ") a(i), (VALUES " + many
                 + ") b(i), (VALUES " + many + ") c(i))";
-        assertEquals("53200", sql.state("SELECT t, row_number() OVER () FROM " + huge));
-        assertEquals("53200", sql.state("SELECT * FROM " + huge + " ORDER BY t"));
+        try (NokvSqlEngine diskless = NokvSqlEngine.open(sql.fs.namespace(), sql.ports, Long.MAX_VALUE, 0, null);
+                SqlSession session = diskless.open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, ""))) {
+            assertEquals("53200", sql.failure(session, "SELECT t, row_number() OVER () FROM " + huge).sqlState());
+            assertEquals("53400", sql.failure(session, "SELECT * FROM " + huge + " ORDER BY t").sqlState());
+        }
         assertEquals(1, sql.rows("SELECT * FROM " + huge + " ORDER BY t LIMIT 1").size());
         assertEquals(343_000L, sql.value("SELECT count(*) FROM " + huge));
     }
@@ -329,7 +334,7 @@ final class TrapsTest {
         SqlCatalog catalog = sql.session.catalog();
         assertEquals("NOKV", catalog.schema());
         assertEquals(List.of("ALL_MOUNTS"), catalog.twins());
-        assertEquals(List.of("mounts", "dentries", "inodes", "entries", "xattrs", "indexes", "quotas",
+        assertEquals(List.of("mounts", "dentries", "inodes", "entries", "files", "xattrs", "indexes", "quotas",
                 "owner_quotas", "snapshots", "subtrees", "sessions", "open_files", "locks", "nodes", "regions",
                 "stores", "root_events", "transaction_locks"),
                 catalog.tables().stream().map(SqlCatalog.Table::name).toList());

@@ -316,7 +316,7 @@ class PostgresSessionTest {
             "SET work_mem = '1GB'", "SET quote_all_identifiers = on", "SET password_encryption = md5",
             "SET backslash_quote = off",
             "SET tcp_keepalives_idle = 5", "SET DateStyle = German", "SET TIME ZONE 'CET-1CEST,M3.5.0,M10.5.0/3'",
-            "SET TIME ZONE 20", "PREPARE TRANSACTION 't'", "LISTEN c", "SET TRANSACTION SNAPSHOT '1'",
+            "SET TIME ZONE 20", "PREPARE TRANSACTION 't'", "NOTIFY c", "SET TRANSACTION SNAPSHOT '1'",
             "COPY entries (name) FROM STDIN (FREEZE)",
             "COPY entries (name) FROM STDIN (FORMAT csv, FORCE_QUOTE *)",
             "COPY entries TO STDOUT (FORMAT binary, ENCODING 'LATIN1')"})

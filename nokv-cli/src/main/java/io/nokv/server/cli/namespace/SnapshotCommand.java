@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.HelpOption;
+import io.nokv.server.cli.support.Millis;
 import io.nokv.server.cli.support.NamespaceCommand;
 import io.nokv.server.cli.support.NamespacePath;
 import io.nokv.server.cli.support.Table;
@@ -58,6 +59,9 @@ public final class SnapshotCommand implements Runnable {
         @Option(names = "--label", paramLabel = "TEXT", description = "For people; default: empty.")
         private String label = "";
 
+        @Option(names = "--ttl", paramLabel = "TIME", converter = Millis.class, description = "Retires the snapshot after this time, such as 12h or 30d; default: never.")
+        private long ttlMillis;
+
         Create(Terminal terminal) {
             super(terminal);
         }
@@ -65,7 +69,7 @@ public final class SnapshotCommand implements Runnable {
         @Override
         protected Table ask(Namespace namespace) {
             long root = NamespacePath.find(namespace, mount(), path).inode();
-            return table(List.of(namespace.snapshotSubtree(mount(), root, label)));
+            return table(List.of(namespace.snapshotSubtree(mount(), root, label, ttlMillis)));
         }
     }
 

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Session;
@@ -196,11 +197,13 @@ public final class WireValues {
 
     public static SnapshotDetails snapshot(SnapshotInfo s) {
         return SnapshotDetails.newBuilder().setMount(s.mount()).setRootInode(s.rootInode())
-                .setReadVersion(s.readVersion()).setLabel(s.label()).setCreatedAtMs(s.createdAtMillis()).build();
+                .setReadVersion(s.readVersion()).setLabel(s.label()).setExpiresAtMs(s.expiresAtMillis())
+                .setCreatedAtMs(s.createdAtMillis()).build();
     }
 
     public static SnapshotInfo snapshot(SnapshotDetails s) {
-        return new SnapshotInfo(s.getMount(), s.getRootInode(), s.getReadVersion(), s.getLabel(), s.getCreatedAtMs());
+        return new SnapshotInfo(s.getMount(), s.getRootInode(), s.getReadVersion(), s.getLabel(), s.getCreatedAtMs(),
+                Principals.NO_ID, s.getExpiresAtMs());
     }
 
     // ---- sessions ---------------------------------------------------------------------------------------------

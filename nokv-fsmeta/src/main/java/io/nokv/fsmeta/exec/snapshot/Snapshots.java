@@ -7,11 +7,14 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.Limits;
+import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.SnapshotRecord;
@@ -21,6 +24,7 @@ import io.nokv.fsmeta.txn.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -33,19 +37,27 @@ public final class Snapshots {
     /** One that is being published, and the hold that it has until the outcome is known. */
     private record Attempt(SnapshotInfo info, Retention hold) {}
 
+    /** The longest wait for an expiry. It bounds the delay after a jump of the wall clock. */
+    private static final long MAX_WAIT_MILLIS = 60_000;
+
     private final TxnRunner runner;
     private final Ports ports;
     private final Attempts attempts;
     private final Mounts mounts;
 
-    public Snapshots(TxnRunner runner, Ports ports, Attempts attempts, Mounts mounts) {
+    public Snapshots(TxnRunner runner, Ports ports, Attempts attempts, Mounts mounts, LedMounts led) {
         this.runner = runner;
         this.ports = ports;
         this.attempts = attempts;
         this.mounts = mounts;
+        led.worker("snapshot-expiry", this::retireExpired, Topic.EXPIRING_SNAPSHOTS);
     }
 
-    public SnapshotInfo publish(String name, long root, String label) {
+    public SnapshotInfo publish(String name, long root, String label, long ttlMillis) {
+        if (ttlMillis < 0 || ttlMillis > SnapshotInfo.MAX_TTL_MILLIS) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the lifetime of a snapshot must be between 0 and 100 years, not " + ttlMillis + " ms");
+        }
         if (label == null || label.getBytes(StandardCharsets.UTF_8).length > Limits.MAX_LABEL_BYTES) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "a label is text of at most " + Limits.MAX_LABEL_BYTES + " bytes");
@@ -58,14 +70,23 @@ public final class Snapshots {
                 mounts.admit(txn, reads.mount, name);
                 reads.requireDirectory(root);
                 long version = txn.version();
-                SnapshotInfo published = new SnapshotInfo(name, root, version, label, ports.clock().wallMillis(),
-                        CallContext.current().actorId());
+                long now = ports.clock().wallMillis();
+                SnapshotInfo published = new SnapshotInfo(name, root, version, label, now,
+                        CallContext.current().actorId(), ttlMillis == 0 ? 0 : now + ttlMillis);
+                if (ttlMillis != 0) {
+                    Topic.EXPIRING_SNAPSHOTS.announce(txn, reads.mount);
+                }
                 last.set(new Attempt(published, runner.retain(version, holder(published))));
                 txn.insert(Keys.snapshot(reads.mount, root, version),
-                        new SnapshotRecord(label, published.createdAtMillis(), published.owner()).encode());
+                        new SnapshotRecord(label, published.createdAtMillis(), published.owner(),
+                                published.expiresAtMillis()).encode());
                 return published;
             }).value();
             keep(info);
+            if (ttlMillis != 0 && !list(mounts.reads(runner.latest(), name)).contains(info)) {
+                // It expired before its hold was taken.
+                runner.letGo(info.readVersion(), holder(info));
+            }
             return info;
         } catch (NokvException e) {
             Attempt unsure = last.get();
@@ -111,8 +132,23 @@ public final class Snapshots {
         return info;
     }
 
+    /** Retires the expired snapshots of a mount, and returns the nanoseconds until the next check. */
+    private long retireExpired(Mounts.Registered mount) {
+        long wait = BackgroundRounds.NEVER;
+        for (SnapshotInfo snapshot : list(runner.latest(), mount.mount(), mount.name())) {
+            long left = snapshot.expiresAtMillis() - ports.clock().wallMillis();
+            if (left > 0) {
+                wait = Math.min(wait, TimeUnit.MILLISECONDS.toNanos(Math.min(left, MAX_WAIT_MILLIS)));
+            } else if (snapshot.expiresAtMillis() != 0) {
+                retire(mount.name(), snapshot.rootInode(), snapshot.readVersion());
+            }
+        }
+        return wait;
+    }
+
     private static SnapshotInfo info(String mount, long root, long version, SnapshotRecord record) {
-        return new SnapshotInfo(mount, root, version, record.label(), record.createdAtMillis(), record.owner());
+        return new SnapshotInfo(mount, root, version, record.label(), record.createdAtMillis(), record.owner(),
+                record.expiresAtMillis());
     }
 
     /** By root and version. */

@@ -27,7 +27,9 @@ public enum Topic {
     /** The parents of directories. */
     MOVES(9, false),
     /** Never announced. Its mark moves only when the timestamp service restarts, that is, after an outage. Of mount 0. */
-    RESTARTS(10, false);
+    RESTARTS(10, false),
+    /** A new snapshot that expires. */
+    EXPIRING_SNAPSHOTS(20, true);
 
     private static final int CODE_BITS = 8;
     /** Sessions are spread over this many topics, so that the end of one disturbs few others. Their codes follow this number. */

@@ -1,5 +1,6 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.parse.ChangeClauses;
 import io.nokv.sql.parse.ExplainOptions;
 import io.nokv.sql.parse.ParsedStatement;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangeParser {
     private final TokenStream in;
     private final QueryParser queries;
+    private ChangeClauses clauses = ChangeClauses.NONE;
 
     ChangeParser(TokenStream in, QueryParser queries) {
         this.in = in;
@@ -41,7 +43,7 @@ final class ChangeParser {
             returning = Calls.select(position, queries.selects().items(), null);
         }
         return new ParsedStatement.Planned(withItems == null ? change : new SqlWith(start, withItems, change),
-                returning, explain, in.parameters());
+                returning, explain, in.parameters(), clauses);
     }
 
     private SqlNode insert(SqlParserPos start) {
@@ -63,8 +65,36 @@ final class ChangeParser {
         }
         in.reject("DEFAULT", "VALUES");
         SqlNode source = queries.query(true);
-        in.reject("ON", "CONFLICT");
+        if (in.accept("ON", "CONFLICT")) {
+            clauses = new ChangeClauses(null, onConflict());
+        }
         return new SqlInsert(in.span(start), new SqlNodeList(start), table, source, columns);
+    }
+
+    private ChangeClauses.OnConflict onConflict() {
+        SqlParserPos start = in.position();
+        List<String> key = in.is("(")
+                ? in.nameList().stream().map(name -> RelationStatementParser.lower(((SqlIdentifier) name).getSimple()))
+                        .toList()
+                : List.of();
+        String constraint = key.isEmpty() && in.accept("ON", "CONSTRAINT") ? in.name() : null;
+        if (in.is("WHERE")) {
+            throw in.unsupported("WHERE in a conflict target");
+        }
+        in.expect("DO");
+        SqlNodeList columns = new SqlNodeList(in.position());
+        SqlNodeList values = new SqlNodeList(in.position());
+        if (in.accept("NOTHING")) {
+            return new ChangeClauses.OnConflict(start, key, constraint, columns, values, null);
+        }
+        in.expect("UPDATE", "SET");
+        if (key.isEmpty() && constraint == null) {
+            throw in.invalid("ON CONFLICT DO UPDATE requires the columns of a key or the name of a constraint", start);
+        }
+        do {
+            assignment(columns, values);
+        } while (in.accept(","));
+        return new ChangeClauses.OnConflict(start, key, constraint, columns, values, where());
     }
 
     private SqlNodeList columns() {
@@ -95,8 +125,8 @@ final class ChangeParser {
         do {
             assignment(columns, values);
         } while (in.accept(","));
-        if (in.is("FROM")) {
-            throw in.unsupported("UPDATE ... FROM");
+        if (in.accept("FROM")) {
+            clauses = new ChangeClauses(queries.selects().from().tables(), null);
         }
         SqlNode where = where();
         return new SqlUpdate(in.span(start), table, columns, values, where, null, alias);
@@ -126,8 +156,8 @@ final class ChangeParser {
         in.expect("FROM");
         SqlIdentifier table = queries.selects().from().table();
         SqlIdentifier alias = alias();
-        if (in.is("USING")) {
-            throw in.unsupported("DELETE ... USING");
+        if (in.accept("USING")) {
+            clauses = new ChangeClauses(queries.selects().from().tables(), null);
         }
         SqlNode where = where();
         return new SqlDelete(in.span(start), table, where, null, alias);

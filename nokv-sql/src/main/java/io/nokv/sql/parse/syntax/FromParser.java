@@ -1,6 +1,8 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.dataset.DatasetFunctions;
 import io.nokv.sql.parse.OperatorTable;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,6 +21,7 @@ import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSnapshot;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWindow;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
@@ -169,10 +172,14 @@ final class FromParser {
             item = function(in.tableName(), true, lateral, clause);
         } else {
             SqlIdentifier name = table();
-            item = in.is("(") ? function(name, false, lateral, clause) : aliased(pivots.pivoted(versioned(name)), null);
+            item = in.is("(")
+                    ? function(name, false, lateral, clause)
+                    : sampled(aliased(pivots.pivoted(versioned(name)), null));
         }
         clause.items++;
-        in.reject("TABLESAMPLE");
+        if (in.is("TABLESAMPLE")) {
+            throw in.invalid("TABLESAMPLE applies only to a table", in.position());
+        }
         in.reject("MATCH_RECOGNIZE");
         return item;
     }
@@ -181,7 +188,38 @@ final class FromParser {
         return lateral && !(item instanceof SqlJoin) ? SqlStdOperatorTable.LATERAL.createCall(position, item) : item;
     }
 
+    /** Reads an optional TABLESAMPLE after a table and its alias. Both methods sample single rows. */
+    private SqlNode sampled(SqlNode item) {
+        SqlParserPos start = in.position();
+        if (!in.acceptUnlisted("TABLESAMPLE")) {
+            return item;
+        }
+        String method = in.name();
+        if (!method.equals("bernoulli") && !method.equals("system")) {
+            throw SqlState.UNDEFINED_OBJECT.failure("tablesample method " + method
+                    + " does not exist; use BERNOULLI or SYSTEM" + TokenStream.locate(start));
+        }
+        List<SqlNode> arguments = new ArrayList<>(List.of(SqlUtil.stripAs(item)));
+        do {
+            in.expect("(");
+            arguments.add(expressions.expression());
+            in.expect(")");
+        } while (arguments.size() < 3 && in.accept("REPEATABLE"));
+        SqlCall sample = Calls.function(DatasetFunctions.SAMPLED, start, arguments.toArray(SqlNode[]::new));
+        if (item.getKind() != SqlKind.AS) {
+            return sample;
+        }
+        ((SqlCall) item).setOperand(0, sample);
+        return item;
+    }
+
     private SqlNode versioned(SqlIdentifier table) {
+        if (in.acceptUnlisted("FOR", "VERSION", "AS", "OF")) {
+            SqlParserPos start = in.position();
+            SqlNode version = Calls.function(VersionFunctions.VERSION, start, expressions.expression());
+            return new SqlSnapshot(in.span(table.getParserPosition()), table,
+                    Calls.function(VersionFunctions.AS_PERIOD, start, version));
+        }
         if (!in.acceptUnlisted("FOR", "SYSTEM_TIME")) {
             return table;
         }

@@ -1,8 +1,10 @@
 package io.nokv.sql.parse.syntax;
 
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.error.SqlState;
+import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.parse.IndexStatement;
+import io.nokv.sql.parse.ParsedStatement;
+import io.nokv.sql.parse.RelationStatement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,16 +23,15 @@ final class IndexStatementParser {
         this.in = in;
     }
 
-    IndexStatement statement() {
+    ParsedStatement statement() {
         boolean creates = in.accept("CREATE");
         if (!creates) {
             in.expect("DROP");
-        } else if (in.is("UNIQUE")) {
-            throw unsupported();
         }
+        boolean unique = creates && in.accept("UNIQUE");
         in.expect("INDEX");
         in.accept("CONCURRENTLY");
-        return creates ? create() : drop();
+        return creates ? create(unique) : drop();
     }
 
     private IndexStatement drop() {
@@ -47,15 +48,25 @@ final class IndexStatementParser {
         return in.acceptUnlisted(".") ? in.name() : name;
     }
 
-    private IndexStatement create() {
+    private ParsedStatement create(boolean unique) {
         boolean ifNotExists = in.accept("IF", "NOT", "EXISTS");
         String name = in.is("ON") ? null : in.name();
         in.expect("ON");
         in.acceptUnlisted("ONLY");
-        if (!unqualifiedName().equals("xattrs") || (in.accept("USING") && !in.name().equals("btree"))) {
+        RelationStatement.Name table = RelationStatementParser.name(in);
+        boolean ofXattrs = table.name().equals("xattrs") && !TempTable.SCHEMA.equals(table.schema());
+        if ((ofXattrs && unique) || (in.accept("USING") && !in.name().equals("btree"))) {
             throw unsupported();
         }
         in.expect("(");
+        if (!ofXattrs) {
+            List<String> columns = in.list(this::keyColumn);
+            if (!in.accept(")") || !in.isEnd()) {
+                throw unsupported();
+            }
+            return new RelationStatement.CreateIndex(table, ifNotExists, new RelationStatement.IndexSpec(
+                    name == null ? null : RelationStatementParser.lower(name), columns, unique, false));
+        }
         String column = in.is("(") ? "" : in.name();
         if ((!column.equals("value") && !column.equals("text")) || !in.accept(")")) {
             throw unsupported();
@@ -70,6 +81,17 @@ final class IndexStatementParser {
             throw unsupported();
         }
         return new IndexStatement.Create(name, ifNotExists, equalities.get("mount"), equalities.get("name"), column);
+    }
+
+    private String keyColumn() {
+        if (in.is("(")) {
+            throw unsupported();
+        }
+        String column = RelationStatementParser.lower(in.name());
+        if (!in.accept("ASC")) {
+            in.accept("DESC");
+        }
+        return column;
     }
 
     /** Collects the values of a conjunction that compares {@code name} and {@code mount} with strings. */
@@ -87,7 +109,6 @@ final class IndexStatementParser {
     }
 
     private static SqlFailure unsupported() {
-        return SqlState.NOT_SUPPORTED.failure("an index is over the values of one extended attribute:"
-                + " CREATE INDEX ON xattrs (value) WHERE name = 'user.label'");
+        return IndexStatement.unsupported();
     }
 }

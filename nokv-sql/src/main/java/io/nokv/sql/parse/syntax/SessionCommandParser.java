@@ -20,7 +20,9 @@ final class SessionCommandParser {
             rule("RELEASE", parser -> new SessionCommand.Release(parser.nameAfterOptional("SAVEPOINT"))),
             rule("SET", SessionCommandParser::set), rule("RESET", SessionCommandParser::reset),
             rule("SHOW", parser -> new SessionCommand.Show(parser.in.accept("ALL") ? null : parser.shownName())),
-            rule("DISCARD", SessionCommandParser::discard), rule("UNLISTEN", SessionCommandParser::unlisten),
+            rule("DISCARD", SessionCommandParser::discard),
+            rule("LISTEN", parser -> new SessionCommand.Listen(parser.in.name())),
+            rule("UNLISTEN", SessionCommandParser::unlisten),
             rule("PREPARE", SessionCommandParser::prepare), rule("EXECUTE", SessionCommandParser::execute),
             rule("DEALLOCATE", SessionCommandParser::deallocate),
             rule("DECLARE", parser -> new SessionCommand.Cursor(new CursorParser(parser.in).declare())),
@@ -220,10 +222,7 @@ final class SessionCommandParser {
     }
 
     private SessionCommand unlisten() {
-        if (!in.accept("*")) {
-            in.name();
-        }
-        return new SessionCommand.Unlisten();
+        return new SessionCommand.Unlisten(in.accept("*") ? null : in.name());
     }
 
     // ---- prepared statements ----------------------------------------------------------------------------------

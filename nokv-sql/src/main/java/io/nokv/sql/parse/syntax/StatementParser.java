@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlWith;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class StatementParser {
     public static final int MAX_BYTES = 1 << 20;
 
-    private static final Set<String> DEFINITIONS = Set.of("CREATE", "ALTER", "DROP", "GRANT", "REVOKE");
+    private static final Set<String> DEFINITIONS = Set.of("CREATE", "ALTER", "DROP", "GRANT", "REVOKE", "TRUNCATE");
 
     private StatementParser() {}
 
@@ -70,7 +71,7 @@ public final class StatementParser {
                         : null;
     }
 
-    /** Parses a statement about users or indexes. Returns null for any other statement, of which it reads only the first word. */
+    /** Parses a statement about users, indexes, tables or views. Returns null for any other statement, of which it reads only the first word. */
     public static @Nullable ParsedStatement definition(@Nullable String sql) {
         return sql != null && DEFINITIONS.contains(SqlLexer.firstWord(sql)) ? parse(sql) : null;
     }
@@ -81,10 +82,19 @@ public final class StatementParser {
                 && with.body.isA(SqlKind.DML) ? with.body.getKind().name() : SqlLexer.firstWord(change);
     }
 
+    /** Parses an expression that was parsed before as part of a statement. */
+    public static SqlNode expression(String text) {
+        return new QueryParser(new TokenStream(text, () -> {})).expressions().expression();
+    }
+
     private static ParsedStatement statement(TokenStream in) {
         if (in.acceptUnlisted("SHOW", "TABLES")) {
             return parse("SELECT table_name FROM information_schema.tables WHERE table_schema = CURRENT_SCHEMA"
                     + " ORDER BY table_name");
+        }
+        RelationStatementParser relations = new RelationStatementParser(in);
+        if (relations.applies()) {
+            return relations.statement();
         }
         UnsupportedStatements.reject(in);
         Function<TokenStream, SessionCommand> command = SessionCommandParser.RULES.get(in.key());
@@ -117,10 +127,10 @@ public final class StatementParser {
                 SqlNodeList items = queries.withItems();
                 yield in.is("INSERT") || in.is("UPDATE") || in.is("DELETE")
                         ? new ChangeParser(in, queries).change(items, explain)
-                        : new ParsedStatement.Planned(queries.queryAfter(items), null, explain, in.parameters());
+                        : new ParsedStatement.Planned(queries.queryAfter(items), explain, in.parameters());
             }
             case "SELECT", "VALUES", "VALUE", "TABLE", "(" ->
-                new ParsedStatement.Planned(queries.query(), null, explain, in.parameters());
+                new ParsedStatement.Planned(queries.query(), explain, in.parameters());
             default -> throw in.error(expected);
         };
     }

@@ -343,6 +343,11 @@ final class TokenStream {
         while (!isEnd() && !(depth == outer && is(")"))) {
             next();
         }
+        return paddedTextFrom(first);
+    }
+
+    /** Works like {@link #textFrom}, and pads the text so that errors in it have their positions in the whole statement. */
+    String paddedTextFrom(Token first) {
         SqlParserPos at = first.position();
         return "\n".repeat(at.getLineNum() - 1) + " ".repeat(at.getColumnNum() - 1) + textFrom(first);
     }

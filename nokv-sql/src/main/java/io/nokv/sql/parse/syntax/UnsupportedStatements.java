@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 final class UnsupportedStatements {
     private static final List<List<String>> COMMANDS = phrases(
             """
-                    ANALYZE, ANALYSE, CALL, CHECKPOINT, CLUSTER, COMMENT ON, COMMIT PREPARED, DO, IMPORT FOREIGN SCHEMA, LISTEN, LOAD,
+                    ANALYZE, ANALYSE, CALL, CHECKPOINT, CLUSTER, COMMENT ON, COMMIT PREPARED, DO, IMPORT FOREIGN SCHEMA, LOAD,
                     LOCK, MERGE, NOTIFY, REASSIGN OWNED, REFRESH MATERIALIZED VIEW, REINDEX, ROLLBACK PREPARED, SECURITY LABEL,
-                    SET CONSTRAINTS, SET TRANSACTION SNAPSHOT, TRUNCATE, UPSERT, VACUUM, ALTER INDEX, ALTER SYSTEM, ALTER SESSION,
+                    SET CONSTRAINTS, SET TRANSACTION SNAPSHOT, UPSERT, VACUUM, ALTER INDEX, ALTER SYSTEM, ALTER SESSION,
                     ALTER DEFAULT PRIVILEGES, ALTER LARGE OBJECT""");
     /** The objects of CREATE, ALTER and DROP. A longer name precedes its prefix. */
     private static final List<List<String>> OBJECTS = phrases(

@@ -3,6 +3,8 @@ package io.nokv.sql.parse.syntax;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.ParsedStatement;
+import io.nokv.sql.parse.RelationStatement;
 import io.nokv.sql.parse.UserStatement;
 import java.util.List;
 import java.util.Locale;
@@ -111,7 +113,7 @@ final class UserStatementParser {
     }
 
     /** Reads GRANT or REVOKE. */
-    UserStatement privileges() {
+    ParsedStatement privileges() {
         boolean grants = in.next().key().equals("GRANT");
         if (in.is(1, "OPTION") && in.is(2, "FOR")) {
             throw in.unsupported("REVOKE " + in.key() + " OPTION FOR");
@@ -131,7 +133,7 @@ final class UserStatementParser {
         }
         boolean directories = in.accept("DIRECTORY") || in.accept("SUBTREE");
         if (!directories && !in.accept("MOUNT")) {
-            throw SqlState.NOT_SUPPORTED.failure("privileges are granted ON MOUNT name or ON DIRECTORY '/path'");
+            return onViews(grants, named);
         }
         UserStatement.Places places = new UserStatement.Places(directories,
                 in.list(() -> directories ? in.string() : in.name()));
@@ -139,6 +141,16 @@ final class UserStatementParser {
         return grants
                 ? new UserStatement.Grant(changes ? Privilege.WRITE : Privilege.READ, places, users)
                 : new UserStatement.Revoke(named.contains("SELECT") ? null : Privilege.READ, places, users);
+    }
+
+    private RelationStatement onViews(boolean grants, Set<String> privileges) {
+        in.accept("TABLE");
+        if (!privileges.contains("SELECT") || !(in.is(1, ".") || in.is(1, ",") || in.is(1, grants ? "TO" : "FROM"))) {
+            throw SqlState.NOT_SUPPORTED
+                    .failure("privileges are granted ON MOUNT name or ON DIRECTORY '/path', and SELECT also on a view");
+        }
+        return new RelationStatement.GrantViews(grants, in.list(() -> RelationStatementParser.name(in)),
+                grantees(grants));
     }
 
     private static Set<String> privilegeSet(List<String> names) {

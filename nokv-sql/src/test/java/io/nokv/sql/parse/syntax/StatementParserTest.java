@@ -53,26 +53,18 @@ class StatementParserTest {
 
     @ParameterizedTest
     @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
-            CREATE TABLE t (a int) => CREATE TABLE
-            CREATE GLOBAL TEMPORARY TABLE t (a int) => CREATE TEMP TABLE
-            CREATE OR REPLACE VIEW v AS SELECT 1 => CREATE VIEW
             DROP MATERIALIZED VIEW v => DROP MATERIALIZED VIEW
             CREATE USER MAPPING FOR a SERVER s => CREATE USER MAPPING
             ALTER INDEX i RENAME TO j => ALTER INDEX
-            LISTEN c => LISTEN
-            TRUNCATE entries => TRUNCATE
+            NOTIFY c => NOTIFY
             EXPLAIN MERGE INTO t USING u ON true WHEN MATCHED THEN DELETE => MERGE
             PREPARE TRANSACTION 'a' => PREPARE TRANSACTION
-            INSERT INTO t VALUES (1) ON CONFLICT DO NOTHING => ON CONFLICT
             INSERT INTO t DEFAULT VALUES => DEFAULT VALUES
-            UPDATE t SET a = 1 FROM u => UPDATE ... FROM
-            DELETE FROM t USING u => DELETE ... USING
             DELETE FROM t WHERE CURRENT OF c => WHERE CURRENT OF
             WITH d AS (DELETE FROM t RETURNING a) SELECT 1 => DELETE in WITH
             SELECT a FROM t LIMIT 1 FOR UPDATE SKIP LOCKED => FOR UPDATE
             SELECT a FROM t FOR KEY SHARE => FOR KEY SHARE
             SELECT a INTO u FROM t => SELECT INTO
-            SELECT a FROM t x TABLESAMPLE SYSTEM (1) => TABLESAMPLE
             SELECT * FROM ROWS FROM (f(), g()) => ROWS FROM
             SELECT * FROM f() AS x (a int) => a column definition list
             SELECT sum(a) OVER (ORDER BY a GROUPS 1 PRECEDING) FROM t => a GROUPS frame

@@ -54,6 +54,8 @@ final class RandomRequests {
             entry("era", Arguments::era),
             entry("limit_bytes", Arguments::small), entry("limit_inodes", Arguments::small),
             entry("ttl_ms", a -> a.oneIn(20) ? 1 : Session.MAX_TTL_MILLIS), entry("wait_ms", _ -> 0),
+            // An expiry would happen at different moments on the two servers.
+            entry("SnapshotSubtreeRequest.ttl_ms", a -> a.oneIn(2) ? 0 : Session.MAX_TTL_MILLIS),
             entry("LockInfo.owner", Arguments::small), entry("LockInfo.start", _ -> 0),
             entry("LockInfo.end", a -> a.oneIn(10) ? -1 : FileLock.TO_THE_END), entry("token", _ -> 0),
             entry("file", _ -> 0), entry("pages", _ -> ""), entry("window_events", _ -> 0), entry("id", _ -> 1),

@@ -223,7 +223,8 @@ class SmallHeapTest {
             transactions(namespace);
             messages();
 
-            String sort = "SELECT a.name, repeat('x', 100000) FROM entries a, entries b ORDER BY b.name || a.name LIMIT ?";
+            // One window partition must fit into memory; a sort would continue on disk.
+            String sort = "SELECT x, count(*) OVER () FROM (SELECT a.name || repeat('x', 100000) AS x FROM entries a, entries b LIMIT ?) t";
             assertEquals(Collections.nCopies(CLIENTS, "53200"), atOnce(sort, 7_000), "ten times what one may have");
             List<String> many = atOnce(sort, 550);
             assertTrue(many.contains("rows") && many.stream().allMatch(s -> s.equals("rows") || s.equals("53200")),

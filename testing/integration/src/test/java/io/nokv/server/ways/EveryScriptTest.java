@@ -149,6 +149,7 @@ class EveryScriptTest {
             for (String table : List.of("xattrs", "owner_quotas", "quotas")) {
                 statement.execute("DELETE FROM " + table);
             }
+            statement.execute("DROP VIEW IF EXISTS large, total");
         }
     }
 

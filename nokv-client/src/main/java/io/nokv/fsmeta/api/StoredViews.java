@@ -1,0 +1,27 @@
+package io.nokv.fsmeta.api;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The stored SQL views of all mounts. Each change is a transaction of its own. Every call can fail with MOUNT_NOT_FOUND. Thread-safe. */
+public interface StoredViews {
+    /** Returns the view, or null if there is none. */
+    @Nullable
+    StoredView find(String mount, String name);
+
+    /** Returns the views in the order of their names. */
+    List<StoredView> list(String mount);
+
+    /** Creates or replaces a view. A replaced view keeps its owner and readers. ALREADY_EXISTS unless {@code replace}; TOO_LARGE. */
+    void put(String mount, String name, String query, List<StoredView.Field> columns, boolean replace);
+
+    /** Does nothing if there is no such view. */
+    void drop(String mount, String name);
+
+    /**
+     * Grants or revokes the right to read a view. NOT_FOUND for the view or a user.
+     *
+     * @param users names of users and roles; "public" stands for everybody
+     */
+    void setReaders(String mount, String name, List<String> users, boolean grant);
+}

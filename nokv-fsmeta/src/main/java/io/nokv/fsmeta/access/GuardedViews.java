@@ -1,0 +1,76 @@
+package io.nokv.fsmeta.access;
+
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.StoredView;
+import io.nokv.fsmeta.api.StoredViews;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The stored views as one user has them. A view exists for a user who owns it, was granted it, or is a superuser. */
+final class GuardedViews implements StoredViews {
+    private final StoredViews all;
+    private final Rights rights;
+    /** Runs a change of a mount in the user's name. */
+    private final BiConsumer<String, Runnable> asUser;
+
+    GuardedViews(StoredViews all, Rights rights, BiConsumer<String, Runnable> asUser) {
+        this.all = all;
+        this.rights = rights;
+        this.asUser = asUser;
+    }
+
+    @Override
+    public @Nullable StoredView find(String mount, String name) {
+        rights.requireRead(mount);
+        StoredView view = all.find(mount, name);
+        return view != null && isVisible(view) ? view : null;
+    }
+
+    @Override
+    public List<StoredView> list(String mount) {
+        rights.requireRead(mount);
+        return all.list(mount).stream().filter(this::isVisible).toList();
+    }
+
+    private boolean isVisible(StoredView view) {
+        return owns(view) || view.readers().contains(StoredView.PUBLIC) || rights.isAmong(view.readers());
+    }
+
+    private boolean owns(StoredView view) {
+        return rights.isUnrestricted() || rights.owns(view.owner());
+    }
+
+    @Override
+    public void put(String mount, String name, String query, List<StoredView.Field> columns, boolean replace) {
+        rights.requireWrite(mount);
+        // A view that the user cannot see is never replaced: its name is taken.
+        boolean replaces = replace && findOwn(mount, name);
+        asUser.accept(mount, () -> all.put(mount, name, query, columns, replaces));
+    }
+
+    @Override
+    public void drop(String mount, String name) {
+        if (findOwn(mount, name)) {
+            asUser.accept(mount, () -> all.drop(mount, name));
+        }
+    }
+
+    @Override
+    public void setReaders(String mount, String name, List<String> users, boolean grant) {
+        if (!findOwn(mount, name)) {
+            throw new NamespaceException(Reason.NOT_FOUND, "there is no view " + name);
+        }
+        asUser.accept(mount, () -> all.setReaders(mount, name, users, grant));
+    }
+
+    /** Returns whether the view is visible. Throws NOT_PERMITTED if it is, and belongs to another user. */
+    private boolean findOwn(String mount, String name) {
+        StoredView view = find(mount, name);
+        if (view != null && !owns(view)) {
+            throw rights.notOwner("view " + name);
+        }
+        return view != null;
+    }
+}

@@ -1,0 +1,155 @@
+package io.nokv.fsmeta.exec.mount;
+
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.StoredView;
+import io.nokv.fsmeta.api.StoredViews;
+import io.nokv.fsmeta.api.User;
+import io.nokv.fsmeta.api.Users;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.PrefixScan;
+import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.ViewRecord;
+import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.record.RowKey;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The rows of stored views. They are among the settings of their mount, and are read at the latest version. Thread-safe. */
+public final class ViewTable implements StoredViews {
+    /** Runs a call with the executor's checks and its translation of failures. */
+    public interface Gate {
+        <T> T pass(Supplier<T> call);
+    }
+
+    private final TxnRunner runner;
+    private final Attempts attempts;
+    private final Mounts mounts;
+    private final Users users;
+    private final Gate reading;
+    private final Gate changing;
+
+    public ViewTable(TxnRunner runner, Attempts attempts, Mounts mounts, Users users, Gate reading, Gate changing) {
+        this.runner = runner;
+        this.attempts = attempts;
+        this.mounts = mounts;
+        this.users = users;
+        this.reading = reading;
+        this.changing = changing;
+    }
+
+    @Override
+    public @Nullable StoredView find(String mount, String name) {
+        return isValidName(name)
+                ? reading.pass(() -> find(mounts.reads(runner.latest(), mount), name)).orElse(null)
+                : null;
+    }
+
+    private static boolean isValidName(String name) {
+        return !name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= StoredView.MAX_NAME_BYTES;
+    }
+
+    private static Optional<StoredView> find(NamespaceReads reads, String name) {
+        byte[] key = Keys.view(reads.mount, name);
+        return Optional.ofNullable(reads.view.get(key)).map(row -> decode(key, row));
+    }
+
+    private static StoredView decode(byte[] key, byte[] row) {
+        return NamespaceReads.decoded(key, row,
+                value -> ViewRecord.decode(((RowKey.View) RowKey.parse(key)).name(), value));
+    }
+
+    @Override
+    public List<StoredView> list(String mount) {
+        return reading.pass(() -> list(mounts.reads(runner.latest(), mount)));
+    }
+
+    private static List<StoredView> list(NamespaceReads reads) {
+        List<StoredView> views = new ArrayList<>();
+        PrefixScan.forEach(reads.view, Keys.settings(reads.mount, RowKind.VIEW),
+                (key, row) -> views.add(decode(key, row)));
+        return views;
+    }
+
+    @Override
+    public void put(String mount, String name, String query, List<StoredView.Field> columns, boolean replace) {
+        if (!isValidName(name)) {
+            throw new NamespaceException(Reason.INVALID_NAME,
+                    "the name of a view has 1 to " + StoredView.MAX_NAME_BYTES + " bytes");
+        }
+        write(mount, name, reads -> {
+            StoredView old = find(reads, name).orElse(null);
+            if (old != null && !replace) {
+                throw new NamespaceException(Reason.ALREADY_EXISTS, "relation \"" + name + "\" already exists");
+            }
+            if (old == null && list(reads).size() >= StoredView.MAX_PER_MOUNT) {
+                throw new NamespaceException(Reason.TOO_LARGE,
+                        "a mount may have at most " + StoredView.MAX_PER_MOUNT + " views");
+            }
+            return old == null
+                    ? new StoredView(name, query, columns, CallContext.current().actorId(), List.of())
+                    : new StoredView(name, query, columns, old.owner(), old.readers());
+        });
+    }
+
+    @Override
+    public void drop(String mount, String name) {
+        changing.pass(() -> attempts.run(txn -> {
+            NamespaceReads reads = mounts.reads(txn, mount);
+            txn.delete(Keys.view(reads.mount, name));
+            return name;
+        }));
+    }
+
+    @Override
+    public void setReaders(String mount, String name, List<String> names, boolean grant) {
+        Set<Long> named = names.stream().map(this::idOf).collect(Collectors.toSet());
+        write(mount, name, reads -> {
+            StoredView old = find(reads, name)
+                    .orElseThrow(() -> new NamespaceException(Reason.NOT_FOUND, "there is no view " + name));
+            Set<Long> readers = new TreeSet<>(old.readers());
+            if (grant) {
+                readers.addAll(named);
+            } else {
+                readers.removeAll(named);
+            }
+            return new StoredView(name, old.query(), old.columns(), old.owner(), List.copyOf(readers));
+        });
+    }
+
+    private long idOf(String name) {
+        if (name.equals("public")) {
+            return StoredView.PUBLIC;
+        }
+        User user = users.find(name);
+        if (user == null) {
+            throw new NamespaceException(Reason.NOT_FOUND, "there is no user " + name);
+        }
+        return user.id();
+    }
+
+    private void write(String mount, String name, Function<NamespaceReads, StoredView> next) {
+        changing.pass(() -> attempts.run(txn -> {
+            NamespaceReads reads = mounts.reads(txn, mount);
+            mounts.admit(txn, reads.mount, mount);
+            byte[] row = ViewRecord.encode(next.apply(reads));
+            if (row.length > StoredView.MAX_BYTES) {
+                throw new NamespaceException(Reason.TOO_LARGE,
+                        "view " + name + " takes " + row.length + " bytes; the limit is " + StoredView.MAX_BYTES);
+            }
+            txn.put(Keys.view(reads.mount, name), row);
+            return name;
+        }));
+    }
+}

@@ -1,0 +1,30 @@
+package io.nokv.sql.catalog;
+
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.StoredView;
+import io.nokv.sql.api.Column;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The stored views of one mount that a user may read, as the planner and the catalog need them. */
+public record StoredViewDefinitions(LocalNamespace namespace, String mount) {
+    public @Nullable ViewDefinition find(String name) {
+        StoredView view = namespace.storedViews().find(mount, name);
+        return view == null ? null : definition(view);
+    }
+
+    public List<ViewDefinition> all() {
+        return namespace.storedViews().list(mount).stream().map(StoredViewDefinitions::definition).toList();
+    }
+
+    public void put(ViewDefinition view, boolean replace) {
+        namespace.storedViews().put(mount, view.name(), view.query(), view.columns().stream()
+                .map(column -> new StoredView.Field(column.label(), column.type().name())).toList(), replace);
+    }
+
+    private static ViewDefinition definition(StoredView view) {
+        return new ViewDefinition(view.name(), view.columns().stream()
+                .map(field -> new Column(field.name(), view.name(), Column.Type.valueOf(field.type()), 0, 0, true, ""))
+                .toList(), view.query());
+    }
+}

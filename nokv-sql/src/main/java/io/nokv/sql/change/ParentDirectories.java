@@ -1,0 +1,101 @@
+package io.nokv.sql.change;
+
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceLimits;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.sql.catalog.FileRow;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.NamespacePath;
+import io.nokv.sql.expr.Casts;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The directories that one statement writes paths into. Missing ones are created, as by {@code mkdir -p}. Symlinks are not followed. */
+final class ParentDirectories {
+    /** The place of an entry. */
+    record Target(long parent, FileName name) {}
+
+    private final Portions portions;
+    private final Map<NamespacePath, Long> known = new HashMap<>();
+
+    ParentDirectories(Portions portions) {
+        this.portions = portions;
+    }
+
+    /** Returns the place of a path after creating its missing parents with this owner. */
+    Target create(String mount, String path, int uid, int gid) {
+        if (!path.startsWith("/") || path.endsWith("/") || path.contains("//")) {
+            throw SqlState.INVALID_NAME
+                    .failure("a path starts with / and has no empty name: '" + Casts.shorten(path) + "'");
+        }
+        if (FileRow.depth(path) > NamespaceLimits.MAX_PATH_COMPONENTS
+                || NameEscapes.unescape(path).length > NamespaceLimits.MAX_PATH_BYTES) {
+            throw SqlState.PATH_TOO_LONG.failure("a path has at most " + NamespaceLimits.MAX_PATH_BYTES + " bytes and "
+                    + NamespaceLimits.MAX_PATH_COMPONENTS + " names: '" + Casts.shorten(path) + "'");
+        }
+        int slash = path.lastIndexOf('/');
+        FileName name = FileName.ofEscaped(path.substring(slash + 1));
+        return new Target(
+                slash == 0
+                        ? Namespace.ROOT_INODE
+                        : directory(new NamespacePath(mount, path.substring(0, slash)), uid, gid),
+                name);
+    }
+
+    private long directory(NamespacePath path, int uid, int gid) {
+        Long inode = known.get(path);
+        if (inode == null) {
+            Entry entry = find(path);
+            if (entry == null) {
+                Target target = create(path.mount(), path.path(), uid, gid);
+                entry = portions.applyNow(new Mutation.Create(path.mount(), target.parent, target.name,
+                        new NewInode(FileType.DIRECTORY, EntryChanges.DIRECTORY_MODE, uid, gid, 0, 0, null, null)))
+                        .entry();
+            }
+            if (!entry.attributes().isDirectory()) {
+                throw SqlState.NOT_A_DIRECTORY.failure("not a directory: " + path);
+            }
+            inode = entry.inode();
+            known.put(path, inode);
+        }
+        return inode;
+    }
+
+    /** Returns null also for a path through a file or a symlink. The lookup of a shorter path then reports it. */
+    private @Nullable Entry find(NamespacePath path) {
+        long[] expected = {Namespace.ROOT_INODE};
+        try {
+            return portions.current().lookupPath(path.mount(), NameEscapes.unescape(path.path()), false,
+                    (parent, inode) -> {
+                        boolean direct = parent == expected[0] && inode != Namespace.TRASH_INODE;
+                        expected[0] = inode;
+                        return direct;
+                    });
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_FOUND && e.reason() != Reason.NOT_A_DIRECTORY) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** Drops the cached paths, after a directory has been renamed. */
+    void forget() {
+        known.clear();
+    }
+
+    /** Returns the current path of an entry. */
+    String pathOf(String mount, long parent, FileName name) {
+        return (parent == Namespace.ROOT_INODE ? "" : NameEscapes.escape(portions.current().pathOf(mount, parent)))
+                + "/"
+                + name.escaped();
+    }
+}

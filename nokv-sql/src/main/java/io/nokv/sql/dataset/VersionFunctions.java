@@ -1,0 +1,98 @@
+package io.nokv.sql.dataset;
+
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.sql.api.Column;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.VersionTime;
+import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.Values;
+import io.nokv.sql.type.Interval;
+import io.nokv.sql.typing.Coercions;
+import io.nokv.sql.typing.Computed;
+import io.nokv.sql.typing.FunctionTable;
+import io.nokv.sql.typing.Operand;
+import io.nokv.sql.typing.Resolution;
+import io.nokv.sql.typing.Resolver;
+import io.nokv.sql.typing.Signature;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.calcite.rel.type.RelDataType;
+import org.apache.calcite.sql.SqlUtil;
+import org.jspecify.annotations.Nullable;
+
+/** The functions that turn a snapshot label or a time into a version. */
+public final class VersionFunctions {
+    /** VERSION_OF as the parser wraps it around each argument that is a version. */
+    public static final String VERSION = "nokv_version";
+    /** Makes the period of a snapshot scan from a version. */
+    public static final String AS_PERIOD = "nokv_version_period";
+    /** Converts a duration to seconds. */
+    public static final String SECONDS = "nokv_seconds";
+    private static final Column.Type TEXT = Column.Type.VARCHAR;
+    private static final Column.Type BIGINT = Column.Type.BIGINT;
+
+    private record Request(String text, @Nullable String place) {}
+
+    private VersionFunctions() {}
+
+    static void register(FunctionTable table) {
+        for (String name : List.of("VERSION_OF", VERSION)) {
+            table.add(name, VersionFunctions::number);
+            for (Column.Type given : List.of(TEXT, Column.Type.TIMESTAMP)) {
+                Resolution.Builder version = Computed.ofSession("VERSION_OF", VersionFunctions::version);
+                table.add(name, Signature.of(BIGINT, List.of(given), version));
+                table.add(name, Signature.of(BIGINT, List.of(given, TEXT), version));
+            }
+        }
+        table.add(AS_PERIOD, Signature.of(Column.Type.TIMESTAMP, List.of(BIGINT),
+                Computed.ofSession("VERSION", (v, frame) -> period(Values.whole(v[0]), (Execution) frame))));
+        table.add(SECONDS, VersionFunctions::number);
+        table.add(SECONDS, BIGINT, List.of(Column.Type.INTERVAL), v -> Math.ceilDiv(((Interval) v[0]).millis(), 1_000));
+        table.add("SNAPSHOT_EXPIRY", Signature.of(Column.Type.TIMESTAMP, List.of(TEXT, BIGINT, BIGINT),
+                Computed.ofSession("SNAPSHOT_EXPIRY", VersionFunctions::expiry)));
+    }
+
+    /** Passes a number or a NULL on as it is. */
+    private static @Nullable Resolution number(Resolver resolver, List<Operand> operands) {
+        if (operands.isEmpty() || operands.size() > 2) {
+            return null;
+        }
+        Operand first = operands.getFirst();
+        boolean isNull = SqlUtil.isNullLiteral(first.node(), false);
+        if (!isNull && !Coercions.isNumber(first.id())) {
+            return null;
+        }
+        RelDataType type = isNull ? resolver.nullable(resolver.type(BIGINT), true) : resolver.typeOf(first);
+        return new Resolution(List.of(type, resolver.type(TEXT)).subList(0, operands.size()), type,
+                (_, _, values) -> values.getFirst());
+    }
+
+    private static Object version(Object[] arguments, Frame frame) {
+        if (arguments[0] instanceof Long time) {
+            return frame.versionAsOf(time);
+        }
+        Execution x = (Execution) frame;
+        return x.<Map<Request, Long>>stateOf(Request.class, HashMap::new).computeIfAbsent(
+                new Request((String) arguments[0], arguments.length > 1 ? (String) arguments[1] : null),
+                request -> new VersionNames(x.namespace(), x.mount(), x.zone(), x::versionAsOf).resolve(request.text,
+                        request.place));
+    }
+
+    private static long period(long version, Execution x) {
+        if (version != 0 && version < VersionTime.MIN_VERSION) {
+            throw SqlState.VERSION_TOO_OLD.failure("version " + version + " cannot be read");
+        }
+        return -(version == 0 ? x.view().version() : version);
+    }
+
+    private static @Nullable Object expiry(Object[] key, Frame frame) {
+        Execution x = (Execution) frame;
+        return x.<Map<Object, List<SnapshotInfo>>>stateOf(SnapshotInfo.class, HashMap::new)
+                .computeIfAbsent(key[0], mount -> x.view().snapshots((String) mount)).stream()
+                .filter(each -> each.rootInode() == Values.whole(key[1]) && each.readVersion() == Values.whole(key[2])
+                        && each.expiresAtMillis() != 0)
+                .map(SnapshotInfo::expiresAtMillis).findFirst().orElse(null);
+    }
+}

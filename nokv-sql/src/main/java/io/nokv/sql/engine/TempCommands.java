@@ -1,0 +1,275 @@
+package io.nokv.sql.engine;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TempDefinitions;
+import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.ViewDefinition;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.IndexStatement;
+import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.temp.TempRows;
+import io.nokv.sql.temp.TempSchema;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The execution of statements that define temporary tables and views. Each returns the schema after it, and modifies nothing. */
+final class TempCommands {
+    private final TempTables tables;
+    private final SessionPlans plans;
+
+    TempCommands(TempTables tables, SessionPlans plans) {
+        this.tables = tables;
+        this.plans = plans;
+    }
+
+    /** Returns false for a statement about stored views. */
+    boolean handles(RelationStatement statement) {
+        return switch (statement) {
+            case RelationStatement.CreateView view -> view.temporary();
+            case RelationStatement.DropViews drop -> drop.names().stream().anyMatch(this::isTemporary);
+            case RelationStatement.GrantViews _ -> false;
+            default -> true;
+        };
+    }
+
+    /** Executes a statement that {@link #handles} accepts, other than CREATE TABLE AS. */
+    TempSchema apply(RelationStatement statement) {
+        return switch (statement) {
+            case RelationStatement.CreateTable table -> create(table);
+            case RelationStatement.CreateIndex index -> create(index);
+            case RelationStatement.CreateView view -> create(view);
+            case RelationStatement.DropTables drop -> drop(drop);
+            case RelationStatement.DropViews drop -> drop(drop);
+            case RelationStatement.Truncate truncate -> truncate(truncate);
+            case RelationStatement.CreateTableAs _,RelationStatement.GrantViews _ ->
+                throw new AssertionError(statement);
+        };
+    }
+
+    /** Returns whether a new relation is to be created. Fails with 42P07 if the name is taken and that is an error. */
+    boolean isNew(String name, boolean ifNotExists) {
+        TempDefinitions existing = tables.current().definitions();
+        boolean taken = existing.has(name) || existing.tableOfIndex(name).isPresent();
+        if (taken && !ifNotExists) {
+            throw SqlState.DUPLICATE_TABLE.failure("relation \"" + name + "\" already exists");
+        }
+        return !taken;
+    }
+
+    private TempSchema create(RelationStatement.CreateTable statement) {
+        if (!isNew(statement.name(), statement.ifNotExists())) {
+            return tables.current();
+        }
+        List<RelationStatement.IndexSpec> primary = statement.keys().stream()
+                .filter(RelationStatement.IndexSpec::primary)
+                .toList();
+        if (primary.size() > 1) {
+            throw SqlState.INVALID_TABLE_DEFINITION
+                    .failure("multiple primary keys for table \"" + statement.name() + "\" are not allowed");
+        }
+        // The planner resolves the types and checks the defaults. A line break ends a comment in a default.
+        Prepared typed = plans.prepare(statement.columns().stream().map(column -> "CAST(("
+                + Objects.requireNonNullElse(column.initial(), "NULL") + "\n) AS " + column.type() + ")")
+                .collect(Collectors.joining(", ", "SELECT ", "")), List.of());
+        if (!typed.parameters().isEmpty()) {
+            throw SqlState.UNDEFINED_PARAMETER.failure("a default cannot have parameters");
+        }
+        List<TableColumn> columns = new ArrayList<>();
+        Map<String, String> defaults = new TreeMap<>();
+        for (RelationStatement.ColumnSpec spec : statement.columns()) {
+            Column type = typed.columns().get(columns.size());
+            boolean bounded = type.type() == Column.Type.VARCHAR || type.type() == Column.Type.DECIMAL;
+            columns.add(TableColumn.of(spec.name(), storable(type), bounded ? type.precision() : 0, type.scale(),
+                    !spec.notNull() && primary.stream().noneMatch(key -> key.columns().contains(spec.name()))));
+            if (spec.initial() != null) {
+                defaults.put(spec.name(), spec.initial());
+            }
+        }
+        requireDistinct(columns.stream().map(TableColumn::name).toList());
+        TempTable table = new TempTable(statement.name(), List.copyOf(columns), defaults, List.of(),
+                statement.onCommit());
+        for (RelationStatement.IndexSpec key : statement.keys()) {
+            table = withIndex(table, key);
+        }
+        return tables.current().with(tables.create(table));
+    }
+
+    /** Returns the empty table for CREATE TABLE AS. Its columns have no lengths or constraints. */
+    TempRows create(RelationStatement.CreateTableAs statement, List<Column> result) {
+        return tables.create(new TempTable(statement.name(),
+                renamed(result, statement.columns()).stream()
+                        .map(column -> TableColumn.of(column.label(), storable(column), 0, 0, true)).toList(),
+                Map.of(), List.of(), statement.onCommit()));
+    }
+
+    private static Column.Type storable(Column column) {
+        if (column.type().isObjectName()) {
+            throw SqlState.NOT_SUPPORTED
+                    .failure("a table cannot have a column of type " + column.type() + "; cast it to text or oid");
+        }
+        return column.type() == Column.Type.NULL ? Column.Type.TEXT : column.type();
+    }
+
+    /** Gives the first columns of a query new names, and checks that all names differ. */
+    static List<Column> renamed(List<Column> columns, List<String> names) {
+        if (names.size() > columns.size()) {
+            throw SqlState.SYNTAX_ERROR
+                    .failure("the query has fewer columns than the " + names.size() + " that are named");
+        }
+        List<Column> renamed = IntStream.range(0, columns.size()).mapToObj(i -> columns.get(i)
+                .withLabel(i < names.size() ? names.get(i) : columns.get(i).label().toLowerCase(Locale.ROOT))).toList();
+        requireDistinct(renamed.stream().map(Column::label).toList());
+        return renamed;
+    }
+
+    private static void requireDistinct(List<String> names) {
+        Set<String> seen = new HashSet<>(Set.of(TempTable.ROW_NUMBER));
+        for (String name : names) {
+            if (!seen.add(name)) {
+                throw SqlState.DUPLICATE_COLUMN.failure("column \"" + name + "\" specified more than once");
+            }
+        }
+    }
+
+    private TempTable withIndex(TempTable table, RelationStatement.IndexSpec spec) {
+        List<Integer> columns = new ArrayList<>();
+        for (String name : spec.columns()) {
+            int column = table.columnNames().indexOf(name);
+            if (column < 0) {
+                throw SqlState.UNDEFINED_COLUMN
+                        .failure("column \"" + name + "\" does not exist in table " + table.name());
+            }
+            if (Set.of(Column.Type.JSON, Column.Type.JSON_ARRAY).contains(table.columns().get(column).id())) {
+                throw SqlState.UNDEFINED_OBJECT
+                        .failure("column \"" + name + "\" of type json cannot be a key; use jsonb");
+            }
+            if (!columns.contains(column)) {
+                columns.add(column);
+            }
+        }
+        String stem = table.name()
+                + (spec.primary()
+                        ? "_pkey"
+                        : "_" + String.join("_", spec.columns()) + (spec.unique() ? "_key" : "_idx"));
+        String name = spec.name() == null ? stem : spec.name();
+        for (int i = 1; !isNew(name, spec.name() == null) || hasIndex(table, name); i++) {
+            name = stem + i;
+        }
+        List<TempTable.Index> indexes = new ArrayList<>(table.indexes());
+        indexes.add(new TempTable.Index(name, List.copyOf(columns), spec.unique(), spec.primary()));
+        return table.withIndexes(indexes);
+    }
+
+    private static boolean hasIndex(TempTable table, String name) {
+        return table.indexes().stream().anyMatch(index -> index.name().equals(name));
+    }
+
+    private TempSchema create(RelationStatement.CreateIndex statement) {
+        if (!isTemporary(statement.table()) && Catalog.has(Catalog.SCHEMA, statement.table().name())) {
+            throw IndexStatement.unsupported();
+        }
+        TempRows rows = table(tables.current(), statement.table());
+        String name = statement.index().name();
+        return name != null && !isNew(name, statement.ifNotExists())
+                ? tables.current()
+                : tables.current().with(redefined(rows, withIndex(rows.table(), statement.index())));
+    }
+
+    /** Returns whether DROP INDEX names an index of a temporary table. */
+    boolean isTemporary(IndexStatement.Drop drop) {
+        return drop.names().stream().anyMatch(name -> tables.current().definitions().tableOfIndex(name).isPresent());
+    }
+
+    TempSchema drop(IndexStatement.Drop drop) {
+        TempSchema schema = tables.current();
+        for (String name : drop.names()) {
+            TempTable table = schema.definitions().tableOfIndex(name).orElseThrow(() -> SqlState.UNDEFINED_OBJECT
+                    .failure("index \"" + name + "\" is not an index of a temporary table; drop it by itself"));
+            if (table.indexes().stream().anyMatch(index -> index.primary() && index.name().equals(name))) {
+                throw SqlState.DEPENDENT_OBJECTS.failure("cannot drop index " + name + ", which is a primary key");
+            }
+            schema = schema.with(redefined(schema.rows(table.name()),
+                    table.withIndexes(table.indexes().stream().filter(index -> !index.name().equals(name)).toList())));
+        }
+        return schema;
+    }
+
+    private TempRows redefined(TempRows rows, TempTable table) {
+        return table.uniqueIndexes().equals(rows.table().uniqueIndexes())
+                ? new TempRows(table, rows.storage(), rows.end(), rows.deleted(), rows.size())
+                : tables.rewrite(rows, table);
+    }
+
+    private TempSchema drop(RelationStatement.DropTables statement) {
+        TempSchema schema = tables.current();
+        for (RelationStatement.Name name : new LinkedHashSet<>(statement.names())) {
+            if (!statement.ifExists() || isTemporary(name) || isBuiltIn(name)) {
+                schema = schema.without(table(schema, name).table().name());
+            }
+        }
+        return schema;
+    }
+
+    private TempSchema truncate(RelationStatement.Truncate statement) {
+        TempSchema schema = tables.current();
+        for (RelationStatement.Name name : statement.names()) {
+            schema = schema.with(tables.create(table(schema, name).table()));
+        }
+        return schema;
+    }
+
+    private boolean isTemporary(RelationStatement.Name name) {
+        return name.mayBeTemporary() && tables.current().definitions().has(name.name());
+    }
+
+    private static boolean isBuiltIn(RelationStatement.Name name) {
+        return Catalog.has(Objects.requireNonNullElse(name.schema(), Catalog.SCHEMA), name.name());
+    }
+
+    private TempRows table(TempSchema schema, RelationStatement.Name name) {
+        TempRows rows = schema.tables().get(name.name());
+        if (name.mayBeTemporary() && rows != null) {
+            return rows;
+        }
+        if (isTemporary(name)) {
+            throw SqlState.WRONG_OBJECT_TYPE.failure("\"" + name.name() + "\" is not a table");
+        }
+        throw isBuiltIn(name)
+                ? SqlState.NOT_SUPPORTED
+                        .failure(name.name() + " is built in; only temporary tables can be dropped or truncated")
+                : SqlState.UNDEFINED_TABLE.failure("table \"" + name.name() + "\" does not exist");
+    }
+
+    private TempSchema create(RelationStatement.CreateView statement) {
+        ViewDefinition old = tables.current().definitions().views().get(statement.name());
+        if (old == null || !statement.orReplace()) {
+            isNew(statement.name(), false);
+        }
+        return tables.current().with(plans.defineView(statement, old));
+    }
+
+    private TempSchema drop(RelationStatement.DropViews statement) {
+        TempSchema schema = tables.current();
+        for (RelationStatement.Name name : statement.names()) {
+            if (!isTemporary(name) && !statement.ifExists()) {
+                throw SqlState.UNDEFINED_TABLE.failure("temporary view \"" + name.name() + "\" does not exist");
+            }
+            if (isTemporary(name) && schema.tables().containsKey(name.name())) {
+                throw SqlState.WRONG_OBJECT_TYPE.failure("\"" + name.name() + "\" is not a view");
+            }
+            schema = isTemporary(name) ? schema.without(name.name()) : schema;
+        }
+        return schema;
+    }
+}

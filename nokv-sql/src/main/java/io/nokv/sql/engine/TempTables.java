@@ -1,0 +1,148 @@
+package io.nokv.sql.engine;
+
+import io.nokv.base.error.NokvException;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.MemoryBudget;
+import io.nokv.sql.exec.SessionRandom;
+import io.nokv.sql.exec.Workspace;
+import io.nokv.sql.scratch.RowLog;
+import io.nokv.sql.scratch.ScratchSpace;
+import io.nokv.sql.temp.TempRows;
+import io.nokv.sql.temp.TempSchema;
+import io.nokv.sql.temp.TempStorage;
+import io.nokv.sql.temp.TempWriter;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The temporary tables and views of one session, with their transaction state and their storage. Used by one thread at a time. */
+final class TempTables implements AutoCloseable {
+    private static final int MAX_RELATIONS = 256;
+
+    private final ScratchSpace scratch;
+    private final SessionRandom random;
+    private final MemoryBudget memory;
+    private final Supplier<Stream<TempSchema>> beingRead;
+    private final Set<TempStorage> storages = new HashSet<>();
+    private final TreeMap<Integer, TempSchema> savepoints = new TreeMap<>();
+    private TempSchema committed = TempSchema.EMPTY;
+    private Workspace workspace;
+
+    /** @param beingRead returns the versions that open results read */
+    TempTables(NokvSqlEngine engine, Supplier<Stream<TempSchema>> beingRead) {
+        this.scratch = engine.scratch();
+        this.random = new SessionRandom(engine.ports().entropy());
+        this.memory = new MemoryBudget(MemoryBudget.DEFAULT_BYTES, engine.memory());
+        this.beingRead = beingRead;
+        this.workspace = new Workspace(scratch, committed, random);
+    }
+
+    Workspace workspace() {
+        return workspace;
+    }
+
+    TempSchema current() {
+        return workspace.temporary();
+    }
+
+    /** Installs the result of a statement that has succeeded. */
+    void set(TempSchema schema) {
+        if (schema.tables().size() + schema.definitions().views().size() > MAX_RELATIONS) {
+            throw SqlState.LIMIT_EXCEEDED
+                    .failure("a session has at most " + MAX_RELATIONS + " temporary tables and views; drop some");
+        }
+        workspace = new Workspace(scratch, schema, random);
+    }
+
+    /** Creates an empty table. Its storage is released unless {@link #set} installs it. */
+    TempRows create(TempTable table) {
+        TempStorage storage = new TempStorage(table, scratch, this::charge);
+        storages.add(storage);
+        return TempRows.empty(table, storage);
+    }
+
+    private void charge(long bytes) {
+        if (bytes <= 0) {
+            memory.release(-bytes);
+            memory.shrink();
+        } else if (!memory.tryCharge(bytes)) {
+            throw SqlState.OUT_OF_MEMORY.failure("the unique keys of temporary tables need more than the "
+                    + (memory.used() >> 20) + " MiB of memory that this session can have; omit PRIMARY KEY and UNIQUE");
+        }
+    }
+
+    /** Copies the rows into new storage, which builds the unique indexes of {@code table}. */
+    TempRows rewrite(TempRows rows, TempTable table) {
+        TempWriter writer = new TempWriter(create(table));
+        RowLog.Reader reader = rows.reader(null);
+        for (int number = rows.nextNumber(0); number >= 0; number = rows.nextNumber(number + 1)) {
+            writer.insert(reader.get(number));
+        }
+        return writer.finish();
+    }
+
+    void savepoint(int mark) {
+        savepoints.put(mark, current());
+    }
+
+    void rollbackTo(int mark) {
+        set(Objects.requireNonNull(savepoints.get(mark)));
+        savepoints.tailMap(mark, false).clear();
+        releaseUnused();
+    }
+
+    /** Applies ON COMMIT, and reclaims the space of deleted rows. It does not fail. */
+    void commit() {
+        TempSchema schema = current();
+        for (TempRows rows : schema.tables().values()) {
+            schema = switch (rows.table().onCommit()) {
+                case DROP -> schema.without(rows.table().name());
+                case DELETE_ROWS -> rows.end() == 0 ? schema : schema.with(create(rows.table()));
+                case PRESERVE_ROWS -> rows.needsCompaction() ? schema.with(compacted(rows)) : schema;
+            };
+        }
+        committed = schema;
+        rollback();
+    }
+
+    private TempRows compacted(TempRows rows) {
+        try {
+            return rewrite(rows, rows.table());
+        } catch (SqlFailure | NokvException _) {
+            // There is no room for the copy. The table stays correct, and the next commit tries again.
+            return rows;
+        }
+    }
+
+    void rollback() {
+        set(committed);
+        savepoints.clear();
+        releaseUnused();
+    }
+
+    /** Deletes the storage that no version refers to any more. */
+    void releaseUnused() {
+        if (storages.size() == current().tables().size()) {
+            return;
+        }
+        Set<TempStorage> unused = new HashSet<>(storages);
+        Stream.of(Stream.of(committed, current()), savepoints.values().stream(), beingRead.get()).flatMap(each -> each)
+                .forEach(schema -> schema.tables().values().forEach(rows -> unused.remove(rows.storage())));
+        storages.removeAll(unused);
+        unused.forEach(TempStorage::close);
+    }
+
+    @Override
+    public void close() {
+        committed = TempSchema.EMPTY;
+        set(committed);
+        storages.forEach(TempStorage::close);
+        storages.clear();
+        memory.close();
+    }
+}

@@ -1,0 +1,76 @@
+package io.nokv.sql.exec;
+
+import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.expr.Expr;
+import io.nokv.sql.scratch.RowLog;
+import io.nokv.sql.temp.TempRows;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A scan of a temporary table in the order of insertion, or the lookup of one row by a unique key. */
+public final class TempScan implements Operator {
+    private final TempTable.Relation relation;
+    private final @Nullable BitSet wanted;
+    private final @Nullable Key key;
+
+    /** The values for the columns of the table's unique index with this position. */
+    public record Key(int index, List<Expr> values) {}
+
+    /** @param wanted the columns that are used, including those of the key; null for all */
+    public TempScan(TempTable.Relation relation, @Nullable BitSet wanted, @Nullable Key key) {
+        this.relation = relation;
+        this.wanted = wanted;
+        this.key = key;
+    }
+
+    /** Returns the modifiable list of rows that {@link TempTable.Form#CURRENT} has in an execution. */
+    public static List<Object[]> current(Execution x) {
+        return x.stateOf(TempTable.Form.CURRENT, ArrayList::new);
+    }
+
+    @Override
+    public Cursor open(Execution x) {
+        if (relation.form() == TempTable.Form.CURRENT) {
+            return Cursor.of(current(x));
+        }
+        TempRows rows = x.terms().workspace().temporary().rows(relation.table().name());
+        if (key != null) {
+            Object[] values = key.values.stream().map(value -> value.eval(null, x)).toArray();
+            RowLog.Reader reader = x.stateOf(this, () -> rows.reader(wanted));
+            int number = Arrays.asList(values).contains(null) ? -1 : rows.find(key.index, values, reader);
+            return number < 0 ? Cursor.empty() : Cursor.of(List.<Object[]>of(read(reader, number)));
+        }
+        RowLog.Reader reader = rows.reader(wanted);
+        return new Cursor() {
+            private int next = rows.nextNumber(0);
+
+            @Override
+            public Object @Nullable [] next() {
+                if (next < 0) {
+                    return null;
+                }
+                x.tick();
+                Object[] row = read(reader, next);
+                next = rows.nextNumber(next + 1);
+                return row;
+            }
+
+            @Override
+            public void close() {
+                next = -1;
+            }
+        };
+    }
+
+    private Object[] read(RowLog.Reader reader, int number) {
+        Object[] row = reader.get(number);
+        if (relation.form() == TempTable.Form.NUMBERED) {
+            row = Arrays.copyOf(row, row.length + 1);
+            row[row.length - 1] = number;
+        }
+        return row;
+    }
+}

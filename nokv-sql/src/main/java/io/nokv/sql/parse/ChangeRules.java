@@ -1,0 +1,90 @@
+package io.nokv.sql.parse;
+
+import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.error.SqlState;
+import java.util.List;
+import java.util.Set;
+import org.apache.calcite.sql.SqlNode;
+
+/** The changes that each table of the namespace permits. Everything else fails with 42501. */
+final class ChangeRules {
+    private static final Set<String> ATTRIBUTES = Set.of("size", "mode", "uid", "gid", "atime", "mtime", "ctime",
+            "atime_ns", "mtime_ns", "ctime_ns");
+
+    private ChangeRules() {}
+
+    /** Returns the columns that identify the object behind a row. */
+    static List<String> known(NamespaceTable table) {
+        return switch (table) {
+            case MOUNTS -> List.of("mount", "state");
+            case DENTRIES, ENTRIES -> List.of("mount", "parent", "name", "inode", "type");
+            case FILES -> List.of("mount", "parent", "name", "inode", "type", "path");
+            case INODES -> List.of("mount", "inode");
+            case XATTRS -> List.of("mount", "inode", "name");
+            case INDEXES -> List.of("mount", "name");
+            case QUOTAS -> List.of("mount", "scope", "limit_bytes", "limit_inodes");
+            case OWNER_QUOTAS -> List.of("mount", "owner", "id", "limit_bytes", "limit_inodes");
+            case SNAPSHOTS -> List.of("mount", "root_inode", "read_version");
+            case SESSIONS, OPEN_FILES, LOCKS -> List.of("mount", "session");
+            case SUBTREES -> List.of("mount", "directory");
+        };
+    }
+
+    static void requireDeletable(NamespaceTable table) {
+        String remedy = switch (table) {
+            case INODES -> "rows of inodes go with their last name: DELETE FROM dentries or entries";
+            case SNAPSHOTS -> "snapshots are retired with the function RETIRE_SNAPSHOT";
+            case INDEXES -> "indexes go with DROP INDEX";
+            case SUBTREES -> "subtrees are changed with ChangeAuthority over gRPC, or with nokv authority";
+            case OPEN_FILES, LOCKS -> table.tableName() + " go with their session: DELETE FROM sessions";
+            default -> null;
+        };
+        if (remedy != null) {
+            throw SqlState.NOT_PERMITTED.failure(remedy);
+        }
+    }
+
+    static void requireInsertable(NamespaceTable table, TableColumn column, SqlNode target) {
+        boolean allowed = switch (table) {
+            case MOUNTS -> column.name().equals("mount");
+            case DENTRIES, XATTRS -> true;
+            case ENTRIES -> ATTRIBUTES.contains(column.name())
+                    || Set.of("mount", "parent", "name", "name_bytes", "inode", "type").contains(column.name());
+            case FILES -> ATTRIBUTES.contains(column.name())
+                    || Set.of("mount", "path", "inode", "type", "target", "xattrs").contains(column.name());
+            case QUOTAS -> Set.of("mount", "scope", "limit_bytes", "limit_inodes").contains(column.name());
+            case OWNER_QUOTAS -> Set.of("mount", "owner", "id", "limit_bytes", "limit_inodes").contains(column.name());
+            case INODES -> throw SqlState.NOT_PERMITTED
+                    .failure("inodes come with their first name: INSERT INTO entries" + TreeRewriter.at(target));
+            case SNAPSHOTS -> throw SqlState.NOT_PERMITTED
+                    .failure("snapshots are published with the function SNAPSHOT_SUBTREE" + TreeRewriter.at(target));
+            case INDEXES ->
+                throw SqlState.NOT_PERMITTED.failure("indexes are made with CREATE INDEX" + TreeRewriter.at(target));
+            case SESSIONS, OPEN_FILES, LOCKS, SUBTREES -> throw SqlState.NOT_PERMITTED
+                    .failure(table.tableName() + " are made by clients over gRPC" + TreeRewriter.at(target));
+        };
+        if (!allowed) {
+            throw SqlState.NOT_PERMITTED.failure("column " + column.name() + " of " + table.tableName()
+                    + " cannot be set; name the columns to insert" + TreeRewriter.at(target));
+        }
+    }
+
+    static void requireUpdatable(NamespaceTable table, TableColumn column, SqlNode target) {
+        boolean allowed = switch (table) {
+            case MOUNTS -> column.name().equals("state");
+            case DENTRIES -> Set.of("parent", "name").contains(column.name());
+            case ENTRIES -> ATTRIBUTES.contains(column.name()) || Set.of("parent", "name").contains(column.name());
+            case FILES ->
+                ATTRIBUTES.contains(column.name()) || Set.of("path", "name", "xattrs").contains(column.name());
+            case INODES -> ATTRIBUTES.contains(column.name());
+            case QUOTAS, OWNER_QUOTAS -> Set.of("limit_bytes", "limit_inodes").contains(column.name());
+            case XATTRS -> Set.of("value", "text").contains(column.name());
+            case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES -> false;
+        };
+        if (!allowed) {
+            throw SqlState.NOT_PERMITTED.failure("column " + column.name() + " of " + table.tableName()
+                    + " cannot be changed" + TreeRewriter.at(target));
+        }
+    }
+}

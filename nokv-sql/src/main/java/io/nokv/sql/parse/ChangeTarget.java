@@ -1,0 +1,223 @@
+package io.nokv.sql.parse;
+
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.error.SqlState;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlDelete;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlInsert;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlLiteral;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlUpdate;
+import org.apache.calcite.sql.SqlUtil;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.parser.SqlParserPos;
+import org.jspecify.annotations.Nullable;
+
+/** The table that a change names: a table of the namespace, or a temporary one. */
+final class ChangeTarget {
+    /** Pairs of columns that set the same thing. */
+    private static final List<List<String>> SYNONYMS = List.of(List.of("atime", "atime_ns"),
+            List.of("mtime", "mtime_ns"), List.of("ctime", "ctime_ns"), List.of("path", "name"));
+
+    private final SqlNode written;
+    private final SqlIdentifier name;
+    private final SqlIdentifier alias;
+    private final RelationResolver relations;
+    private final @Nullable TempTable temporary;
+    private final @Nullable NamespaceTable table;
+
+    /** @param change an INSERT, UPDATE or DELETE */
+    ChangeTarget(SqlNode change, RelationResolver relations) {
+        this.relations = relations;
+        written = switch (change) {
+            case SqlInsert insert -> insert.getTargetTable();
+            case SqlUpdate update -> update.getTargetTable();
+            default -> ((SqlDelete) change).getTargetTable();
+        };
+        name = (SqlIdentifier) SqlUtil.stripAs(written);
+        SqlIdentifier given = switch (change) {
+            case SqlUpdate update -> update.getAlias();
+            case SqlDelete delete -> delete.getAlias();
+            default -> written instanceof SqlCall as ? as.operand(1) : null;
+        };
+        temporary = relations.target(name);
+        table = temporary == null ? namespaceTable() : null;
+        alias = given == null ? new SqlIdentifier(tableName(), position()) : given;
+    }
+
+    private NamespaceTable namespaceTable() {
+        String schema = name.names.size() == 1 ? Catalog.SCHEMA : name.names.getFirst();
+        boolean ours = name.names.size() <= 2 && (schema.equalsIgnoreCase(Catalog.SCHEMA) || isOfAllMounts());
+        for (NamespaceTable each : NamespaceTable.values()) {
+            if (ours && each.tableName().equalsIgnoreCase(name.names.getLast())) {
+                return each;
+            }
+        }
+        if (name.names.size() <= 2 && Catalog.has(schema, name.names.getLast())) {
+            throw SqlState.NOT_PERMITTED
+                    .failure("the views of " + schema + " cannot be changed" + TreeRewriter.at(written));
+        }
+        throw SqlState.UNDEFINED_TABLE.failure("Object '" + name + "' not found" + TreeRewriter.at(written));
+    }
+
+    /** Returns null for a temporary table. */
+    @Nullable
+    NamespaceTable table() {
+        return table;
+    }
+
+    @Nullable
+    TempTable temporary() {
+        return temporary;
+    }
+
+    SqlParserPos position() {
+        return written.getParserPosition();
+    }
+
+    String tableName() {
+        return temporary != null ? temporary.name() : Objects.requireNonNull(table).tableName();
+    }
+
+    List<TableColumn> columns() {
+        return temporary != null ? temporary.columns() : Objects.requireNonNull(table).columns();
+    }
+
+    private boolean isOfAllMounts() {
+        return name.names.size() == 2 && name.names.getFirst().equalsIgnoreCase(Catalog.ALL_MOUNTS);
+    }
+
+    SqlIdentifier alias() {
+        return new SqlIdentifier(alias.getSimple(), position());
+    }
+
+    SqlIdentifier column(String column) {
+        return new SqlIdentifier(List.of(alias.getSimple(), column), position());
+    }
+
+    /** Returns the FROM item that finds the rows. With its schema, it cannot be hidden by an item of WITH. */
+    SqlNode scan() {
+        return in(temporary != null
+                ? TempTable.Form.NUMBERED.schema()
+                : isOfAllMounts() ? Catalog.ALL_MOUNTS : Catalog.SCHEMA);
+    }
+
+    SqlNode in(String schema) {
+        return SqlStdOperatorTable.AS.createCall(position(),
+                new SqlIdentifier(List.of(schema, tableName()), position()),
+                alias());
+    }
+
+    /** Returns the change that finds its rows by {@link #scan} and sets these columns. */
+    Change change(Change.Verb verb, List<TableColumn> given, boolean joined) {
+        List<String> known = new ArrayList<>(table == null ? names(columns()) : ChangeRules.known(table));
+        if (table == null) {
+            known.add(TempTable.ROW_NUMBER);
+        } else if (names(given).contains("xattrs")) {
+            known.add("xattrs");
+        }
+        return new Change(verb, table, temporary, List.copyOf(known), names(given), joined, null);
+    }
+
+    static List<String> names(List<TableColumn> columns) {
+        return columns.stream().map(TableColumn::name).toList();
+    }
+
+    List<TableColumn> inserted(@Nullable SqlNodeList list) {
+        if (isOfAllMounts()) {
+            throw SqlState.NOT_PERMITTED.failure("a row belongs to one mount: INSERT INTO " + tableName()
+                    + ", with the column mount for another one than the session's" + TreeRewriter.at(written));
+        }
+        List<TableColumn> columns = list == null ? columns() : named(list);
+        if (table != null) {
+            columns.forEach(column -> ChangeRules.requireInsertable(table, column, written));
+        }
+        return columns;
+    }
+
+    List<TableColumn> updated(SqlNodeList list) {
+        List<TableColumn> columns = named(list);
+        if (table != null) {
+            columns.forEach(column -> ChangeRules.requireUpdatable(table, column, written));
+        }
+        return columns;
+    }
+
+    private List<TableColumn> named(SqlNodeList list) {
+        List<TableColumn> columns = new ArrayList<>();
+        for (SqlNode node : list) {
+            String column = ((SqlIdentifier) node).names.getLast();
+            TableColumn found = columns().stream().filter(each -> each.name().equalsIgnoreCase(column)).findFirst()
+                    .orElseThrow(() -> SqlState.UNDEFINED_COLUMN.failure(
+                            "Column '" + column + "' not found in table '" + tableName() + "'"
+                                    + TreeRewriter.at(node)));
+            if (columns.contains(found)) {
+                throw SqlState.DUPLICATE_COLUMN
+                        .failure("column " + column + " is assigned more than once" + TreeRewriter.at(node));
+            }
+            columns.add(found);
+        }
+        for (List<String> same : SYNONYMS) {
+            if (table != null && names(columns).containsAll(same)) {
+                throw SqlState.DUPLICATE_COLUMN.failure("columns " + String.join(" and ", same)
+                        + " are the same thing; set one of them" + TreeRewriter.at(list));
+            }
+        }
+        return columns;
+    }
+
+    /** Returns the value, or the column's default in place of the keyword DEFAULT. */
+    SqlNode value(SqlNode value, TableColumn column) {
+        return value.getKind() == SqlKind.DEFAULT ? defaultOf(column, value.getParserPosition()) : value;
+    }
+
+    /** Returns the default of a column. In the namespace, NULL leaves the value to the server. */
+    SqlNode defaultOf(TableColumn column, SqlParserPos position) {
+        String text = temporary != null ? temporary.defaults().get(column.name()) : switch (column.name()) {
+            case "mount" -> "CURRENT_CATALOG";
+            case "scope" -> Long.toString(Namespace.ROOT_INODE);
+            default -> null;
+        };
+        return text == null ? SqlLiteral.createNull(position) : relations.expression(text);
+    }
+
+    /** Returns the value that {@code excluded} has for a column that the INSERT omits, or null if it cannot be known before. */
+    @Nullable
+    SqlNode proposed(TableColumn column, List<String> given) {
+        if (temporary != null || column.name().equals("scope")) {
+            return defaultOf(column, position());
+        }
+        String text = given.contains("inode") && table != NamespaceTable.XATTRS ? null : switch (column.name()) {
+            case "size", "uid", "gid", "limit_bytes", "limit_inodes" -> "0";
+            case "type" -> given.contains("target") ? null : "'FILE'";
+            case "xattrs" -> "'{}'";
+            case "atime", "mtime", "ctime" -> given.contains(column.name() + "_ns") ? null : "CURRENT_TIMESTAMP";
+            default -> null;
+        };
+        return text == null ? null : relations.expression(text);
+    }
+
+    /** Returns the columns of each unique key by the name of its constraint. */
+    Map<String, List<String>> keys() {
+        Map<String, List<String>> keys = new LinkedHashMap<>();
+        if (table != null) {
+            keys.put(tableName() + "_pk", names(columns().subList(0, table.keyColumns())));
+        } else {
+            Objects.requireNonNull(temporary).uniqueIndexes().forEach(index -> keys.put(index.name(),
+                    names(index.columns().stream().map(columns()::get).toList())));
+        }
+        return keys;
+    }
+}

@@ -1,0 +1,273 @@
+package io.nokv.sql.parse;
+
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.row.Trees;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.apache.calcite.sql.JoinConditionType;
+import org.apache.calcite.sql.JoinType;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlDynamicParam;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlInsert;
+import org.apache.calcite.sql.SqlJoin;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlLiteral;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlOrderBy;
+import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlStarExclude;
+import org.apache.calcite.sql.SqlStarReplace;
+import org.apache.calcite.sql.SqlWith;
+import org.apache.calcite.sql.fun.SqlCase;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.parser.SqlParserPos;
+import org.jspecify.annotations.Nullable;
+
+/** The translation of an INSERT into the query of its rows. */
+final class InsertRewriter {
+    private static final String SOURCE = "source";
+    private static final String EXCLUDED = "excluded";
+
+    private final ChangeTarget target;
+    private final SqlParserPos pos;
+    private final UnaryOperator<SqlNode> rewriter;
+
+    /** @param rewriter prepares the query for validation */
+    InsertRewriter(ChangeTarget target, UnaryOperator<SqlNode> rewriter) {
+        this.target = target;
+        this.pos = target.position();
+        this.rewriter = rewriter;
+    }
+
+    ChangeRewriter.Rewritten rewrite(SqlInsert insert, ChangeClauses.@Nullable OnConflict clause) {
+        SqlNode source = insert.getSource();
+        List<TableColumn> written = target.inserted(insert.getTargetColumnList());
+        if (insert.getTargetColumnList() == null && target.temporary() != null) {
+            // As in PostgreSQL, the last columns may be omitted.
+            written = written.subList(0, Math.min(written.size(), width(source)));
+        }
+        List<TableColumn> columns = new ArrayList<>(written);
+        TempTable table = target.temporary();
+        if (table != null) {
+            columns.addAll(table.columns().stream()
+                    .filter(column -> table.defaults().containsKey(column.name()) && !columns.contains(column))
+                    .toList());
+        }
+        Change.Conflict conflict = clause == null ? null : conflict(clause);
+        Change change = new Change(Change.Verb.INSERT, target.table(), target.temporary(), List.of(),
+                ChangeTarget.names(columns), false, conflict);
+        boolean updates = conflict != null && conflict.update() != null;
+        boolean complete = columns.size() == written.size();
+        SqlNode query;
+        if (source.getKind() == SqlKind.VALUES) {
+            List<List<SqlNode>> rows = rows((SqlCall) source, written);
+            if (rows.size() >= GivenRows.MIN_ROWS && complete && !updates) {
+                return longValues(rows, written, change);
+            }
+            query = values(source.getParserPosition(), rows, written);
+            query = complete ? query : selected(query, written, columns);
+        } else {
+            typeParameters(source, written);
+            query = selected(source, written, columns);
+        }
+        return new ChangeRewriter.Rewritten(rewriter.apply(clause != null && conflict != null && updates
+                ? withExisting(query, columns, conflict, clause)
+                : query), change, null);
+    }
+
+    /** Returns the number of columns of a query, or the maximum integer if only validation can tell. */
+    private static int width(SqlNode query) {
+        return switch (query) {
+            case SqlOrderBy ordered -> width(ordered.query);
+            case SqlWith with -> width(with.body);
+            case SqlSelect select -> select.getSelectList().stream().anyMatch(item -> ColumnName.isStar(item)
+                    || item instanceof SqlStarExclude || item instanceof SqlStarReplace)
+                            ? Integer.MAX_VALUE
+                            : (int) select.getSelectList().stream()
+                                    .filter(item -> !Trees.name(item).equalsIgnoreCase(RowChoice.DISTINCT_ON)).count();
+            case SqlCall row when row.getKind() == SqlKind.ROW -> row.operandCount();
+            default -> width(((SqlCall) query).operand(0));
+        };
+    }
+
+    private ChangeRewriter.Rewritten longValues(List<List<SqlNode>> rows, List<TableColumn> columns, Change change) {
+        GivenRows given = GivenRows.of(rows, columns, target.table() != null);
+        List<SqlNode> shared = given.shared().stream().map(GivenRows.SharedCell::expression).toList();
+        List<TableColumn> types = given.shared().stream().map(GivenRows.SharedCell::column).toList();
+        return new ChangeRewriter.Rewritten(
+                shared.isEmpty() ? null : rewriter.apply(values(pos, List.of(shared), types)),
+                change, given);
+    }
+
+    private List<List<SqlNode>> rows(SqlCall values, List<TableColumn> columns) {
+        List<List<SqlNode>> rows = new ArrayList<>();
+        for (SqlNode row : values.getOperandList()) {
+            List<SqlNode> operands = row.getKind() == SqlKind.ROW ? ((SqlCall) row).getOperandList() : List.of(row);
+            if (operands.size() != columns.size()) {
+                throw SqlState.SYNTAX_ERROR.failure(
+                        "a row of " + operands.size() + " values for " + columns.size() + " columns"
+                                + TreeRewriter.at(row));
+            }
+            rows.add(IntStream.range(0, operands.size()).mapToObj(i -> target.value(operands.get(i), columns.get(i)))
+                    .toList());
+        }
+        return rows;
+    }
+
+    private static SqlNode values(SqlParserPos pos, List<List<SqlNode>> rows, List<TableColumn> columns) {
+        List<SqlNode> all = new ArrayList<>();
+        for (List<SqlNode> row : rows) {
+            all.add(SqlStdOperatorTable.ROW.createCall(row.getFirst().getParserPosition(),
+                    IntStream.range(0, row.size())
+                            .mapToObj(i -> TreeRewriter.cast(row.get(i), columns.get(i))).toList()));
+        }
+        return SqlStdOperatorTable.VALUES.createCall(pos, all);
+    }
+
+    /** Returns a query that converts the columns of the source, and adds the defaults of the remaining {@code columns}. */
+    private SqlNode selected(SqlNode source, List<TableColumn> written, List<TableColumn> columns) {
+        List<SqlNode> items = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            items.add(TreeRewriter.cast(i < written.size()
+                    ? new SqlIdentifier("c" + i, source.getParserPosition())
+                    : target.defaultOf(columns.get(i), pos), columns.get(i)));
+        }
+        return ChangeRewriter.select(pos, items,
+                aliased(source, SOURCE, IntStream.range(0, written.size()).mapToObj(i -> "c" + i).toList()), null);
+    }
+
+    private SqlNode aliased(SqlNode query, String alias, List<String> columns) {
+        SqlParserPos at = query.getParserPosition();
+        List<SqlNode> operands = new ArrayList<>(List.of(query, new SqlIdentifier(alias, at)));
+        columns.forEach(column -> operands.add(new SqlIdentifier(column, at)));
+        return SqlStdOperatorTable.AS.createCall(at, operands);
+    }
+
+    /** Gives a parameter that is a whole column of the source the type of its target. */
+    private static void typeParameters(SqlNode source, List<TableColumn> columns) {
+        switch (source) {
+            case SqlOrderBy ordered -> typeParameters(ordered.query, columns);
+            case SqlWith with -> typeParameters(with.body, columns);
+            case SqlSelect select -> {
+                SqlNodeList items = select.getSelectList();
+                for (int i = 0; i < Math.min(items.size(), columns.size()) && !ColumnName.isStar(items.get(i)); i++) {
+                    if (items.get(i) instanceof SqlDynamicParam parameter) {
+                        items.set(i, TreeRewriter.cast(parameter, columns.get(i)));
+                    } else if (items.get(i) instanceof SqlCall named && named.getKind() == SqlKind.AS
+                            && named.operand(0) instanceof SqlDynamicParam parameter) {
+                        named.setOperand(0, TreeRewriter.cast(parameter, columns.get(i)));
+                    }
+                }
+            }
+            default -> {
+                // The operands of a set operation type each other.
+            }
+        }
+    }
+
+    private Change.Conflict conflict(ChangeClauses.OnConflict clause) {
+        String at = " (line " + clause.position().getLineNum() + ", column " + clause.position().getColumnNum() + ")";
+        Map<String, List<String>> keys = target.keys();
+        List<String> key = List.of();
+        if (clause.constraint() != null) {
+            key = keys.get(clause.constraint());
+            if (key == null) {
+                throw SqlState.UNDEFINED_OBJECT.failure("constraint \"" + clause.constraint() + "\" for table \""
+                        + target.tableName() + "\" does not exist" + at);
+            }
+        } else if (!clause.key().isEmpty()) {
+            Set<String> named = new HashSet<>(clause.key());
+            if (target.table() != null) {
+                named.add("mount");
+            }
+            key = keys.values().stream().filter(each -> named.equals(Set.copyOf(each))).findFirst()
+                    .orElseThrow(() -> SqlState.INVALID_COLUMN_REFERENCE.failure("table " + target.tableName()
+                            + " has no unique key that matches ON CONFLICT; its keys are " + keys.values() + at));
+        }
+        if (clause.columns().isEmpty()) {
+            return new Change.Conflict(key, null);
+        }
+        Change update = target.change(Change.Verb.UPDATE, target.updated(clause.columns()), false);
+        if (target.table() != null && update.given().contains("parent")) {
+            throw SqlState.NOT_SUPPORTED.failure("ON CONFLICT cannot set the column parent; use UPDATE" + at);
+        }
+        return new Change.Conflict(key, update);
+    }
+
+    /** Joins each proposed row with the existing row of its key, and computes the update of that row. */
+    private SqlNode withExisting(SqlNode proposed, List<TableColumn> columns, Change.Conflict conflict,
+            ChangeClauses.OnConflict clause) {
+        List<String> given = ChangeTarget.names(columns);
+        List<String> names = new ArrayList<>(given);
+        List<SqlNode> fields = new ArrayList<>(given.stream().map(column -> field(SOURCE, column)).toList());
+        for (TableColumn column : target.columns()) {
+            SqlNode value = given.contains(column.name()) ? null : target.proposed(column, given);
+            if (value != null) {
+                names.add(column.name());
+                fields.add(TreeRewriter.cast(value, column));
+            }
+        }
+        SqlNode excluded = aliased(ChangeRewriter.select(pos, fields, aliased(proposed, SOURCE, given), null), EXCLUDED,
+                names);
+
+        List<SqlNode> items = new ArrayList<>(given.stream().map(column -> field(EXCLUDED, column)).toList());
+        conflict.update().known().forEach(column -> items.add(target.column(column)));
+        List<TableColumn> updated = target.updated(clause.columns());
+        for (int i = 0; i < updated.size(); i++) {
+            items.add(when(applies(conflict, clause),
+                    TreeRewriter.cast(target.value(clause.values().get(i), updated.get(i)), updated.get(i))));
+        }
+        items.add(applies(conflict, clause));
+        return ChangeRewriter.select(pos, items, join(excluded, sameKey(conflict.key(), names)), null);
+    }
+
+    private SqlNode sameKey(List<String> key, List<String> available) {
+        List<SqlNode> terms = new ArrayList<>();
+        for (String column : key) {
+            if (available.contains(column)) {
+                terms.add(SqlStdOperatorTable.EQUALS.createCall(pos, target.column(column), field(EXCLUDED, column)));
+            } else if (!column.equals("mount") || key.size() == 1) {
+                throw SqlState.NOT_NULL_VIOLATION.failure("ON CONFLICT DO UPDATE needs the column " + column);
+            }
+        }
+        return terms.stream().reduce((a, b) -> SqlStdOperatorTable.AND.createCall(pos, a, b)).orElseThrow();
+    }
+
+    /** The index of a temporary table is used only by a lateral join. */
+    private SqlNode join(SqlNode excluded, SqlNode sameKey) {
+        boolean lateral = target.temporary() != null;
+        SqlNode existing = lateral
+                ? SqlStdOperatorTable.AS.createCall(pos, SqlStdOperatorTable.LATERAL.createCall(pos,
+                        ChangeRewriter.select(pos, List.of(SqlIdentifier.star(pos)), target.scan(), sameKey)),
+                        target.alias())
+                : target.scan();
+        return new SqlJoin(pos, excluded, SqlLiteral.createBoolean(false, pos), JoinType.LEFT.symbol(pos), existing,
+                JoinConditionType.ON.symbol(pos), lateral ? SqlLiteral.createBoolean(true, pos) : sameKey);
+    }
+
+    /** Returns the condition that a row exists and passes the WHERE of DO UPDATE. Each call returns a tree of its own. */
+    private SqlNode applies(Change.Conflict conflict, ChangeClauses.OnConflict clause) {
+        SqlNode exists = SqlStdOperatorTable.IS_NOT_NULL.createCall(pos, target.column(conflict.key().getLast()));
+        return clause.where() == null
+                ? exists
+                : when(exists, SqlStdOperatorTable.IS_TRUE.createCall(pos, Trees.copy(clause.where())));
+    }
+
+    private SqlNode when(SqlNode condition, SqlNode value) {
+        return new SqlCase(pos, null, new SqlNodeList(List.of(condition), pos), new SqlNodeList(List.of(value), pos),
+                SqlLiteral.createNull(pos));
+    }
+
+    private SqlNode field(String table, String column) {
+        return new SqlIdentifier(List.of(table, column), pos);
+    }
+}

@@ -1,0 +1,19 @@
+package io.nokv.sql.parse;
+
+import io.nokv.sql.catalog.TempTable;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlNode;
+import org.jspecify.annotations.Nullable;
+
+/** The source of the relations that users define: temporary tables and views. */
+public interface RelationResolver {
+    /** Qualifies the temporary tables in a query and expands its views. May modify the tree. */
+    SqlNode resolve(SqlNode query);
+
+    /** Returns the temporary table with this name, or null if there is none. Fails with 0A000 for a view. */
+    @Nullable
+    TempTable target(SqlIdentifier name);
+
+    /** Parses the text of an expression. */
+    SqlNode expression(String text);
+}

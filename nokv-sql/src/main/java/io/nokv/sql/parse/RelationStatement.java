@@ -1,0 +1,102 @@
+package io.nokv.sql.parse;
+
+import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.TempTable;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A statement that defines or removes a temporary table or a view. Names are in lower case. */
+public sealed interface RelationStatement extends ParsedStatement {
+    /** Returns PostgreSQL's command tag. */
+    String tag();
+
+    /**
+     * The name of a relation.
+     *
+     * @param schema null if it is not qualified
+     */
+    record Name(@Nullable String schema, String name) {
+        public boolean mayBeTemporary() {
+            return schema == null || schema.equals(TempTable.SCHEMA);
+        }
+
+        public boolean mayBeStored() {
+            return schema == null || schema.equalsIgnoreCase(Catalog.SCHEMA);
+        }
+    }
+
+    /**
+     * A column of CREATE TABLE.
+     *
+     * @param type the text of its type
+     * @param initial the text of its default
+     */
+    record ColumnSpec(String name, String type, boolean notNull, @Nullable String initial) {}
+
+    /** An index, or a PRIMARY KEY or UNIQUE constraint. A null name is generated. */
+    record IndexSpec(@Nullable String name, List<String> columns, boolean unique, boolean primary) {}
+
+    record CreateTable(String name, boolean ifNotExists, List<ColumnSpec> columns, List<IndexSpec> keys,
+            TempTable.OnCommit onCommit) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "CREATE TABLE";
+        }
+    }
+
+    /** CREATE TABLE AS. {@code columns} rename the first columns of the query. */
+    record CreateTableAs(String name, boolean ifNotExists, List<String> columns, TempTable.OnCommit onCommit,
+            String query, boolean withData) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "CREATE TABLE AS";
+        }
+    }
+
+    /** CREATE INDEX on a table other than {@code xattrs}. */
+    record CreateIndex(Name table, boolean ifNotExists, IndexSpec index) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "CREATE INDEX";
+        }
+    }
+
+    record DropTables(List<Name> names, boolean ifExists) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "DROP TABLE";
+        }
+    }
+
+    record Truncate(List<Name> names) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "TRUNCATE TABLE";
+        }
+    }
+
+    /** CREATE VIEW. {@code columns} rename the first columns of the query. */
+    record CreateView(String name, boolean temporary, boolean orReplace, List<String> columns, String query)
+            implements
+                RelationStatement {
+        @Override
+        public String tag() {
+            return "CREATE VIEW";
+        }
+    }
+
+    record DropViews(List<Name> names, boolean ifExists) implements RelationStatement {
+        @Override
+        public String tag() {
+            return "DROP VIEW";
+        }
+    }
+
+    /** GRANT or REVOKE of SELECT on stored views. */
+    record GrantViews(boolean grant, List<Name> names, List<String> users) implements RelationStatement {
+        @Override
+        public String tag() {
+            return grant ? "GRANT" : "REVOKE";
+        }
+    }
+}

@@ -1,0 +1,272 @@
+package io.nokv.sql.relation;
+
+import io.nokv.sql.api.Column;
+import io.nokv.sql.catalog.Catalog;
+import io.nokv.sql.catalog.TempDefinitions;
+import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.ViewDefinition;
+import io.nokv.sql.dataset.VersionFunctions;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.parse.ParsedStatement;
+import io.nokv.sql.parse.RelationResolver;
+import io.nokv.sql.parse.RelationStatement;
+import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.row.Trees;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlDynamicParam;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlJoin;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlSnapshot;
+import org.apache.calcite.sql.SqlWith;
+import org.apache.calcite.sql.SqlWithItem;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
+import org.apache.calcite.sql.parser.SqlParserPos;
+import org.apache.calcite.sql.util.SqlBasicVisitor;
+import org.jspecify.annotations.Nullable;
+
+/** The relations that one statement can name beside the built-in ones. It records the stored views that the statement uses. Used by one thread. */
+public final class StatementRelations implements RelationResolver {
+    private static final int MAX_NESTED_VIEWS = 32;
+    private static final int MAX_EXPANDED_VIEWS = 1_000;
+
+    private static final Set<String> SESSION_EFFECTS = Set.of("set_config", "setseed", "pg_cancel_backend",
+            "pg_terminate_backend");
+
+    private final TempDefinitions temporary;
+    private final Function<String, @Nullable ViewDefinition> stored;
+    private final Map<String, ViewDefinition> used = new HashMap<>();
+    private int expanded;
+    private final BitSet versionParameters = new BitSet();
+
+    /**
+     * The names in force at one point of a query.
+     *
+     * @param common the items of the enclosing WITH clauses
+     * @param inStoredView whether temporary relations are out of sight
+     * @param depth the number of enclosing views
+     */
+    private record Scope(Set<String> common, boolean inStoredView, int depth) {
+        Scope with(SqlWithItem item) {
+            Set<String> more = new HashSet<>(common);
+            more.add(lower(item.name.getSimple()));
+            return new Scope(more, inStoredView, depth);
+        }
+    }
+
+    /** @param stored returns the stored view with a lower-case name, or null */
+    public StatementRelations(TempDefinitions temporary, Function<String, @Nullable ViewDefinition> stored) {
+        this.temporary = temporary;
+        this.stored = stored;
+    }
+
+    /** Returns the relations of a statement that uses only built-in tables. */
+    public static StatementRelations none() {
+        return new StatementRelations(TempDefinitions.NONE, _ -> null);
+    }
+
+    /** Fails with 0A000 if the query of a view would act with the rights of its readers. */
+    public static void requireNoEffects(String query) {
+        ((ParsedStatement.Planned) StatementParser.parse(query)).tree().accept(new SqlBasicVisitor<@Nullable Void>() {
+            @Override
+            public @Nullable Void visit(SqlCall call) {
+                String name = Trees.name(call);
+                FunctionOperator own = FunctionOperator.find(name);
+                if (SESSION_EFFECTS.contains(name) || (own != null
+                        && own.function().hasEffect())) {
+                    throw SqlState.NOT_SUPPORTED.failure("a view cannot call " + name + ", which has an effect");
+                }
+                return super.visit(call);
+            }
+        });
+    }
+
+    public boolean areBuiltIn() {
+        return temporary().equals(TempDefinitions.NONE) && usedViews().isEmpty();
+    }
+
+    public TempDefinitions temporary() {
+        return temporary;
+    }
+
+    /** Returns the stored views on which the plan depends. */
+    public Map<String, ViewDefinition> usedViews() {
+        return Map.copyOf(used);
+    }
+
+    /** Returns the indexes of the parameters that are given in place of a version. */
+    public BitSet versionParameters() {
+        return versionParameters;
+    }
+
+    /** Records the version parameters of a query that is ready for validation. */
+    public void findVersionParameters(SqlNode query) {
+        query.accept(new SqlBasicVisitor<@Nullable Void>() {
+            @Override
+            public @Nullable Void visit(SqlCall call) {
+                if (call.getOperator().getName().equals(VersionFunctions.VERSION)
+                        && call.operand(0) instanceof SqlDynamicParam parameter) {
+                    versionParameters.set(parameter.getIndex());
+                }
+                return super.visit(call);
+            }
+        });
+    }
+
+    @Override
+    public SqlNode resolve(SqlNode query) {
+        expanded = 0;
+        visit(query, new Scope(Set.of(), false, 0));
+        return query;
+    }
+
+    @Override
+    public @Nullable TempTable target(SqlIdentifier written) {
+        RelationStatement.Name name = name(written);
+        TempTable table = name.mayBeTemporary() ? temporary.tables().get(name.name()) : null;
+        if (table == null && ((name.mayBeTemporary() && temporary.has(name.name())) || storedView(name) != null)) {
+            throw SqlState.NOT_SUPPORTED.failure("view " + name.name() + " cannot be changed; change its tables");
+        }
+        return table;
+    }
+
+    @Override
+    public SqlNode expression(String text) {
+        return StatementParser.expression(text);
+    }
+
+    private static String lower(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+
+    private static RelationStatement.Name name(SqlIdentifier name) {
+        return new RelationStatement.Name(
+                name.isSimple() ? null : lower(String.join(".", name.names.subList(0, name.names.size() - 1))),
+                lower(name.names.getLast()));
+    }
+
+    private @Nullable ViewDefinition storedView(RelationStatement.Name name) {
+        return name.mayBeStored() && !Catalog.has(Catalog.SCHEMA, name.name())
+                ? used.computeIfAbsent(name.name(), stored)
+                : null;
+    }
+
+    private void visit(@Nullable SqlNode node, Scope scope) {
+        switch (node) {
+            case SqlNodeList list -> list.forEach(item -> visit(item, scope));
+            case SqlWith with -> {
+                Scope inner = scope;
+                for (SqlNode each : with.withList) {
+                    SqlWithItem item = (SqlWithItem) each;
+                    visit(item.query, item.recursive.booleanValue() ? inner.with(item) : inner);
+                    inner = inner.with(item);
+                }
+                visit(with.body, inner);
+            }
+            case SqlSelect select -> {
+                SqlNode from = select.getFrom();
+                select.setFrom(null);
+                select.getOperandList().forEach(clause -> visit(clause, scope));
+                select.setFrom(from == null ? null : item(from, scope));
+            }
+            case SqlCall call -> call.getOperandList().forEach(operand -> visit(operand, scope));
+            case null, default -> {
+                // An identifier outside FROM is not a table.
+            }
+        }
+    }
+
+    /** Resolves an item of FROM that has no alias. */
+    private SqlNode item(SqlNode from, Scope scope) {
+        SqlNode named = TableSamples.isSample(from) ? ((SqlCall) from).operand(0) : from;
+        SqlNode resolved = source(from, scope);
+        SqlNode table = named instanceof SqlSnapshot snapshot ? snapshot.getTableRef() : named;
+        return resolved instanceof SqlSelect && table instanceof SqlIdentifier name
+                ? as(resolved, name.names.getLast(), List.of())
+                : resolved;
+    }
+
+    private SqlNode source(SqlNode from, Scope scope) {
+        switch (from) {
+            case SqlIdentifier name -> {
+                return table(name, scope);
+            }
+            case SqlJoin join -> {
+                join.setLeft(item(join.getLeft(), scope));
+                join.setRight(item(join.getRight(), scope));
+                visit(join.getCondition(), scope);
+            }
+            case SqlSnapshot snapshot -> {
+                visit(snapshot.getPeriod(), scope);
+                SqlNode table = source(snapshot.getTableRef(), scope);
+                if (!(table instanceof SqlIdentifier name) || TempTable.SCHEMA.equals(name(name).schema())) {
+                    throw SqlState.NOT_SUPPORTED.failure(
+                            "AS OF applies only to the tables of the namespace, not to " + snapshot.getTableRef());
+                }
+                snapshot.setOperand(0, table);
+            }
+            case SqlCall sample when TableSamples.isSample(sample) -> {
+                sample.getOperandList().stream().skip(1).forEach(argument -> visit(argument, scope));
+                return TableSamples.expand(sample, source(sample.operand(0), scope), temporary);
+            }
+            case SqlCall call when call.getKind() == SqlKind.AS -> call.setOperand(0, source(call.operand(0), scope));
+            case SqlCall call when call.isA(Set.of(SqlKind.PIVOT, SqlKind.UNPIVOT)) ->
+                call.setOperand(0, item(call.operand(0), scope));
+            default -> visit(from, scope);
+        }
+        return from;
+    }
+
+    private SqlNode table(SqlIdentifier written, Scope scope) {
+        RelationStatement.Name name = name(written);
+        if (written.isSimple() && scope.common.contains(name.name())) {
+            return written;
+        }
+        if (name.mayBeTemporary() && !scope.inStoredView && temporary.has(name.name())) {
+            ViewDefinition view = temporary.views().get(name.name());
+            return view != null
+                    ? expand(view, new Scope(Set.of(), false, scope.depth + 1), written.getParserPosition())
+                    : new SqlIdentifier(List.of(TempTable.SCHEMA, name.name()), written.getParserPosition());
+        }
+        ViewDefinition view = storedView(name);
+        if (view != null) {
+            return expand(view, new Scope(Set.of(), true, scope.depth + 1), written.getParserPosition());
+        }
+        // A WITH around a view must not capture the tables inside it.
+        return scope.depth > 0 && written.isSimple()
+                ? new SqlIdentifier(List.of(Catalog.SCHEMA, name.name()), written.getParserPosition())
+                : written;
+    }
+
+    private SqlNode expand(ViewDefinition view, Scope inside, SqlParserPos position) {
+        if (inside.depth > MAX_NESTED_VIEWS || ++expanded > MAX_EXPANDED_VIEWS) {
+            throw SqlState.STATEMENT_TOO_COMPLEX
+                    .failure("view " + view.name() + " refers to itself, or the statement has more than "
+                            + MAX_NESTED_VIEWS + " levels or " + MAX_EXPANDED_VIEWS + " uses of views");
+        }
+        SqlNode query = ((ParsedStatement.Planned) StatementParser.parse(view.query())).tree();
+        visit(query, inside);
+        return TableSamples.select(List.of(SqlIdentifier.star(position)),
+                as(query, view.name(), view.columns().stream().map(Column::label).toList()), null);
+    }
+
+    private static SqlNode as(SqlNode query, String alias, List<String> columns) {
+        SqlParserPos position = query.getParserPosition();
+        List<SqlNode> operands = new ArrayList<>(List.of(query, new SqlIdentifier(alias, position)));
+        columns.forEach(column -> operands.add(new SqlIdentifier(column, position)));
+        return SqlStdOperatorTable.AS.createCall(position, operands);
+    }
+}

@@ -1,0 +1,67 @@
+package io.nokv.sql.relation;
+
+import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TempDefinitions;
+import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.dataset.DatasetFunctions;
+import io.nokv.sql.row.Trees;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlLiteral;
+import org.apache.calcite.sql.SqlNode;
+import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlSnapshot;
+import org.apache.calcite.sql.parser.SqlParserPos;
+import org.jspecify.annotations.Nullable;
+
+/** The expansion of TABLESAMPLE into a subquery that filters rows by a hash of their key. */
+final class TableSamples {
+    private TableSamples() {}
+
+    /** Returns whether the node is the parser's call of {@link DatasetFunctions#SAMPLED} with a table, a percentage and optionally a seed. */
+    static boolean isSample(SqlNode node) {
+        return node instanceof SqlCall call && call.getOperator().getName().equals(DatasetFunctions.SAMPLED);
+    }
+
+    /** @param source the resolved table, with or without AS OF */
+    static SqlNode expand(SqlCall sample, SqlNode source, TempDefinitions temporary) {
+        SqlParserPos position = sample.getParserPosition();
+        SqlNode table = source instanceof SqlSnapshot snapshot ? snapshot.getTableRef() : source;
+        List<String> names = table instanceof SqlIdentifier name ? name.names : List.of("");
+        List<SqlNode> items = List.of(SqlIdentifier.star(position));
+        SqlNode from = source;
+        List<String> key;
+        TempTable own = temporary.tables().get(names.getLast());
+        if (names.getFirst().equals(TempTable.SCHEMA) && own != null) {
+            items = own.columnNames().stream().<SqlNode>map(column -> new SqlIdentifier(column, position)).toList();
+            from = new SqlIdentifier(List.of(TempTable.Form.NUMBERED.schema(), own.name()), position);
+            key = List.of(TempTable.ROW_NUMBER);
+        } else {
+            NamespaceTable found = Stream.of(NamespaceTable.values())
+                    .filter(each -> each.tableName().equalsIgnoreCase(names.getLast())).findFirst()
+                    .orElseThrow(() -> SqlState.NOT_SUPPORTED.failure(
+                            "TABLESAMPLE applies only to the tables of the namespace and to temporary tables"));
+            // Without the mount, copies of a dataset in two mounts have the same sample of files.
+            key = found.columns().subList(Math.min(1, found.keyColumns() - 1), found.keyColumns()).stream()
+                    .map(TableColumn::name).toList();
+        }
+        List<SqlNode> parts = new ArrayList<>(List.of(SqlLiteral.createCharString("/", position)));
+        key.forEach(column -> parts.add(new SqlIdentifier(column, position)));
+        List<SqlNode> arguments = new ArrayList<>(sample.getOperandList());
+        arguments.set(0, Trees.call("concat_ws", position, parts));
+        return select(items, from, sample.getOperator().createCall(position, arguments));
+    }
+
+    static SqlSelect select(List<SqlNode> items, SqlNode from, @Nullable SqlNode where) {
+        SqlParserPos position = from.getParserPosition();
+        return new SqlSelect(position, null, new SqlNodeList(items, position), from, where, null, null, null, null,
+                null,
+                null, null, null);
+    }
+}

@@ -1,0 +1,72 @@
+package io.nokv.sql.scratch;
+
+import io.nokv.base.port.Ports;
+import io.nokv.base.vfs.Vfs;
+import io.nokv.base.vfs.VfsFile;
+import io.nokv.sql.error.SqlState;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The temporary files of one SQL engine, and the limit on their total size. A file is unlinked as soon as it is open, so it needs no cleanup after a
+ * crash and is never part of a backup. Thread-safe.
+ */
+public final class ScratchSpace {
+    private static final String DIRECTORY = "tmp";
+    /** Temporary files leave this much of the disk to the database. */
+    private static final long MIN_FREE_BYTES = 256L << 20;
+    /** The free space is checked each time the files have grown past a multiple of this. */
+    private static final long CHECK_BYTES = 8L << 20;
+
+    private final Ports ports;
+    private final long limitBytes;
+    private final AtomicLong used = new AtomicLong();
+
+    public ScratchSpace(Ports ports, long limitBytes) {
+        this.ports = ports;
+        this.limitBytes = limitBytes;
+    }
+
+    public long usedBytes() {
+        return used.get();
+    }
+
+    synchronized VfsFile create() {
+        Vfs vfs = ports.vfs();
+        vfs.makeDirectories(DIRECTORY);
+        // A crash between the next two calls leaves one empty file, which the next call reuses.
+        String path = DIRECTORY + "/sql";
+        VfsFile file = vfs.open(path, Vfs.Mode.CREATE_OR_TRUNCATE);
+        try {
+            vfs.delete(path);
+        } catch (RuntimeException e) {
+            file.close();
+            throw e;
+        }
+        return file;
+    }
+
+    /** Reserves space, or fails with 53400 at the limit and with 53100 if the disk is nearly full. */
+    void take(long bytes) {
+        long total = used.addAndGet(bytes);
+        try {
+            if (total > limitBytes) {
+                throw SqlState.TEMP_FILE_LIMIT
+                        .failure("temporary tables, sorts, groupings and joins need more than the "
+                                + limitBytes
+                                + " bytes of temporary files that all sessions share; raise jdbc.tempFileBytes");
+            }
+            if (total / CHECK_BYTES != (total - bytes) / CHECK_BYTES && ports.vfs().freeBytes() < MIN_FREE_BYTES) {
+                throw SqlState.NO_SPACE
+                        .failure("cannot write temporary files: the disk of the data directory has less than "
+                                + (MIN_FREE_BYTES >> 20) + " MiB free");
+            }
+        } catch (RuntimeException e) {
+            release(bytes);
+            throw e;
+        }
+    }
+
+    void release(long bytes) {
+        used.addAndGet(-bytes);
+    }
+}

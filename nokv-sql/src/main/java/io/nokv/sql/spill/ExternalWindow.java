@@ -1,0 +1,82 @@
+package io.nokv.sql.spill;
+
+import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.Window;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Window functions over an external sort. Only one partition has to fit into memory. */
+public final class ExternalWindow {
+    private ExternalWindow() {}
+
+    /** Returns an operator with the rows of {@link Window}, in another order. */
+    public static Operator of(Operator input, List<Window.Group> groups) {
+        Operator rows = input;
+        for (Window.Group group : groups) {
+            Operator sorted = new ExternalSort(rows, group.partition());
+            rows = x -> new Partitions(sorted.open(x), group, x);
+        }
+        return rows;
+    }
+
+    private static final class Partitions implements Cursor {
+        private final Cursor input;
+        private final Window.Group group;
+        private final Execution x;
+        private Cursor partition = Cursor.empty();
+        private Object @Nullable [] ahead;
+        private long held;
+
+        Partitions(Cursor input, Window.Group group, Execution x) {
+            this.input = input;
+            this.group = group;
+            this.x = x;
+        }
+
+        @Override
+        public Object @Nullable [] next() {
+            Object[] row = partition.next();
+            if (row != null) {
+                return row;
+            }
+            x.budget().release(held);
+            held = 0;
+            ahead = ahead == null ? input.next() : ahead;
+            Object[] first = ahead;
+            if (first == null) {
+                return null;
+            }
+            long used = x.budget().used();
+            partition = new Window(_ -> rowsLike(first), List.of(group)).open(x);
+            row = partition.next();
+            held = x.budget().used() - used;
+            return row;
+        }
+
+        private Cursor rowsLike(Object[] first) {
+            return new Cursor() {
+                @Override
+                public Object @Nullable [] next() {
+                    Object[] row = ahead;
+                    if (row == null || group.partition().compare(first, row) != 0) {
+                        return null;
+                    }
+                    ahead = input.next();
+                    return row;
+                }
+
+                @Override
+                public void close() {}
+            };
+        }
+
+        @Override
+        public void close() {
+            partition = Cursor.empty();
+            ahead = null;
+            input.close();
+        }
+    }
+}

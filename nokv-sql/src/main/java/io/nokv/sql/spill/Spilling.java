@@ -1,0 +1,85 @@
+package io.nokv.sql.spill;
+
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.SessionRandom;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An operator that works in memory if it can, and otherwise on disk. The in-memory operator must read all that it keeps before it returns its first
+ * row. If that fails for lack of memory, the input is read again by the external operator. So the in-memory operators need no code for spilling.
+ */
+public final class Spilling implements Operator {
+    private final Operator inMemory;
+    private final Operator external;
+
+    public Spilling(Operator inMemory, Operator external) {
+        this.inMemory = inMemory;
+        this.external = external;
+    }
+
+    @Override
+    public Cursor open(Execution x) {
+        AtomicBoolean spilled = x.stateOf(this, AtomicBoolean::new);
+        return spilled.get() ? external.open(x) : new Attempt(x, spilled);
+    }
+
+    private final class Attempt implements Cursor {
+        private final Execution x;
+        private final AtomicBoolean spilled;
+        private Cursor cursor;
+        private boolean started;
+        private boolean divided;
+
+        Attempt(Execution x, AtomicBoolean spilled) {
+            this.x = x;
+            this.spilled = spilled;
+            this.cursor = inMemory.open(x);
+        }
+
+        @Override
+        public Object @Nullable [] next() {
+            if (started) {
+                return cursor.next();
+            }
+            started = true;
+            long used = x.budget().used();
+            long effects = x.effects();
+            SessionRandom random = x.terms().workspace().random();
+            SessionRandom.State position = random.state();
+            try {
+                return cursor.next();
+            } catch (SqlFailure e) {
+                if (!e.reason().equals(SqlState.OUT_OF_MEMORY.name()) || x.effects() != effects || divided) {
+                    throw e;
+                }
+            }
+            cursor.close();
+            x.budget().release(x.budget().used() - used);
+            x.budget().shrink();
+            random.restore(position);
+            spilled.set(true);
+            cursor = external.open(x);
+            return cursor.next();
+        }
+
+        @Override
+        public void whenLong(Consumer<List<Operator>> rest) {
+            cursor.whenLong(parts -> {
+                divided = true;
+                rest.accept(parts);
+            });
+        }
+
+        @Override
+        public void close() {
+            cursor.close();
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.nokv.sql.temp;
+
+import io.nokv.sql.catalog.TempDefinitions;
+import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.ViewDefinition;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The temporary tables and views of a session at one moment. Immutable. */
+public record TempSchema(TempDefinitions definitions, Map<String, TempRows> tables) {
+    public static final TempSchema EMPTY = new TempSchema(TempDefinitions.NONE, Map.of());
+
+    /** Returns the rows of a table that exists. */
+    public TempRows rows(String table) {
+        return Objects.requireNonNull(tables.get(table), table);
+    }
+
+    /** Adds or replaces a table. */
+    public TempSchema with(TempRows rows) {
+        TempTable table = rows.table();
+        return new TempSchema(table.equals(definitions.tables().get(table.name()))
+                ? definitions
+                : new TempDefinitions(changed(definitions.tables(), table.name(), table), definitions.views()),
+                changed(tables, table.name(), rows));
+    }
+
+    /** Adds or replaces a view. */
+    public TempSchema with(ViewDefinition view) {
+        return new TempSchema(
+                new TempDefinitions(definitions.tables(), changed(definitions.views(), view.name(), view)),
+                tables);
+    }
+
+    /** Removes a table or a view. */
+    public TempSchema without(String name) {
+        return new TempSchema(
+                new TempDefinitions(changed(definitions.tables(), name, null),
+                        changed(definitions.views(), name, null)),
+                changed(tables, name, null));
+    }
+
+    private static <T> Map<String, T> changed(Map<String, T> map, String key, @Nullable T value) {
+        Map<String, T> copy = new TreeMap<>(map);
+        copy.compute(key, (_, _) -> value);
+        return Collections.unmodifiableMap(copy);
+    }
+}

@@ -1,0 +1,79 @@
+package io.nokv.sql.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.txn.ManualClock;
+import io.nokv.testing.Await;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Labels and times in place of versions, sessions that are pinned to them, and snapshots that expire. */
+final class NamedSnapshotsTest {
+    private final SqlUnderTest sql = SqlUnderTest.open(TestStore.KV);
+
+    @AfterEach
+    void close() {
+        sql.close();
+    }
+
+    @Test
+    void aLabelOrATimeStandsForAVersion() {
+        sql.update("INSERT INTO files (path) VALUES ('/d/old')");
+        Object version = sql.value("SELECT read_version FROM SNAPSHOT_SUBTREE('/d', label => 'v1')");
+        sql.fs.clock.passMillis(10_000);
+        sql.update("INSERT INTO files (path) VALUES ('/d/new')");
+        assertEquals(version, sql.value("SELECT version_of('v1')"));
+        for (Object name : List.of("v1", "2026-01-01 00:00:05Z", version)) {
+            assertEquals(List.of("old"), sql.lines("SELECT name FROM READDIRPLUS('/d', snapshot => ?)", name));
+            assertEquals(List.of("/d/old"),
+                    sql.lines("SELECT path FROM files FOR VERSION AS OF ? WHERE depth = 2", name));
+        }
+        assertEquals(List.of("old"),
+                sql.lines("SELECT name FROM READDIRPLUS('/d', snapshot => TIMESTAMPTZ '2026-01-01 00:00:05Z')"));
+        assertEquals(1L, sql.value("SELECT count(*) FROM SNAPSHOT_DIFF('/d', 'v1') WHERE path_after LIKE '%new'"));
+        assertEquals("NSSNF", sql.state("SELECT * FROM SUBTREE('/d', snapshot => 'v2')"));
+        sql.rows("SELECT * FROM RESTORE_SUBTREE('/d', 'v1')");
+        assertEquals(List.of("old"), sql.lines("SELECT name FROM READDIRPLUS('/d')"));
+        sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'v1')");
+        assertEquals("22023", sql.state("SELECT version_of('v1')"));
+        assertEquals(version, sql.value("SELECT version_of('v1', '/d')"));
+    }
+
+    @Test
+    void aPinnedSessionReadsItsSnapshotAndChangesOnlyTemporaryTables() {
+        sql.update("INSERT INTO files (path) VALUES ('/old')");
+        sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'v1')");
+        sql.update("INSERT INTO files (path) VALUES ('/new')");
+        sql.session.setSettings(Map.of(SnapshotPin.SETTING, "v1"));
+        assertEquals(List.of("/old"), sql.lines("SELECT path FROM files"));
+        assertEquals("25006", sql.state("DELETE FROM files"));
+        sql.update("BEGIN");
+        assertEquals(1, sql.update("CREATE TEMP TABLE t AS SELECT name FROM entries"));
+        assertEquals("25006", sql.state("DELETE FROM files"));
+        sql.update("COMMIT");
+        sql.session.setSettings(Map.of());
+        assertEquals(List.of("/new", "/old"), sql.lines("SELECT path FROM files ORDER BY 1"));
+    }
+
+    @Test
+    void anExpiredSnapshotIsRetired() {
+        sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'short', ttl => INTERVAL '1' HOUR)");
+        sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'always')");
+        assertEquals(List.of("always|NULL", "short|" + (ManualClock.START_MILLIS + 3_600_000)),
+                sql.lines("SELECT label, snapshot_expiry(mount, root_inode, read_version) FROM snapshots ORDER BY 1"));
+        assertEquals("22023", sql.state("SELECT * FROM SNAPSHOT_SUBTREE('/', ttl => -1)"));
+        sql.fs.clock.passMillis(3_600_000);
+        // The test's clock does not drive timers; a new snapshot that expires starts a round.
+        sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'long', ttl => 60)");
+        Await.until("the expiry",
+                () -> sql.lines("SELECT label FROM snapshots ORDER BY 1").equals(List.of("always", "long")));
+        sql.fs.clock.passMillis(60_000);
+        Namespace reopened = sql.fs.reopen();
+        Await.until("the expiry after a restart", () -> reopened.snapshots(NamespaceUnderTest.MOUNT).size() == 1);
+    }
+}
