@@ -107,6 +107,8 @@ final class AgainstPostgresTest {
             schema.execute("SET search_path TO " + name);
             Rows.plant(nokv, new Dice(SEED + block));
             Rows.copy(nokv, postgres);
+            plainEngine.createTemporaryTables();
+            dividingEngine.createTemporaryTables();
             Comparison comparison = Comparison.of(nokv, postgres);
             Comparison plain = new Comparison("NoKV without rewriting", plainEngine::answer, comparison.postgres());
             Comparison divided = new Comparison("NoKV with divided scans", dividingEngine::answer,

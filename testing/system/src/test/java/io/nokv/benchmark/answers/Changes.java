@@ -14,7 +14,7 @@ import java.util.List;
  */
 final class Changes {
     static final String CHANGE = "change";
-    static final String STATE = "SELECT parent, name, size, mode, uid FROM entries";
+    static final String STATE = "SELECT 1, parent, name, size, mode, uid FROM entries UNION ALL SELECT 2, parent, name, size, mode, uid FROM kept";
 
     private static final Scope ENTRIES = new Scope(
             List.of(column("parent", LONG), column("name", TEXT), column("inode", LONG), column("size", LONG),
@@ -38,18 +38,41 @@ final class Changes {
     Tree statement() {
         Tree which = text(" WHERE entries.type = 'FILE' AND entries.link_count = 1",
                 optional(" AND ", expressions.of(BOOL, ENTRIES, 2)));
-        return Tree.of(CHANGE, switch (dice.below(3)) {
-            case 0 -> text("DELETE FROM entries", which);
-            case 1 -> text("UPDATE entries SET size = ", below(1_000_000, ENTRIES), optional(", mode = ",
+        String table = dice.pick("entries", "entries", "kept AS entries");
+        return Tree.of(CHANGE, switch (dice.below(6)) {
+            case 0 -> text("DELETE FROM ", table, which);
+            case 1 -> text("UPDATE ", table, " SET size = ", below(1_000_000, ENTRIES), optional(", mode = ",
                     below(4096, ENTRIES)), optional(", uid = ", below(1000, ENTRIES)), which);
-            default -> insert();
+            case 2 -> joined(text("DELETE FROM ", table, " USING "), which);
+            // The value uses only the target, because any of several matching rows may be taken.
+            case 3 -> joined(text("UPDATE ", table, " SET size = ", below(1_000_000, ENTRIES), " FROM "), which);
+            case 4 -> upsert(table);
+            default -> insert(table);
         });
     }
 
-    private Tree insert() {
+    private Tree joined(Tree start, Tree which) {
+        Sources.Source other = sources.source(Scope.NONE, 1);
+        return text(start, other.tree(), which, " AND ", expressions.of(BOOL, ENTRIES.and(other.scope()), 2));
+    }
+
+    private Tree upsert(String table) {
+        Scope both = ENTRIES.and(
+                new Scope(List.of(Scope.Column.named("excluded.size", LONG), Scope.Column.named("excluded.name", TEXT)),
+                        List.of(), null));
+        return text("INSERT INTO ", table, " (parent, name, size, mode, uid) SELECT parent, name || CASE WHEN size > ",
+                dice.below(800),
+                " THEN 'new' ELSE '' END, size + 1, mode, uid FROM entries WHERE type = 'FILE' AND link_count = 1 ON CONFLICT (parent, name) DO ",
+                dice.oneIn(4)
+                        ? text("NOTHING")
+                        : text("UPDATE SET size = ", below(1_000_000, both),
+                                optional(" WHERE ", expressions.of(BOOL, both, 2))));
+    }
+
+    private Tree insert(String table) {
         Sources.Source from = sources.source(Scope.NONE, 1);
         Scope scope = from.scope();
-        return text("INSERT INTO entries (parent, name, size, mode, uid) SELECT ", Rows.ROOT,
+        return text("INSERT INTO ", table, " (parent, name, size, mode, uid) SELECT ", Rows.ROOT,
                 ", 'new' || CAST(ROW_NUMBER() OVER (ORDER BY ", String.join(", ", from.scope().key()),
                 ") AS VARCHAR), ", given(1_000_000, scope), ", ", given(4096, scope), ", ", given(1000, scope),
                 " FROM ", from.tree(),

@@ -36,6 +36,11 @@ final class OtherEngine implements AutoCloseable {
         lease = SharedDatabases.inMemory(database, options);
         engine = opening.open(lease.database().namespace(), lease.database().ports());
         session = engine.open(new SqlEngine.SessionOptions(options.mount(), "tester"));
+
+    }
+
+    void createTemporaryTables() {
+        Rows.TEMPORARY.forEach(statement -> rows(statement, List.of()));
     }
 
     Answer answer(Tree query) {

@@ -20,6 +20,14 @@ final class Rows {
             "now()");
     private static final Map<String, String> TYPES = Map.of("VARBINARY", "BYTEA", "DOUBLE", "DOUBLE PRECISION");
 
+    private static final String COMMON_COLUMNS = "parent, name, inode, type, size, mode, uid, gid, link_count, mtime";
+    /** The statements that give a session the temporary table {@code kept}, a copy of {@code entries}. */
+    static final List<String> TEMPORARY = List.of(
+            "CREATE TEMP TABLE kept (parent bigint, name varchar, inode bigint DEFAULT 0,"
+                    + " type varchar DEFAULT 'FILE', size bigint NOT NULL, mode bigint NOT NULL, uid bigint NOT NULL, gid bigint,"
+                    + " link_count bigint DEFAULT 1, mtime timestamptz, PRIMARY KEY (parent, name))",
+            "INSERT INTO kept SELECT " + COMMON_COLUMNS + " FROM entries");
+
     private Rows() {}
 
     static String name(Dice dice) {
@@ -73,9 +81,11 @@ final class Rows {
     }
 
     static void copy(Connection nokv, Connection postgres) throws SQLException {
-        for (String table : List.of("entries", "dentries", "inodes", "mounts", "quotas", "snapshots")) {
+        for (String table : List.of("entries", "dentries", "inodes", "mounts", "quotas", "snapshots", "files")) {
+            String query = "SELECT " + (table.equals("files") ? "path, depth, extension, " + COMMON_COLUMNS : "*")
+                    + " FROM " + table;
             try (Statement read = nokv.createStatement();
-                    ResultSet rows = read.executeQuery("SELECT * FROM " + table)) {
+                    ResultSet rows = read.executeQuery(query)) {
                 ResultSetMetaData columns = rows.getMetaData();
                 Map<Integer, String> definitions = new TreeMap<>();
                 for (int i = 1; i <= columns.getColumnCount(); i++) {
@@ -99,6 +109,13 @@ final class Rows {
                     }
                     write.executeBatch();
                 }
+            }
+        }
+        try (Statement theirs = postgres.createStatement(); Statement ours = nokv.createStatement()) {
+            theirs.execute("CREATE UNIQUE INDEX ON entries (parent, name)");
+            for (String statement : TEMPORARY) {
+                theirs.execute(statement);
+                ours.execute(statement);
             }
         }
     }

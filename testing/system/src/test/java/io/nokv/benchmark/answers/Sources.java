@@ -81,12 +81,16 @@ final class Sources {
     }
 
     private Source table(String alias, Scope outer) {
-        String table = dice.pick("entries", "entries", "dentries", "inodes", "inodes");
+        String table = dice.pick("entries", "entries", "dentries", "inodes", "inodes", "files", "kept");
         List<Scope.Column> columns = new ArrayList<>();
         columns.add(Scope.Column.named(alias + ".inode", LONG));
         if (!table.equals("inodes")) {
             columns.add(Scope.Column.named(alias + ".parent", LONG));
             columns.add(Scope.Column.named(alias + ".name", TEXT));
+        }
+        if (table.equals("files")) {
+            columns.addFirst(Scope.Column.named(alias + ".path", TEXT));
+            columns.add(Scope.Column.named(alias + ".depth", LONG));
         }
         if (!table.equals("dentries")) {
             NUMBERS.forEach(name -> columns.add(Scope.Column.named(alias + "." + name, LONG)));
