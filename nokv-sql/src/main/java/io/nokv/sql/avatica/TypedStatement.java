@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * The plans of a prepared statement. JDBC declares the types of parameters only with their values, so an execution whose
@@ -23,10 +24,12 @@ final class TypedStatement {
 
     private final String sql;
     private final PreparedSql inferred;
+    private final boolean provisional;
     private List<Column.Type> declared = List.of();
     private PreparedSql latest;
 
-    private TypedStatement(String sql, PreparedSql inferred) {
+    private TypedStatement(String sql, PreparedSql inferred, boolean provisional) {
+        this.provisional = provisional;
         this.sql = sql;
         this.inferred = inferred;
         this.latest = inferred;
@@ -35,16 +38,16 @@ final class TypedStatement {
     /** Prepares a statement. One that is valid only with declared types, such as {@code ? + ?}, is described provisionally. */
     static TypedStatement prepare(SqlSession session, String sql) {
         try {
-            return new TypedStatement(sql, session.prepare(sql));
+            return new TypedStatement(sql, session.prepare(sql), false);
         } catch (SqlFailure untyped) {
             int marks = TYPE_ERRORS.contains(untyped.sqlState())
                     ? (int) sql.chars().filter(c -> c == '?' || c == '$').count()
                     : 0;
             for (Column.Type type : marks == 0 ? List.<Column.Type>of() : PROVISIONAL_TYPES) {
                 try {
-                    return new TypedStatement(sql, session.prepare(sql, Collections.nCopies(marks, type)));
-                } catch (SqlFailure provisional) {
-                    untyped.addSuppressed(provisional);
+                    return new TypedStatement(sql, session.prepare(sql, Collections.nCopies(marks, type)), true);
+                } catch (SqlFailure typed) {
+                    untyped.addSuppressed(typed);
                 }
             }
             throw untyped;
@@ -57,7 +60,10 @@ final class TypedStatement {
 
     /** Returns the plan for the types of one execution. */
     PreparedSql planFor(List<Column.Type> types, SqlSession session) {
-        if (fits(types, inferred.parameters())) {
+        // A provisional type says nothing about a NULL: the other values decide its type.
+        boolean undecided = provisional && types.contains(Column.Type.NULL)
+                && IntStream.range(0, types.size()).anyMatch(i -> declaration(types, i) != Column.Type.NULL);
+        if (!undecided && fits(types, inferred.parameters())) {
             return inferred;
         }
         if (!fits(types, declared)) {

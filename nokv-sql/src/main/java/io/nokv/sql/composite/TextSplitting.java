@@ -84,7 +84,8 @@ final class TextSplitting {
             return Computed.strict(operands, (v, frame) -> {
                 Matcher matcher = cache.get((String) v[1], flags(v)).matcher((String) v[0]);
                 List<ArrayValue> matches = new ArrayList<>();
-                for (long bytes = 0; (matches.isEmpty() || flags(v).contains("g")) && matcher.find(); frame.tick()) {
+                for (long bytes = 0; (matches.isEmpty() || flags(v).contains("g"))
+                        && Patterns.findNext(matcher, (String) v[0]); frame.tick()) {
                     matches.add(groups(matcher));
                     bytes = CompositeLimit.check(bytes + matches.getLast().weight());
                 }
@@ -126,10 +127,9 @@ final class TextSplitting {
     private static List<String> split(String text, Matcher matcher, Frame frame) {
         List<String> parts = new ArrayList<>();
         int from = 0;
-        while (matcher.find()) {
+        while (Patterns.findNext(matcher, text)) {
             frame.tick();
-            if (matcher.start() < text.length() && matcher.end() > from
-                    && !Character.isLowSurrogate(text.charAt(matcher.start()))) {
+            if (matcher.start() < text.length() && matcher.end() > from) {
                 parts.add(text.substring(from, matcher.start()));
                 from = matcher.end();
                 CompositeLimit.check((long) ArrayValue.ELEMENT_BYTES * parts.size());

@@ -202,6 +202,6 @@ public final class Conditions {
 
     private static Object narrow(BigDecimal number) {
         BigDecimal plain = number.stripTrailingZeros();
-        return plain.scale() <= 0 && plain.precision() <= 18 ? (Object) plain.longValueExact() : number;
+        return plain.scale() <= 0 && plain.precision() - plain.scale() <= 18 ? (Object) plain.longValueExact() : number;
     }
 }

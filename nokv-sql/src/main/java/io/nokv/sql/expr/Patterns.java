@@ -82,7 +82,7 @@ public final class Patterns {
     }
 
     /** Skips the empty match that RE2/J finds between the halves of a surrogate pair. */
-    private static boolean findNext(Matcher matcher, String text) {
+    public static boolean findNext(Matcher matcher, String text) {
         while (matcher.find()) {
             if (matcher.start() == text.length() || !Character.isLowSurrogate(text.charAt(matcher.start()))) {
                 return true;

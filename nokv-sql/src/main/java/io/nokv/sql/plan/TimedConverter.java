@@ -10,6 +10,7 @@ import io.nokv.sql.typing.Coercions;
 import io.nokv.sql.typing.TypedCall;
 import io.nokv.sql.unnest.SetProjections;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.calcite.plan.RelOptCluster;
@@ -50,6 +51,10 @@ final class TimedConverter extends SqlToRelConverter {
     private static final Config CONFIG = config().withExpand(false).withTrimUnusedFields(true)
             .withInSubQueryThreshold(Integer.MAX_VALUE);
 
+    private static final Set<SqlKind> QUANTIFIED = Set.of(SqlKind.IN, SqlKind.NOT_IN, SqlKind.SOME, SqlKind.ALL);
+
+    /** The comparisons with a subquery that Calcite is converting. Nodes are equal only to themselves. */
+    private final Set<SqlNode> converting = new HashSet<>();
     private final Runnable deadline;
     private final ParameterTypes parameters;
     private int choices;
@@ -66,6 +71,13 @@ final class TimedConverter extends SqlToRelConverter {
 
     @Override
     protected RexNode convertExtendedExpression(SqlNode node, Blackboard blackboard) {
+        if (node.isA(QUANTIFIED) && converting.add(node)) {
+            try {
+                return blackboard.convertExpression(node).accept(new PaddedSubQueries(rexBuilder));
+            } finally {
+                converting.remove(node);
+            }
+        }
         return node instanceof SqlDynamicParam parameter
                 ? parameters.convert(rexBuilder, parameter, blackboard.getValidator().getValidatedNodeTypeIfKnown(node))
                 : null;

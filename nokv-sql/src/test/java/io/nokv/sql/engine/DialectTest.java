@@ -61,6 +61,9 @@ final class DialectTest {
             1.55::numeric, CAST('0.87' AS DECIMAL), 1.50 * 1.0, coalesce(1, 2.50); DECIMAL 1.55,0.87,1.500,1
             pg_size_pretty(sum(size) / 2) IS NOT NULL FROM entries; BOOLEAN t
             round(avg(size)::numeric, 2) FROM entries; DECIMAL 3.33
+            (@ 0.5)::numeric IN ('3e38', 0.0); BOOLEAN f
+            'a'::char(3) IN (SELECT 'a'::char(2)), 'a' NOT IN (SELECT 'a'::char(2)), 'a'::char(3) > ALL (SELECT 'a'::char(2)); BOOLEAN t,f,f
+            count(*) FROM regexp_matches(chr(128512), '', 'g'); BIGINT 2
             round(25e-1) = 3, round(2.5::float8) = 2; BOOLEAN t,t
             max(nullif(123456.789::float8::numeric, (size * 0)::numeric(3, 3))) FROM entries; DECIMAL 123456.789
             round(100 * sum(size) FILTER (WHERE uid = 1) / 7, 1), round(sum(size) / count(*), 2), round(sum(size) / 1024, 4) FROM entries; DECIMAL 42.9,3.33,0.0098
