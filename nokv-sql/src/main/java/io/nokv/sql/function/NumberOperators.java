@@ -108,6 +108,9 @@ final class NumberOperators {
             table.addTotal("#", type, two, v -> wrap(type, whole(v[0]) ^ whole(v[1])));
             table.addTotal("~", type, List.of(type), v -> wrap(type, ~whole(v[0])));
             table.addTotal("BITNOT", type, List.of(type), v -> wrap(type, ~whole(v[0])));
+        }
+        // INTEGER comes first, so that an untyped operand gets the type that it has beside a declared count in PostgreSQL.
+        for (Column.Type type : List.of(INTEGER, BIGINT, Column.Type.SMALLINT)) {
             int mask = type == BIGINT ? 63 : 31;
             table.addTotal("<<", type, List.of(type, INTEGER), v -> wrap(type, whole(v[0]) << (whole(v[1]) & mask)));
             table.addTotal(">>", type, List.of(type, INTEGER), v -> wrap(type, whole(v[0]) >> (whole(v[1]) & mask)));

@@ -3,10 +3,13 @@ package io.nokv.sql.typing;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.expr.Casts;
+import io.nokv.sql.expr.Texts;
+import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
 import java.time.ZoneOffset;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
@@ -76,6 +79,17 @@ final class ConditionalRules {
         return operand % 2 == 1 || operand == count - 1;
     }
 
+    /** Returns GREATEST or LEAST of CHAR(n), which ignores the padding and keeps it in the result. */
+    private static Computed paddedExtreme(boolean greatest) {
+        Comparator<Object> ascending = Comparator.comparing(text -> Texts.trim((String) text, " ", false, true),
+                Values::compare);
+        Comparator<Object> order = greatest ? ascending.reversed() : ascending;
+        return new Computed(greatest ? "GREATEST_PADDED" : "LEAST_PADDED", false,
+                (_, operands) -> (row, frame) -> operands.stream()
+                        .map(operand -> operand.eval(row, frame)).filter(Objects::nonNull)
+                        .reduce((best, next) -> order.compare(next, best) < 0 ? next : best).orElse(null));
+    }
+
     /** Returns the rule of a function that selects one of its operands and ignores NULLs. */
     private static Rule ofCommonType(SqlOperator operator) {
         return (resolver, operands) -> {
@@ -87,6 +101,11 @@ final class ConditionalRules {
                     resolver.nullable(common, operands.stream().allMatch(Operand::isNullable)), (rex, type, values) -> {
                         List<RexNode> converted = values.stream().map(value -> Coercions.cast(rex, value, type))
                                 .toList();
+                        if (operator != SqlStdOperatorTable.COALESCE
+                                && NamedType.variantOf(type) == NamedType.Variant.PADDED) {
+                            return rex.makeCall(type, paddedExtreme(operator == SqlLibraryOperators.GREATEST_PG),
+                                    converted);
+                        }
                         return converted.size() == 1 ? converted.getFirst() : rex.makeCall(type, operator, converted);
                     });
         };

@@ -64,6 +64,7 @@ final class DialectTest {
             (@ 0.5)::numeric IN ('3e38', 0.0); BOOLEAN f
             'a'::char(3) IN (SELECT 'a'::char(2)), 'a' NOT IN (SELECT 'a'::char(2)), 'a'::char(3) > ALL (SELECT 'a'::char(2)); BOOLEAN t,f,f
             count(*) FROM regexp_matches(chr(128512), '', 'g'); BIGINT 2
+            '[' || concat(least('abc'::char(4), 'abc'::bpchar)) || ']'; VARCHAR [abc ]
             round(25e-1) = 3, round(2.5::float8) = 2; BOOLEAN t,t
             max(nullif(123456.789::float8::numeric, (size * 0)::numeric(3, 3))) FROM entries; DECIMAL 123456.789
             round(100 * sum(size) FILTER (WHERE uid = 1) / 7, 1), round(sum(size) / count(*), 2), round(sum(size) / 1024, 4) FROM entries; DECIMAL 42.9,3.33,0.0098
