@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexBuilder;
@@ -76,6 +77,16 @@ public final class ComparisonRules {
     private static Rule comparing(boolean neverNull, boolean list, Resolution.Builder builder) {
         return (resolver, operands) -> {
             List<RelDataType> types = operandTypes(resolver, operands, list && operands.size() > 2);
+            if (list && types != null && NamedType.idOf(types.getFirst()) == Column.Type.REAL
+                    && !operands.getFirst().isUnknown() && operands.getFirst().id() != Column.Type.REAL) {
+                // Only the list is rounded to REAL. The value is compared with it as DOUBLE.
+                RelDataType wide = resolver.type(Column.Type.DOUBLE);
+                return new Resolution(Stream.concat(Stream.of(wide), types.stream().skip(1)).toList(),
+                        resolver.nullable(resolver.type(Column.Type.BOOLEAN), Operand.anyNullable(operands)),
+                        (rex, type, values) -> builder.build(rex, type,
+                                comparable(rex,
+                                        values.stream().map(value -> Coercions.cast(rex, value, wide)).toList())));
+            }
             return types == null
                     ? null
                     : new Resolution(types, resolver.nullable(resolver.type(Column.Type.BOOLEAN),
@@ -90,7 +101,7 @@ public final class ComparisonRules {
         return (resolver, operands) -> {
             Resolution all = rule.resolve(resolver, operands);
             Operand pivot = operands.get(operands.getFirst().isUnknown() ? 1 : 0);
-            if (all == null || pivot.isUnknown()) {
+            if (all == null || pivot.isUnknown() || pivot.variant() == NamedType.Variant.PADDED) {
                 return all;
             }
             return new Resolution(IntStream.range(0, operands.size())

@@ -149,6 +149,12 @@ final class DialectTest {
     }
 
     @Test
+    void comparisonsConvertAsPostgresDoes() {
+        assertEquals("BOOLEAN f", run(postgres, "2147483647 IN ('0'::float4, 2147483647)"));
+        assertEquals("BOOLEAN t", run(postgres, "'ab '::bpchar BETWEEN ? AND 'ab '::bpchar", "ab "));
+    }
+
+    @Test
     void aParameterCanBeAnInterval() {
         assertEquals("VARCHAR c", run(sql.session, "name FROM entries WHERE mtime + ? < '2026-01-01'", "6 months"));
         assertEquals("INTERVAL 1 day 02:00:00", run(sql.session, "?::interval", "1 day 2 hours"));
