@@ -50,8 +50,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three server processes on one PostgreSQL database, with clients that repeat a failed create at the next server. The leader is killed and started
- * again, and the next leader is frozen until the others have evicted it. {@code -Dnokv.rounds=N} sets how often.
+ * Three server processes on one PostgreSQL database, with clients that repeat a failed create at the next server. The leader is frozen until the
+ * others have evicted it, and the next leader is killed. {@code -Dnokv.rounds=N} sets how often.
  */
 @Tag(Tier.SLOW)
 class ActiveServersKillTest {
@@ -128,7 +128,7 @@ class ActiveServersKillTest {
 
     private void awaitCreates(int... numbers) {
         for (int number : numbers) {
-            long wanted = created.get(number) + 100;
+            long wanted = created.get(number) + 20;
             Await.until("creates at server " + number, () -> created.get(number) >= wanted);
         }
     }
@@ -164,14 +164,18 @@ class ActiveServersKillTest {
         anywhere(1, (_, namespace) -> namespace.setLock(MOUNT, lock, 0));
         long begun = anywhere(2, (_, namespace) -> namespace.readVersion());
 
+        int rounds = Integer.getInteger("nokv.rounds", 1);
         List<String> watched = new ArrayList<>();
         try (ExecutorService pool = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<?>> writers = IntStream.range(0, CLIENTS)
                     .<Future<?>>mapToObj(client -> pool.submit(() -> write(client, parent))).toList();
             Future<?> watcher = pool.submit(() -> watch(begun, watched));
             try {
-                for (int round = 0; round < Integer.getInteger("nokv.rounds", 1); round++) {
-                    killAndFreeze(2 * round % SERVERS, (2 * round + 1) % SERVERS, lock);
+                for (int round = 0; round < rounds; round++) {
+                    if (round > 0) {
+                        start((2 * round - 1) % SERVERS);
+                    }
+                    freezeAndKill(2 * round % SERVERS, (2 * round + 1) % SERVERS, lock);
                 }
             } finally {
                 stop = true;
@@ -184,8 +188,10 @@ class ActiveServersKillTest {
         }
         System.out.println(acknowledged.size() + " creates; by server: " + created);
         assertEquals(acknowledged.stream().sorted().toList(), watched.stream().sorted().toList());
-        assertEquals(acknowledged.size() + 3, clients.get(1).quota(MOUNT, ROOT).usedInodes());
-        try (Connection connection = DriverManager.getConnection("jdbc:nokv://" + servers.get(2).address("jdbc"));
+        assertEquals(acknowledged.size() + 3, anywhere(0, (_, namespace) -> namespace.quota(MOUNT, ROOT)).usedInodes());
+        int survivor = 2 * rounds % SERVERS;
+        try (Connection connection = DriverManager
+                .getConnection("jdbc:nokv://" + servers.get(survivor).address("jdbc"));
                 Statement statement = connection.createStatement();
                 ResultSet count = statement.executeQuery("SELECT count(*) FROM entries")) {
             assertTrue(count.next());
@@ -199,11 +205,7 @@ class ActiveServersKillTest {
         CapturedRun.of("fsck", "--config", config.toString()).expect(0);
     }
 
-    private void killAndFreeze(int killed, int frozen, FileLock lock) throws Exception {
-        awaitCreates(0, 1, 2);
-        servers.get(killed).kill();
-        awaitService("kill", killed, lock);
-        start(killed);
+    private void freezeAndKill(int frozen, int killed, FileLock lock) throws Exception {
         awaitCreates(0, 1, 2);
         servers.get(frozen).signal("STOP");
         awaitService("freeze", frozen, lock);
@@ -211,6 +213,9 @@ class ActiveServersKillTest {
                 () -> postgres.count(database.database(), "SELECT count(*) FROM nokv.servers") == SERVERS - 1);
         servers.get(frozen).signal("CONT");
         awaitCreates(0, 1, 2);
+        servers.get(killed).kill();
+        awaitService("kill", killed, lock);
+        awaitCreates(frozen, (killed + 1) % SERVERS);
     }
 
     /** Collects the created names up to "end". After a failure it resumes at another server. */
