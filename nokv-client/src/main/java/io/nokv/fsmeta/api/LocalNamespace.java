@@ -25,4 +25,12 @@ public interface LocalNamespace extends Namespace {
     default boolean isReadOnly() {
         return false;
     }
+
+    @Override
+    default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
+        return snapshotSubtree(mount, rootInode, label, 0);
+    }
+
+    @Override
+    SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis);
 }

@@ -221,12 +221,15 @@ public interface Namespace extends AutoCloseable {
     // ---- snapshots --------------------------------------------------------------------------------------------
 
     /** Publishes the current version of a subtree; {@code label} may be empty. NOT_A_DIRECTORY. */
-    default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
-        return snapshotSubtree(mount, rootInode, label, 0);
-    }
+    SnapshotInfo snapshotSubtree(String mount, long rootInode, String label);
 
     /** Publishes a snapshot that is retired automatically after {@code ttlMillis}; 0 for never. */
-    SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis);
+    default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
+        if (ttlMillis != 0) {
+            throw new NamespaceException(Reason.UNSUPPORTED, "this namespace has no snapshots that expire");
+        }
+        return snapshotSubtree(mount, rootInode, label);
+    }
 
     /** SNAPSHOT_NOT_FOUND. */
     SnapshotInfo retireSnapshot(String mount, long rootInode, long readVersion);

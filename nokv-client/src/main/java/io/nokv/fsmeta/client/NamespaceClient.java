@@ -459,9 +459,7 @@ public final class NamespaceClient implements Namespace {
 
     @Override
     public UsageReport checkUsage(String mount, boolean repair, LongConsumer progress) {
-        if (closed) {
-            throw new NamespaceException(Reason.CLOSED, "the client is closed");
-        }
+        requireOpen();
         return WireUsage.report(AnswerReader.last(retries.newCall(Rpc.CHECK_USAGE.method()), "the check",
                 CheckUsageRequest.newBuilder().setMount(mount).setRepair(repair).build(),
                 response -> progress.accept(response.getDirectories())));
@@ -513,6 +511,11 @@ public final class NamespaceClient implements Namespace {
     // ---- snapshots --------------------------------------------------------------------------------------------
 
     @Override
+    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
+        return snapshotSubtree(mount, rootInode, label, 0);
+    }
+
+    @Override
     public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
         return WireValues.snapshot(call(Rpc.SNAPSHOT_SUBTREE,
                 SnapshotSubtreeRequest.newBuilder().setMount(mount).setRootInode(rootInode).setLabel(label)
@@ -534,9 +537,7 @@ public final class NamespaceClient implements Namespace {
     /** As {@link Namespace#diff}; returns when the server has found the first ones. A comparison that loses its server is over. */
     @Override
     public Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
-        if (closed) {
-            throw new NamespaceException(Reason.CLOSED, "the client is closed");
-        }
+        requireOpen();
         return RemoteDifferences.open(retries, SnapshotDiffRequest.newBuilder().setMount(mount).setDirectory(directory)
                 .setFromVersion(from).setToVersion(to).build(), progress);
     }
@@ -545,9 +546,7 @@ public final class NamespaceClient implements Namespace {
     @Override
     public RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
             boolean fromItself, LongConsumer progress) {
-        if (closed) {
-            throw new NamespaceException(Reason.CLOSED, "the client is closed");
-        }
+        requireOpen();
         RestoreSubtreeResponse last = AnswerReader.last(retries.newCall(Rpc.RESTORE_SUBTREE.method()),
                 "the restoration", RestoreSubtreeRequest.newBuilder().setMount(mount).setDirectory(directory)
                         .setVersion(version).setMissingFiles(WireDifferences.missing(missing))
@@ -560,9 +559,7 @@ public final class NamespaceClient implements Namespace {
     @Override
     public long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
             LongConsumer progress) {
-        if (closed) {
-            throw new NamespaceException(Reason.CLOSED, "the client is closed");
-        }
+        requireOpen();
         return AnswerReader.last(retries.newCall(Rpc.CLONE_SUBTREE.method()), "the copy",
                 CloneSubtreeRequest.newBuilder().setMount(mount).setDirectory(directory).setVersion(version)
                         .setToParent(toParent).setToName(WireValues.name(toName)).build(),
@@ -630,10 +627,14 @@ public final class NamespaceClient implements Namespace {
         return watch(mount, directory, cursor, request -> request.setRecursive(true));
     }
 
-    private Watch watch(String mount, long directory, long cursor, UnaryOperator<WatchSubtreeRequest.Builder> kind) {
+    private void requireOpen() {
         if (closed) {
             throw new NamespaceException(Reason.CLOSED, "the client is closed");
         }
+    }
+
+    private Watch watch(String mount, long directory, long cursor, UnaryOperator<WatchSubtreeRequest.Builder> kind) {
+        requireOpen();
         return StreamWatch.open(watches, retries, kind.apply(WatchSubtreeRequest.newBuilder().setMount(mount)
                 .setDirectory(directory).setCursor(cursor).setProgressNotify(true)).build(),
                 options.deadline().toNanos());
@@ -642,19 +643,19 @@ public final class NamespaceClient implements Namespace {
     /** As {@link Namespace#copyDatabase}. A copy that loses its server is over. */
     @Override
     public DatabaseCopy copyDatabase() {
-        if (closed) {
-            throw new NamespaceException(Reason.CLOSED, "the client is closed");
-        }
+        requireOpen();
         return RemoteCopy.open(retries);
     }
 
     @Override
     public ClusterCopy copyCluster() {
+        requireOpen();
         return new RemoteClusterCopy(retries);
     }
 
     @Override
     public DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
+        requireOpen();
         return WireChecks.decode(AnswerReader.last(retries.newCall(Rpc.CHECK_DATABASE.method()), "the check",
                 CheckDatabaseRequest.getDefaultInstance(), next -> {
                     if (next.hasFinding()) {

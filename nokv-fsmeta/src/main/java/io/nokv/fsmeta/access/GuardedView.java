@@ -167,6 +167,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
 
     @Override
     public LongFunction<Rows<EntryBlock>> directoryScans(String mount, int maxDepth, Set<EntryBlock.Field> fields) {
+        rights.requireRead(mount);
         LongFunction<Rows<EntryBlock>> scans = all.directoryScans(mount, maxDepth, fields);
         return directory -> {
             SubtreeView part = part(mount);

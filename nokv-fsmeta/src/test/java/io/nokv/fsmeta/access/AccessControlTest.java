@@ -9,10 +9,11 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
-import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -29,7 +30,7 @@ class AccessControlTest {
     /** What concerns no mount. */
     private static final Set<String> ABOUT_NO_MOUNT = Set.of("readVersion", "safePoint", "mounts", "users", "begin",
             "view", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
-            "withoutTrash");
+            "withoutTrash", "hasRegions", "storedViews");
     private static final Mutation CHANGE = new Mutation.Unlink("m", Namespace.ROOT_INODE, FileName.of("a"));
     private static final Mutation.Rename RENAME = new Mutation.Rename("m", Namespace.ROOT_INODE, FileName.of("a"), "m",
             Namespace.ROOT_INODE, FileName.of("b"), Mutation.RenameMode.REPLACE);
@@ -104,6 +105,7 @@ class AccessControlTest {
     private Map<String, String> refusals(String user) throws ReflectiveOperationException {
         LocalNamespace seen = access.as(user);
         Map<String, String> all = refusals(LocalNamespace.class, seen);
+        refusals(StoredViews.class, seen.storedViews()).forEach((name, why) -> all.put("views." + name, why));
         try (NamespaceView view = seen.view(0); NamespaceTxn txn = seen.begin()) {
             refusals(NamespaceView.class, view).forEach((name, why) -> all.put("view." + name, why));
             refusals(NamespaceTxn.class, txn).forEach((name, why) -> all.put("txn." + name, why));
@@ -137,7 +139,7 @@ class AccessControlTest {
                         "dropIndex",
                         "snapshotSubtree", "retireSnapshot", "createSession", "setLock", "renewSession",
                         "destroySession",
-                        "txn.apply", "txn.applyAll"),
+                        "txn.apply", "txn.applyAll", "views.put"),
                 refusals.keySet());
         assertEquals(Set.of(Reason.NOT_PERMITTED.name()), Set.copyOf(refusals.values()));
     }

@@ -223,8 +223,15 @@ record ModelChanges(ModelClient client) {
         }
     }
 
+    private static boolean isReserved(ModelState state, Reason reason) {
+        return reason == Reason.QUOTA_EXCEEDED && state.hasReservation && state.hasQuotas();
+    }
+
     private static boolean refuses(ModelState state, CallContext context, List<? extends Operation> steps,
             Reason reason) {
+        if (isReserved(state, reason)) {
+            return true;
+        }
         Tried tried = new Tried(state, Set.of());
         for (int i = 0; i < steps.size(); i++) {
             tried = tried.next(context, mutationOf(steps.get(i)), Inodes.directory(SPARE_GROUP + i));
@@ -240,6 +247,9 @@ record ModelChanges(ModelClient client) {
         Tried tried = new Tried(state, Set.of());
         for (int i = 0; i < steps.size(); i++) {
             MutationResult.Refusal refused = results.get(i).refusal();
+            if (refused != null && isReserved(state, refused.reason())) {
+                continue;
+            }
             tried = tried.next(context, mutationOf(steps.get(i)),
                     refused == null && !(mutationOf(steps.get(i)) instanceof Mutation.RemoveSubtree)
                             ? results.get(i).entry().inode()

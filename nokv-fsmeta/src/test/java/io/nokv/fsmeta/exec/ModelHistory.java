@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -20,7 +21,10 @@ import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.FeedEvent;
 import java.util.ArrayList;
 import java.util.List;
@@ -158,6 +162,12 @@ final class ModelHistory {
         } else if (call.effect != null && (call.version == 0 || call.version == commit.version())) {
             assertTrue(call.from <= commit.version() && commit.version() <= call.to, "a commit outside of its call");
             call.effect.accept(state, commit);
+        }
+        if (commit.writes(RowKey.Reservation.class)) {
+            byte[] prefix = Keys.kindPrefix(mount, Keys.MOUNT_GROUP, RowKind.RESERVATION);
+            try (View.Rows rows = recorder.viewAt(commit.version()).scan(prefix, Bytes.prefixEnd(prefix), false)) {
+                state.hasReservation = rows.next();
+            }
         }
         states.put(commit.version(), state);
         for (Entry doomed : before.fs.walk(Inodes.RECLAIMED)) {

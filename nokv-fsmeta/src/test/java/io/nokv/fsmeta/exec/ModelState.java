@@ -35,6 +35,8 @@ final class ModelState {
     final TreeMap<Long, Long> tokens = new TreeMap<>();
     final TreeMap<Long, SubtreeAuthority> authorities = new TreeMap<>();
     ModelFs.Limit ofUser = new ModelFs.Limit(0, 0);
+    /** Whether a restore holds a reservation, which counts as used although no entry accounts for it. */
+    boolean hasReservation;
 
     ModelState() {
         this(ModelFs.of(0));
@@ -52,6 +54,7 @@ final class ModelState {
         copy.tokens.putAll(tokens);
         copy.authorities.putAll(authorities);
         copy.ofUser = ofUser;
+        copy.hasReservation = hasReservation;
         return copy;
     }
 

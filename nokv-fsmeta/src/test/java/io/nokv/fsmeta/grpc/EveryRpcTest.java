@@ -249,7 +249,7 @@ class EveryRpcTest {
                 show(found), (client, _, _) -> show(client.findByXattr(MOUNT, label,
                         new XattrValues(new byte[]{'a'}, new byte[]{'b'}), new byte[]{-1, 0}, 3, 5))));
         SnapshotInfo snapshot = new SnapshotInfo(MOUNT, ROOT, 55, "before \u00e4", 66);
-        all.add(scenario(Rpc.SNAPSHOT_SUBTREE, call("snapshotSubtree", MOUNT, ROOT, "before \u00e4"), snapshot,
+        all.add(scenario(Rpc.SNAPSHOT_SUBTREE, call("snapshotSubtree", MOUNT, ROOT, "before \u00e4", 0L), snapshot,
                 c -> c.snapshotSubtree(MOUNT, ROOT, "before \u00e4")));
         all.add(scenario(Rpc.RETIRE_SNAPSHOT_SUBTREE, call("retireSnapshot", MOUNT, ROOT, 55L), snapshot,
                 c -> c.retireSnapshot(MOUNT, ROOT, 55)));

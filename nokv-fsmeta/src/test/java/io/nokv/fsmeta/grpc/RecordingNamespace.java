@@ -265,6 +265,11 @@ public final class RecordingNamespace implements Namespace {
     }
 
     @Override
+    public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
+        return snapshotSubtree(mount, rootInode, label, 0);
+    }
+
+    @Override
     public SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
         return call("snapshotSubtree", mount, rootInode, label, ttlMillis);
     }
