@@ -70,7 +70,7 @@ class UserStatementTest {
                 Map.entry("CREATE USER a PASSWORD 'hidden' CREATEDB", "0A000"),
                 Map.entry("CREATE USER a PASSWORD 'hidden' VALID UNTIL '2030-01-01'", "0A000"),
                 Map.entry("ALTER USER a RENAME TO b", "0A000"), Map.entry("DROP USER a b", "42601"),
-                Map.entry("GRANT SELECT ON entries TO a", "0A000"), Map.entry("GRANT INSERT ON MOUNT m TO a", "0A000"),
+                Map.entry("GRANT INSERT ON MOUNT m TO a", "0A000"),
                 Map.entry("GRANT a TO b WITH ADMIN OPTION", "0A000"), Map.entry("GRANT SELECT TO b FROM c", "42601"),
                 Map.entry("REVOKE ADMIN OPTION FOR a FROM b", "0A000"),
                 Map.entry("GRANT SELECT ON MOUNT m TO a WITH GRANT OPTION", "0A000"),

@@ -88,7 +88,7 @@ class UpperLayersTest {
         }
         assertTrue(adapters.removeAll(Set.of("fsmeta.client", "fsmeta.grpc", "fsmeta.grpc.wire", "raft.admin",
                 "raft.node", "raft.transport", "server.cli", "server.cli.cluster", "server.cli.support",
-                "server.cluster", "server.standalone", "server.tls")));
+                "server.cluster", "server.peer", "server.standalone", "server.tls")));
         assertEquals(Set.of(), adapters);
     }
 

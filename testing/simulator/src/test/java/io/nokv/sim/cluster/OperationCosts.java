@@ -25,6 +25,7 @@ import java.util.function.Function;
 /**
  * Counts what single operations cost on a spread mount with a quota. Networks and disks take no time, so an operation ends before any background
  * work is due. Each runs at the leader of its home region, which does not lead the root; forwarding from another node would add one call.
+ * No region hibernates: waking one adds a fixed number of messages to its first change.
  */
 final class OperationCosts {
     private static final int WARM_UP = 3;
@@ -52,7 +53,8 @@ final class OperationCosts {
     private long home;
 
     private OperationCosts(int stores, PlantedBug bug) {
-        cluster = new SimulatedCluster(world, SimulatedCluster.Settings.production(stores).withNamespace(), bug);
+        cluster = new SimulatedCluster(world,
+                SimulatedCluster.Settings.production(stores).withNamespace().withoutHibernation(), bug);
         cluster.wrapRaftStores(this::gated);
     }
 

@@ -74,6 +74,12 @@ final class SimulatedCluster {
                     null, 8 << 20);
         }
 
+        Settings withoutHibernation() {
+            return new Settings(new StoreCluster.Shape(shape.machines(), shape.options().withSleepTicks(0)), kv,
+                    executor,
+                    coordinator, memtableBytes);
+        }
+
         Settings withKv(KvOptions options) {
             return new Settings(shape, options, executor, coordinator, memtableBytes);
         }
