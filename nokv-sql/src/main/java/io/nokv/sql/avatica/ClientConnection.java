@@ -22,6 +22,7 @@ final class ClientConnection {
     final String id;
     final String principal;
     final SqlSession session;
+    private String schema;
     final OpenOptions options;
     final FairMutex turns;
     final SharedLimit keptFrames;
@@ -223,5 +224,13 @@ final class ClientConnection {
         } finally {
             session.close();
         }
+    }
+
+    /** Returns the name of the default schema. Only the first call reads the catalog, which lists the stored views. */
+    String schema() {
+        if (schema == null) {
+            schema = session.catalog().schema();
+        }
+        return schema;
     }
 }

@@ -323,7 +323,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         s.closeCursor();
         if (s.prepared != prepared) {
             s.prepared = prepared;
-            s.signature = WireTypes.signature(prepared, c.session.catalog().schema());
+            s.signature = WireTypes.signature(prepared, c.schema());
         }
         s.maxRows = Math.max(0, maxRowCount);
     }

@@ -1,6 +1,8 @@
 package io.nokv.sql.catalog;
 
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredView;
 import io.nokv.sql.api.Column;
 import java.util.List;
@@ -13,8 +15,16 @@ public record StoredViewDefinitions(LocalNamespace namespace, String mount) {
         return view == null ? null : definition(view);
     }
 
+    /** A mount that the user can no longer see has no views, as its tables have no rows. */
     public List<ViewDefinition> all() {
-        return namespace.storedViews().list(mount).stream().map(StoredViewDefinitions::definition).toList();
+        try {
+            return namespace.storedViews().list(mount).stream().map(StoredViewDefinitions::definition).toList();
+        } catch (NamespaceException e) {
+            if (e.reason() == Reason.MOUNT_NOT_FOUND) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 
     public void put(ViewDefinition view, boolean replace) {
