@@ -121,7 +121,8 @@ class EveryScriptTest {
             if (!CHANCE.matcher(sql).find() && !(sharesNumbers && SHARED_NUMBER.matcher(sql).find())) {
                 String expected = alone.of(sql);
                 String found = together.of(inodes.toCluster(sql));
-                if (sql.contains("INSERT") && !expected.startsWith("! ") && !found.startsWith("! ")) {
+                if ((sql.contains("INSERT") || sql.startsWith("UPDATE files")) && !expected.startsWith("! ")
+                        && !found.startsWith("! ")) {
                     inodes.learn(single, spread);
                 }
                 found = inodes.toSingle(found);
