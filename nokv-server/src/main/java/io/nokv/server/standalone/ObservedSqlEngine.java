@@ -268,6 +268,11 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public SqlCatalog builtInCatalog() {
+            return session.builtInCatalog();
+        }
+
+        @Override
         public void close() {
             try (Admission.Slot _ = slot.getAndSet(null)) {
                 statements.endAll(this);

@@ -120,6 +120,11 @@ public interface SqlSession extends AutoCloseable {
     /** Tables, columns, keys and functions, for DatabaseMetaData. */
     SqlCatalog catalog();
 
+    /** Returns the part of the {@link #catalog} that all sessions share. It reads nothing from the database. */
+    default SqlCatalog builtInCatalog() {
+        return catalog();
+    }
+
     /** The indexes of its mount beside the primary keys, for DatabaseMetaData. */
     List<SqlCatalog.Index> indexes();
 

@@ -22,7 +22,6 @@ final class ClientConnection {
     final String id;
     final String principal;
     final SqlSession session;
-    private String schema;
     final OpenOptions options;
     final FairMutex turns;
     final SharedLimit keptFrames;
@@ -224,13 +223,5 @@ final class ClientConnection {
         } finally {
             session.close();
         }
-    }
-
-    /** Returns the name of the default schema. Only the first call reads the catalog, which lists the stored views. */
-    String schema() {
-        if (schema == null) {
-            schema = session.catalog().schema();
-        }
-        return schema;
     }
 }

@@ -229,7 +229,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 c.forgetUnknownTransaction();
             }
             SqlSession s = c.session;
-            checkSchema(wanted.getSchema(), s.catalog());
+            checkSchema(wanted.getSchema(), s.builtInCatalog());
             if (wanted.getCatalog() != null && !wanted.getCatalog().isEmpty()) {
                 throw Failures.of("3D000", "UNKNOWN_CATALOG", "catalogs are not used; '" + wanted.getCatalog()
                         + "' does not exist");
@@ -242,7 +242,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 s.setAutoCommit(wanted.isAutoCommit());
             }
             return new ConnectionPropertiesImpl(s.autoCommit(), s.readOnly(), Connection.TRANSACTION_REPEATABLE_READ,
-                    "", s.catalog().schema());
+                    "", s.builtInCatalog().schema());
         });
     }
 
@@ -323,7 +323,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         s.closeCursor();
         if (s.prepared != prepared) {
             s.prepared = prepared;
-            s.signature = WireTypes.signature(prepared, c.schema());
+            s.signature = WireTypes.signature(prepared, c.session.builtInCatalog().schema());
         }
         s.maxRows = Math.max(0, maxRowCount);
     }

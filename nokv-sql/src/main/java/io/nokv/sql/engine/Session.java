@@ -228,12 +228,8 @@ final class Session implements SqlSession {
 
     private SqlResult changeUsers(UserStatement statement) {
         requireImmediate("users");
-        try {
-            UserChanges.apply(statement, namespace, options.mount());
-            return new UpdateResult(0);
-        } catch (RuntimeException e) {
-            throw SqlErrors.of(e);
-        }
+        translated(() -> UserChanges.apply(statement, namespace, options.mount()));
+        return new UpdateResult(0);
     }
 
     private SqlResult changeIndexes(IndexStatement statement, long statementId, long timeoutMillis) {
@@ -555,7 +551,7 @@ final class Session implements SqlSession {
     public void setAutoCommit(boolean on) {
         requireOpen();
         if (on && inBlock()) {
-            endTranslated(true);
+            translated(() -> end(true));
         }
         autoCommit = on;
     }
@@ -580,13 +576,13 @@ final class Session implements SqlSession {
         if (!inBlock()) {
             throw SqlState.INVALID_TRANSACTION_STATE.failure("commit in autocommit mode");
         }
-        endTranslated(true);
+        translated(() -> end(true));
     }
 
     @Override
     public void rollback() {
         requireOpen();
-        endTranslated(false);
+        translated(() -> end(false));
     }
 
     @Override
@@ -608,7 +604,6 @@ final class Session implements SqlSession {
 
     @Override
     public int savepoint() {
-        requireOpen();
         requireBlock();
         try {
             begin();
@@ -622,7 +617,6 @@ final class Session implements SqlSession {
 
     @Override
     public void rollbackTo(int savepoint) {
-        requireOpen();
         requireBlock();
         detachResults();
         txn.rollbackTo(savepoint);
@@ -630,14 +624,15 @@ final class Session implements SqlSession {
     }
 
     private void requireBlock() {
+        requireOpen();
         if (!inBlock()) {
             throw SqlState.NO_ACTIVE_TRANSACTION.failure("savepoints are for transactions");
         }
     }
 
-    private void endTranslated(boolean commit) {
+    private static void translated(Runnable work) {
         try {
-            end(commit);
+            work.run();
         } catch (RuntimeException e) {
             throw SqlErrors.of(e);
         }
@@ -661,6 +656,11 @@ final class Session implements SqlSession {
     @Override
     public SqlCatalog catalog() {
         return new SessionCatalog(views, temporary).extend(engine.catalog());
+    }
+
+    @Override
+    public SqlCatalog builtInCatalog() {
+        return engine.catalog();
     }
 
     @Override
