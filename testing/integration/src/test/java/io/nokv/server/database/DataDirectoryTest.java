@@ -97,8 +97,9 @@ class DataDirectoryTest {
     void aLockedDatabaseIsReachedByOptionsThatTheCommandHas() {
         Path data = directory.resolve("data");
         try (Database database = Database.open(data, DatabaseOptions.defaults())) {
-            assertTrue(fsck(data, ExitCode.UNAVAILABLE).endsWith(
-                    "LOCKED: the database in " + database + " is open in another process; end that one first\n"));
+            String check = fsck(data, ExitCode.UNAVAILABLE);
+            assertTrue(check.contains("LOCKED: the database in " + database + " is open in another process")
+                    && check.endsWith("with --addr HOST:PORT\n"), check);
             String list = CapturedRun.of("mount", "list", "--data", data.toString()).expect(ExitCode.UNAVAILABLE).err();
             assertTrue(list.endsWith("with --addr HOST:PORT\n"), list);
             String stats = CapturedRun.of("stats", "--data", data.toString()).expect(ExitCode.UNAVAILABLE).err();
