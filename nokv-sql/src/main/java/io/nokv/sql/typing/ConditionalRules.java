@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.fun.SqlLibraryOperators;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -101,9 +102,9 @@ final class ConditionalRules {
                     resolver.nullable(common, operands.stream().allMatch(Operand::isNullable)), (rex, type, values) -> {
                         List<RexNode> converted = values.stream().map(value -> Coercions.cast(rex, value, type))
                                 .toList();
-                        if (operator != SqlStdOperatorTable.COALESCE
+                        if (operator.getKind() != SqlKind.COALESCE
                                 && NamedType.variantOf(type) == NamedType.Variant.PADDED) {
-                            return rex.makeCall(type, paddedExtreme(operator == SqlLibraryOperators.GREATEST_PG),
+                            return rex.makeCall(type, paddedExtreme(operator.getKind() == SqlKind.GREATEST_PG),
                                     converted);
                         }
                         return converted.size() == 1 ? converted.getFirst() : rex.makeCall(type, operator, converted);

@@ -223,6 +223,7 @@ class ClusterNodeTest {
 
     /** What a node has is looked at in a copy: the node goes on afterwards as if nobody had. */
     @Test
+    @Tag(Tier.SLOW)
     void aStoppedNodeCanBeChecked() throws Exception {
         create(cluster.follower().grpcAddress(), "a");
         int leader = cluster.leader();

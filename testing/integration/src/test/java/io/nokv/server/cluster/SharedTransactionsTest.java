@@ -244,6 +244,7 @@ class SharedTransactionsTest {
 
     /** Each of the leaders goes once, while money moves and others count it. */
     @Test
+    @Tag(Tier.SLOW)
     void nothingIsLostWithALeader() throws Exception {
         try (Connection c = connect("default"); Statement s = c.createStatement()) {
             s.execute(insert("a", "bank"));
