@@ -5,6 +5,7 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.CounterRecord;
@@ -12,6 +13,7 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.QuotaScope;
@@ -100,6 +102,14 @@ class SpreadQuotasTest {
         assertEquals(List.of(false, true, false), List.of(fits(in[0], 993), fits(in[0], 992), fits(in[1], 1)));
         fs.unlink(in[2], "first");
         assertEquals(1, fill(in[3], 1));
+    }
+
+    @Test
+    void aByteLimitThatIsAddedMeanwhileIsNotTakenForAnOverflow() {
+        fs.namespace().setQuota(MOUNT, q, 0, 1_000);
+        ((MeanwhileRunner) fs.runner).afterNextBegin(() -> fs.namespace().setQuota(MOUNT, q, 10, 1_000));
+        NamespaceException rejected = assertThrows(NamespaceException.class, () -> fs.file(q, "large", 11));
+        assertTrue(rejected.getMessage().endsWith("0 of 10 are used"), rejected::getMessage);
     }
 
     @Test

@@ -52,8 +52,8 @@ final class Allowances {
         /** The scope has no quota or no counters any more. */
         record Removed() implements Refill {}
 
-        /** The need exceeds {@code room}, which is the limits minus usage and reservations. */
-        record Full(Usage room, long generation) implements Refill {}
+        /** The need exceeds {@code room}, which is {@code limits} minus usage and reservations. The limits may be newer than the caller's. */
+        record Full(Usage limits, Usage room, long generation) implements Refill {}
     }
 
     private final TxnRunner runner;
@@ -131,7 +131,7 @@ final class Allowances {
         Usage room = room(limits, all.used(), UsageReservation.total(txn, mount, scope));
         for (int dimension : Usage.DIMENSIONS) {
             if (need.get(dimension) > Math.max(0, room.get(dimension))) {
-                return new Refill.Full(room, all.first().generation());
+                return new Refill.Full(limits, room, all.first().generation());
             }
         }
         List<Long> groups = List.copyOf(all.counters().keySet());

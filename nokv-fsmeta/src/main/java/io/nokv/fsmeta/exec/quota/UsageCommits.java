@@ -151,10 +151,10 @@ public final class UsageCommits {
     private @Nullable CommitOutcome addAboveLimit(Txn txn, Part part, RowKey.Counter id, Change change,
             Refill.Full full) {
         Usage most = new Usage(change.mostBytes(), change.mostInodes());
-        Usage limits = part.config.limits(id.scope());
         boolean restsOnRoom = false;
         for (int dimension : Usage.DIMENSIONS) {
-            if (limits.get(dimension) == Long.MAX_VALUE && change.peak().get(dimension) > full.room().get(dimension)) {
+            if (full.limits().get(dimension) == Long.MAX_VALUE
+                    && change.peak().get(dimension) > full.room().get(dimension)) {
                 throw UsageChanges.overflow(id.scope());
             }
             if (most.get(dimension) > full.room().get(dimension)) {
