@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ConcurrentModelTest {
     private static final int CALLS_EACH = 80;
     private static final int MOST_RUNS = 300;
-    /** Runs are added until each of these has happened. */
+    /** In the slow tier, runs are added until each of these has happened. */
     private static final Set<String> WANTED = Set.of("Create done", "Create PERMISSION_DENIED", "Create FENCED",
             "Create QUOTA_EXCEEDED", "Rename done", "Link done", "Unlink done", "RemoveDir done", "SetAttr done",
             "SetAttr OPERATION_NOT_PERMITTED", "SetXattr done", "RemoveXattr done", "Open done", "Close done",
@@ -56,7 +56,8 @@ class ConcurrentModelTest {
     void historiesOfAllPrimitivesAreLinearizable(TestStore store) throws Exception {
         Replay.run(getClass(), "historiesOfAllPrimitivesAreLinearizable", entropy -> {
             Set<String> seen = ConcurrentHashMap.newKeySet();
-            for (int runs = 0; runs == 0 || store == TestStore.KV && !seen.containsAll(WANTED); runs++) {
+            int limit = store == TestStore.KV ? Tier.size(4, Integer.MAX_VALUE) : 1;
+            for (int runs = 0; runs < limit && !seen.containsAll(WANTED); runs++) {
                 assertTrue(runs < MOST_RUNS,
                         () -> "never seen: " + WANTED.stream().filter(w -> !seen.contains(w)).toList());
                 run(store, 1, entropy, seen);
