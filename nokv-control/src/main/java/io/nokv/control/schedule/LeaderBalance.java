@@ -25,7 +25,7 @@ final class LeaderBalance {
     private final StoreUsage usage;
     private final double rootWeight;
     private final Map<Long, Double> weights = new HashMap<>();
-    /** Of the hot regions and the root only. */
+    /** The load on each store, counting only hot regions and the root. */
     private final Map<Long, Double> loads = new HashMap<>();
     private final Map<Long, Integer> transfers = new HashMap<>();
 

@@ -30,7 +30,7 @@ final class StoreUsage {
     private final long totalLoad;
     private final double lowestBytes;
     private final Map<Long, Long> bytes = new HashMap<>();
-    /** Of the hot regions only. */
+    /** The load on each store, counting only hot regions. */
     private final Map<Long, Long> loads = new HashMap<>();
     private final Map<Long, Integer> sending = new HashMap<>();
     private final Map<Long, Integer> receiving = new HashMap<>();

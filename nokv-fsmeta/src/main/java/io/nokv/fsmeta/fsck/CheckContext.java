@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the checks of one span share: the view, the result, and the lookups that wait for the next batched read. Not thread-safe. */
+/** The state of one span's checks: the view, the result, and the lookups that wait for the next batched read. Not thread-safe. */
 final class CheckContext {
     private static final int BATCH_KEYS = 16_384;
 

@@ -26,7 +26,7 @@ final class AnswerStream<Q, R> extends ServerCall.Listener<Q> implements StreamR
         void makeWay();
     }
 
-    /** What all calls of one method share. */
+    /** The settings and state that all calls of one method share. */
     record Method<Q, R>(Rpc<Q, R> rpc, Source<Q, R> source, RpcMetrics.Recorder recorder, Failures failures,
             StreamRegistry streams, CallThreads threads) {
         ServerCall.Listener<Q> start(ServerCall<Q, R> call, Metadata headers) {

@@ -31,7 +31,7 @@ final class DialogueStream<Q, R> extends ServerCall.Listener<Q> implements Strea
         void serve(Consumer<Q> handler) throws InterruptedException;
     }
 
-    /** What all calls of one method share. */
+    /** The settings and state that all calls of one method share. */
     record Method<Q, R>(Rpc<Q, R> rpc, Dialogue<Q, R> dialogue, RpcMetrics.Recorder recorder, Failures failures,
             StreamRegistry streams, CallThreads threads) {
         ServerCall.Listener<Q> start(ServerCall<Q, R> call) {

@@ -106,7 +106,7 @@ public final class RowLists {
         return count;
     }
 
-    /** Returns the rows of both lists. Of two rows with the same key, that of {@code preferred} stays. */
+    /** Returns the rows of both lists. If both have a key, the row in {@code preferred} is kept. */
     public static List<Row> union(List<Row> preferred, List<Row> others) {
         List<Row> union = new ArrayList<>(preferred.size() + others.size());
         // The sort is stable, and merges the two runs in linear time.

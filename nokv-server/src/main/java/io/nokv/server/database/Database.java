@@ -383,7 +383,7 @@ public final class Database implements ServedDatabase, AutoCloseable {
         return postgres instanceof SharedPostgresKv kv ? kv.servers() : List.of();
     }
 
-    /** Returns whether this server runs the background work. Of several active servers only one does. */
+    /** Returns whether this server runs the background work. Only one of several active servers does. */
     public boolean leads() {
         return !(postgres instanceof SharedPostgresKv kv) || kv.leads();
     }
