@@ -106,8 +106,11 @@ class SpreadQuotasTest {
 
     @Test
     void aByteLimitThatIsAddedMeanwhileIsNotTakenForAnOverflow() {
+        fs.namespace().setQuota(MOUNT, q, 0, 2_000);
+        fs.file(q, "creates the counter", 0);
+        // This revokes the allowance, so the next change needs a refill.
         fs.namespace().setQuota(MOUNT, q, 0, 1_000);
-        ((MeanwhileRunner) fs.runner).afterNextBegin(() -> fs.namespace().setQuota(MOUNT, q, 10, 1_000));
+        ((MeanwhileRunner) fs.runner).beforeNextCommit(() -> fs.namespace().setQuota(MOUNT, q, 10, 1_000));
         NamespaceException rejected = assertThrows(NamespaceException.class, () -> fs.file(q, "large", 11));
         assertTrue(rejected.getMessage().endsWith("0 of 10 are used"), rejected::getMessage);
     }
