@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes DIR/HOST for each machine of a cluster, with nokv.json, certificates and the password of admin, as docs/cluster.md describes.
+# Makes DIR/HOST for each machine of a cluster, with nokv.json, certificates and the password of admin, as docs/guides/cluster.md describes.
 # Hosts after --later join the running cluster when they start. DIR/ca.key stays with you. Needs OpenSSL 3.
 set -euo pipefail
 usage() { echo "usage: ${0##*/} DIR HOST... [--later HOST...]" >&2; exit 2; }

@@ -1,7 +1,7 @@
 # Three nodes whose ports only this machine reaches: `docker compose -f compose-cluster.yaml up`, then
 #   nokv sql jdbc:nokv://127.0.0.1:8765,127.0.0.1:8766,127.0.0.1:8767/default
 #   docker compose -f compose-cluster.yaml exec node1 nokv cluster status --addr node1:7300
-# Without TLS and users, which --insecure permits: keep the ports on loopback, or see docs/cluster.md of the project.
+# Without TLS and users, which --insecure permits: keep the ports on loopback, or see docs/guides/cluster.md of the project.
 name: nokv-cluster
 x-node: &node
   image: nokv:@VERSION@

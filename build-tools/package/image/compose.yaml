@@ -3,7 +3,7 @@ services:
   nokv:
     build: .
     image: nokv:@VERSION@
-    # Without TLS and users, which --insecure permits: keep the ports on loopback, or see docs/operate.md of the project.
+    # Without TLS and users, which --insecure permits: keep the ports on loopback, or see docs/guides/secure.md of the project.
     command: server --data /var/lib/nokv --listen 0.0.0.0 --insecure
     ports:
       - "127.0.0.1:8765:8765"

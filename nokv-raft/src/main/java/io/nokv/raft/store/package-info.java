@@ -28,6 +28,6 @@
  * </ul>
  *
  * <p>Threads: loops never wait; each region belongs to one loop. One apply flow, which may wait for the engine. Everything
- * else that takes long has a flow of its own. Locks are short and over memory. docs/raft.md says more.
+ * else that takes long has a flow of its own. Locks are short and over memory. docs/internals/raft.md says more.
  */
 package io.nokv.raft.store;

@@ -30,9 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code docs/commands.md} against the command line, the configuration and a running server. */
+/** {@code docs/reference/commands.md} against the command line, the configuration and a running server. */
 class CommandsReferenceTest {
-    private final Page page = Page.of("docs/commands.md");
+    private final Page page = Page.joined("docs/reference/commands.md", "docs/reference/configuration.md",
+            "docs/reference/metrics.md");
 
     @Test
     void everyCommandIsDescribedWithEveryOption() {

@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/engine.md} against the engine's statistics and options. */
+/** {@code docs/internals/engine.md} against the engine's statistics and options. */
 class EngineReferenceTest {
-    private final Page page = Page.of("docs/engine.md");
+    private final Page page = Page.of("docs/internals/engine.md");
 
     @Test
     void statisticsAreAllExplained() {

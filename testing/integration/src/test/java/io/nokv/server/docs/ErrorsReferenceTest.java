@@ -24,11 +24,11 @@ import java.util.stream.Stream;
 import org.apache.calcite.avatica.remote.AvaticaRuntimeException;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/errors.md} against what SQL and gRPC answer. */
+/** {@code docs/reference/errors.md} against what SQL and gRPC answer. */
 class ErrorsReferenceTest {
     private static final String[] COLUMNS = {"SQLSTATE", "reason", "gRPC status", "retryable", "when"};
 
-    private final Page page = Page.of("docs/errors.md");
+    private final Page page = Page.of("docs/reference/errors.md");
 
     @Test
     void everyReasonIsListedAsItTravels() {

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the blocks of {@code docs/cluster.md} as they are written, on five hosts: a single server grows, and its data spreads. */
+/** Follows the blocks of {@code docs/guides/cluster.md} as they are written, on five hosts: a single server grows, and its data spreads. */
 @Tag(Tier.SLOW)
 class GrowthGuideTest {
     private static final int HOSTS = 5;
     private static final int REPLICAS = 3;
 
-    private final Page page = Page.of("docs/cluster.md");
+    private final Page page = Page.of("docs/guides/cluster.md");
     private final Map<Integer, Process> servers = new TreeMap<>();
     private TestHosts hosts;
 
@@ -45,7 +45,8 @@ class GrowthGuideTest {
             }
             run(steps.next());
             String watch = steps.next();
-            System.out.println(Await.value("the data to spread", () -> hosts.run(1, watch).out(), GrowthGuideTest::isSpread));
+            System.out.println(
+                    Await.value("the data to spread", () -> hosts.run(1, watch).out(), GrowthGuideTest::isSpread));
             String regions = run("./nokv cluster regions --addr 10.0.0.1:7300");
             assertTrue(regions.contains("default:/"), regions);
 
@@ -87,7 +88,8 @@ class GrowthGuideTest {
     /** Returns whether the status shows every region three times, and every node with some regions but not all. */
     private static boolean isSpread(String status) {
         String header = status.lines().findFirst().orElse("");
-        List<Integer> replicas = status.lines().filter(line -> line.matches(" *\\d+  .*") && header.contains("replicas"))
+        List<Integer> replicas = status.lines()
+                .filter(line -> line.matches(" *\\d+  .*") && header.contains("replicas"))
                 .map(line -> cell(line, header, "replicas")).toList();
         int all = replicas.stream().mapToInt(Integer::intValue).sum();
         return replicas.size() == HOSTS && all % REPLICAS == 0 && status.contains("1 more of its nodes may fail")

@@ -16,9 +16,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/grpc.md} against the service definition, and {@code docs/limits.md} against the server's options. */
+/** {@code docs/reference/grpc.md} against the service definition, and {@code docs/reference/limits.md} against the server's options. */
 class GrpcReferenceTest {
-    private final Page page = Page.of("docs/grpc.md");
+    private final Page page = Page.of("docs/reference/grpc.md");
     private final ServiceDescriptor service = FsmetaProto.getDescriptor().findServiceByName("FSMetadata");
 
     @Test
@@ -55,7 +55,7 @@ class GrpcReferenceTest {
             expected.add(option.getName() + " = " + option.getAccessor().invoke(GrpcServerOptions.defaults()));
         }
         Set<String> described = new TreeSet<>();
-        Page.of("docs/limits.md").map(0, 1, "option", "default", "what it bounds")
+        Page.of("docs/reference/limits.md").map(0, 1, "option", "default", "what it bounds")
                 .forEach((option, value) -> described.add(option + " = " + value.replace(",", "")));
         assertEquals(expected, described);
     }

@@ -39,10 +39,11 @@ class LimitsReferenceTest {
         }
         assertEquals(3_600_000, KvOptions.defaults().retentionMillis());
         assertTrue(limits.contains("the retention (an hour)"), limits);
-        String example = String.join(" ", Page.of("docs/commands.md").lines());
+        String example = String.join(" ", Page.of("docs/reference/configuration.md").lines());
         for (String field : List.of("\"memtableBytes\": " + EngineOptions.defaults().memtableBytes(),
                 "\"blockCacheBytes\": " + EngineOptions.defaults().blockCacheBytes())) {
-            assertTrue(example.contains(field), "the example of docs/commands.md does not have the default " + field);
+            assertTrue(example.contains(field),
+                    "the example of docs/reference/configuration.md does not have the default " + field);
         }
     }
 
@@ -61,7 +62,7 @@ class LimitsReferenceTest {
         expected.put("requests in progress at the server", count(endpoint.maxInFlight()));
         expected.put("a connection of the server without requests",
                 sessions.idleNanos() / 60_000_000_000L + " minutes; then it is closed and rolled back");
-        Map<String, String> described = Page.of("docs/limits.md").section("SQL").map(0, 1, "what", "limit",
+        Map<String, String> described = Page.of("docs/reference/limits.md").section("SQL").map(0, 1, "what", "limit",
                 "refused with");
         described.keySet().retainAll(expected.keySet());
         assertEquals(expected, described);
@@ -83,7 +84,7 @@ class LimitsReferenceTest {
                 "a symlink's target", count(NamespaceLimits.MAX_TARGET_BYTES) + " bytes", "names of one file",
                 count(NamespaceLimits.MAX_LINKS), "steps of a Transact call", count(NamespaceLimits.MAX_STEPS),
                 "versions of the past",
-                "an hour unless [retentionMillis](commands.md#configuration) says otherwise, and as long as a snapshot holds them"));
+                "an hour unless [retentionMillis](configuration.md#configuration) says otherwise, and as long as a snapshot holds them"));
         expected.put("indexes of a mount",
                 XattrIndex.MOST + ", with names of 1 to " + XattrIndex.MAX_NAME_BYTES + " bytes");
         expected.put("locks of a file", count(NamespaceLimits.MAX_LOCKS));
@@ -91,7 +92,7 @@ class LimitsReferenceTest {
         assertEquals(List.of(1_000L, 24 * 3_600_000L, 60_000L),
                 List.of(Session.MIN_TTL_MILLIS, Session.MAX_TTL_MILLIS, Session.DEFAULT_TTL_MILLIS));
         assertEquals(expected,
-                Page.of("docs/limits.md").section("Namespace").map(0, 1, "what", "limit", "refused with"));
+                Page.of("docs/reference/limits.md").section("Namespace").map(0, 1, "what", "limit", "refused with"));
         assertEquals(3_600_000, KvOptions.defaults().retentionMillis());
     }
 
@@ -104,7 +105,8 @@ class LimitsReferenceTest {
                         + " components",
                 Reason.TOO_MANY_LINKS, "more than " + count(NamespaceLimits.MAX_LINKS) + " names of",
                 Reason.TOO_MANY_SYMLINKS, "more than " + NamespaceLimits.MAX_SYMLINKS + " ");
-        Map<String, String> described = Page.of("docs/errors.md").map(1, 4, "SQLSTATE", "reason", "gRPC status",
+        Map<String, String> described = Page.of("docs/reference/errors.md").map(1, 4, "SQLSTATE", "reason",
+                "gRPC status",
                 "retryable", "when");
         bounds.forEach((reason, bound) -> assertTrue(described.get(reason.name()).startsWith(bound), reason.name()));
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A page of Markdown, as far as the pages here use it: headings, tables, fenced blocks, code spans. */
 record Page(String name, List<String> lines) {
@@ -20,6 +21,21 @@ record Page(String name, List<String> lines) {
     static Page of(String name) {
         try {
             return new Page(name, Files.readAllLines(root().resolve(name)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the pages as one, in the given order. */
+    static Page joined(String... names) {
+        return new Page(String.join(", ", names), Stream.of(names).flatMap(name -> of(name).lines().stream()).toList());
+    }
+
+    /** Returns the pages of a directory, sorted by name. */
+    static List<Page> allIn(String directory) {
+        try (Stream<Path> files = Files.list(root().resolve(directory))) {
+            return files.map(file -> directory + "/" + file.getFileName()).filter(name -> name.endsWith(".md")).sorted()
+                    .map(Page::of).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -32,7 +32,8 @@ class PagesTest {
     @Test
     void theArchitecturePageHasTheModulesOfTheBuild() throws IOException {
         assertEquals(modules(),
-                new TreeSet<>(Page.of("docs/architecture.md").map(0, 1, "module", "owns", "may use").keySet()));
+                new TreeSet<>(
+                        Page.of("docs/internals/architecture.md").map(0, 1, "module", "owns", "may use").keySet()));
     }
 
     @Test
@@ -79,7 +80,8 @@ class PagesTest {
     void theIndexNamesEveryPage() throws IOException {
         String index = Files.readString(Page.root().resolve("docs/README.md"));
         Path docs = Page.root().resolve("docs");
-        List<String> missing = pages().stream().filter(p -> p.startsWith(docs) && !p.endsWith("README.md"))
+        List<String> missing = pages().stream()
+                .filter(p -> p.startsWith(docs) && !p.endsWith("README.md") && !p.getParent().endsWith("decisions"))
                 .map(p -> docs.relativize(p).toString()).filter(name -> !index.contains("](" + name + ")")).toList();
         assertEquals(List.of(), missing);
     }
@@ -87,7 +89,7 @@ class PagesTest {
     @Test
     void theGlossaryTranslatesNamesThatExist() throws IOException {
         Set<String> missing = new TreeSet<>();
-        Page.of("docs/glossary.md").table("in the code", "the usual word")
+        Page.of("docs/internals/glossary.md").table("in the code", "the usual word")
                 .forEach(row -> missing.addAll(Page.code(row.getFirst())));
         assertFalse(missing.isEmpty());
         missing.removeAll(classes());
@@ -114,12 +116,12 @@ class PagesTest {
     /** The second line says whether it holds, and what took the place of which part; the index has the title. */
     @Test
     void everyDecisionHasItsStatusAndItsTitleInTheIndex() throws IOException {
-        String index = Files.readString(Page.root().resolve("docs/README.md"));
+        String index = Files.readString(Page.root().resolve("docs/decisions/README.md"));
         List<String> wrong = new ArrayList<>();
         for (Path page : pages()) {
-            if (page.getParent().endsWith("decisions")) {
+            if (page.getParent().endsWith("decisions") && !page.endsWith("README.md")) {
                 List<String> lines = Files.readAllLines(page);
-                String link = "[" + lines.getFirst().replaceFirst("^# (\\d{4}): ", "$1. ") + "](decisions/"
+                String link = "[" + lines.getFirst().replaceFirst("^# (\\d{4}): ", "$1. ") + "]("
                         + page.getFileName() + ")";
                 if (!index.contains(link) || !DECISION_STATUS.matcher(lines.get(1)).matches()) {
                     wrong.add(link + " " + lines.get(1));

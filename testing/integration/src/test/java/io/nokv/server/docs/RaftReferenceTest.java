@@ -9,9 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/raft.md} against the calls and reasons of the admin service and the options of a store. */
+/** {@code docs/internals/raft.md} against the calls and reasons of the admin service and the options of a store. */
 class RaftReferenceTest {
-    private final Page page = Page.of("docs/raft.md");
+    private final Page page = Page.of("docs/internals/raft.md");
 
     @Test
     void everyCallIsListedWithItsMessages() {

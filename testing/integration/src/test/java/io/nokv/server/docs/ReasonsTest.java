@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The reasons that {@code docs/grpc.md} and the service definition list for each call are those that the namespace gives:
+ * The reasons that {@code docs/reference/grpc.md} and the service definition list for each call are those that the namespace gives:
  * every call is made with every combination of things that exist, do not, are of the wrong kind, too long, too full.
  */
 class ReasonsTest {
@@ -264,7 +264,7 @@ class ReasonsTest {
         changes();
         reads();
         administration();
-        Page page = Page.of("docs/grpc.md");
+        Page page = Page.of("docs/reference/grpc.md");
         Map<String, Set<Reason>> listed = listed(page);
         Map<String, Set<Reason>> anyCall = new TreeMap<>();
         for (Map.Entry<String, String> section : Map.of("Changes", "Besides the reasons below each can be refused with",
@@ -288,7 +288,8 @@ class ReasonsTest {
                 expected.put(rpc, listed.get(rpc));
             }
         }
-        assertEquals(show(given), show(expected), "left what the namespace gave, right what docs/grpc.md lists");
+        assertEquals(show(given), show(expected),
+                "left what the namespace gave, right what docs/reference/grpc.md lists");
     }
 
     /** A rename of a subtree is a rename that is refused for everything but directories. */
@@ -299,7 +300,7 @@ class ReasonsTest {
                     "m", Namespace.ROOT_INODE, FileName.of("new"), RenameMode.REPLACE), null));
         }
         assertEquals(Set.of(Reason.NOT_A_DIRECTORY), seen.get("RenameSubtree"));
-        Map<String, Set<Reason>> listed = listed(Page.of("docs/grpc.md"));
+        Map<String, Set<Reason>> listed = listed(Page.of("docs/reference/grpc.md"));
         assertEquals(listed.get("Rename"), listed.get("RenameSubtree"));
     }
 
@@ -312,7 +313,7 @@ class ReasonsTest {
             }
             note("GetAttr", () -> namespace.transact(List.of(new Query.GetAttr("m", inode)), null));
         }
-        Map<String, Set<Reason>> listed = listed(Page.of("docs/grpc.md"));
+        Map<String, Set<Reason>> listed = listed(Page.of("docs/reference/grpc.md"));
         for (String rpc : List.of("Lookup", "GetAttr")) {
             Set<Reason> own = copy(seen.get(rpc));
             own.removeAll(Set.of(Reason.INVALID_ARGUMENT));
@@ -335,7 +336,8 @@ class ReasonsTest {
                 comment.clear();
             }
         }
-        assertEquals(show(listed(Page.of("docs/grpc.md"))), show(defined), "left docs/grpc.md, right fsmeta.proto");
+        assertEquals(show(listed(Page.of("docs/reference/grpc.md"))), show(defined),
+                "left docs/reference/grpc.md, right fsmeta.proto");
     }
 
     /** What the tables list, by call. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The programs in {@code docs/connect.md} that are not in Java run as they stand there, where their interpreters and libraries are installed. */
+/** The programs in {@code docs/guides/connect.md} that are not in Java run as they stand there, where their interpreters and libraries are installed. */
 @Tag(Tier.INTEGRATION)
 class SnippetsTest {
     private static final String DEBIAN_PLUGIN = "/usr/bin/grpc_python_plugin";
@@ -30,7 +30,7 @@ class SnippetsTest {
 
     /** What the page has between ```LANGUAGE and ```, of the section on gRPC. */
     private static String snippet(String language) throws IOException {
-        String page = Files.readString(Page.root().resolve("docs/connect.md"));
+        String page = Files.readString(Page.root().resolve("docs/guides/connect.md"));
         Matcher block = Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
                 .matcher(page.substring(page.indexOf("## gRPC, from any language")));
         assertTrue(block.find(), "no snippet in " + language);

@@ -11,6 +11,7 @@ import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.testing.Tier;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -24,12 +25,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/sql.md} against a real database: its lists are the catalog's, its statements do what it says. */
+/** {@code docs/reference/sql} against a real database: its lists are the catalog's, its statements do what it says. */
 class SqlReferenceTest {
-    private final Page page = Page.of("docs/sql.md");
-
     @Test
     void everyTableIsDescribedWithEveryColumn() {
+        Page page = Page.of("docs/reference/sql/tables.md");
         SqlCatalog catalog = catalog();
         List<String> names = catalog.tables().stream().map(SqlCatalog.Table::name).toList();
         assertEquals(names, page.section("Tables").headings(3));
@@ -48,6 +48,7 @@ class SqlReferenceTest {
 
     @Test
     void everyFunctionIsDescribedWithItsSignatureAndColumns() {
+        Page page = Page.of("docs/reference/sql/functions.md");
         Map<String, String> signatures = new TreeMap<>();
         for (SqlCatalog.Function function : catalog().functions()) {
             signatures.put(function.signature(), function.table() ? "table" : "scalar");
@@ -62,27 +63,41 @@ class SqlReferenceTest {
         }
     }
 
-    /** In the order of the page, on one connection, so that later examples see what earlier ones made. */
+    /** Runs each page on a database of its own, which contains the example data of the overview page. */
     @Test
     @Tag(Tier.INTEGRATION)
     void everyStatementRuns() throws SQLException {
-        List<Page.Block> blocks = page.blocks();
         List<String> failures = new ArrayList<>();
-        try (Connection connection = DriverManager.getConnection("jdbc:nokv:mem:documentation")) {
-            for (int i = 0; i < blocks.size(); i++) {
-                Page.Block block = blocks.get(i);
-                if (!block.info().equals("sql") && !block.info().startsWith("sql ")) {
-                    continue;
-                }
-                Page.Block next = i + 1 < blocks.size() ? blocks.get(i + 1) : null;
-                String result = next != null && next.info().equals("text result") ? next.text() : null;
-                String problem = run(connection, block, result);
-                if (problem != null) {
-                    failures.add("docs/sql.md:" + block.line() + ": " + problem);
+        Page overview = Page.of("docs/reference/sql/README.md");
+        for (Page page : Page.allIn("docs/reference/sql")) {
+            try (Connection connection = DriverManager.getConnection(
+                    "jdbc:nokv:mem:" + Path.of(page.name()).getFileName().toString().replace(".md", "-page"))) {
+                failures.addAll(run(connection, overview));
+                if (!page.equals(overview)) {
+                    failures.addAll(run(connection, page));
                 }
             }
         }
         assertEquals(List.of(), failures);
+    }
+
+    /** Runs the examples of a page in order, and returns the differences from the page. */
+    private static List<String> run(Connection connection, Page page) {
+        List<Page.Block> blocks = page.blocks();
+        List<String> failures = new ArrayList<>();
+        for (int i = 0; i < blocks.size(); i++) {
+            Page.Block block = blocks.get(i);
+            if (!block.info().equals("sql") && !block.info().startsWith("sql ")) {
+                continue;
+            }
+            Page.Block next = i + 1 < blocks.size() ? blocks.get(i + 1) : null;
+            String result = next != null && next.info().equals("text result") ? next.text() : null;
+            String problem = run(connection, block, result);
+            if (problem != null) {
+                failures.add(page.name() + ":" + block.line() + ": " + problem);
+            }
+        }
+        return failures;
     }
 
     /** Null when all went as the page says. */

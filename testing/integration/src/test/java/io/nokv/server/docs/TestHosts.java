@@ -42,12 +42,14 @@ final class TestHosts implements AutoCloseable {
             ip("-n " + own + " address add " + address(host) + "/24 dev eth0");
             ip("-n " + own + " link set dev eth0 up");
             ip("-n " + own + " link set dev lo up");
-            Path command = Files.writeString(Files.createDirectory(home(host)).resolve("nokv"), """
-                    #!/bin/sh
-                    exec '%s/bin/java' -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \
-                    --sun-misc-unsafe-memory-access=allow -cp '%s' %s "$@"
-                    """.formatted(System.getProperty("java.home"), System.getProperty("java.class.path"),
-                    Main.class.getName()));
+            Path command = Files.writeString(Files.createDirectory(home(host)).resolve("nokv"),
+                    """
+                            #!/bin/sh
+                            exec '%s/bin/java' -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED \
+                            --sun-misc-unsafe-memory-access=allow -cp '%s' %s "$@"
+                            """
+                            .formatted(System.getProperty("java.home"), System.getProperty("java.class.path"),
+                                    Main.class.getName()));
             Files.setPosixFilePermissions(command, PosixFilePermissions.fromString("rwx------"));
         }
     }

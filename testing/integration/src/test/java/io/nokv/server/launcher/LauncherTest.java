@@ -97,9 +97,10 @@ class LauncherTest {
             variables.add(matcher.group(1));
         }
         assertTrue(variables.contains("NOKV_JDK_PLACES"), variables.toString());
-        String commands = Files.readString(source().resolve("docs/commands.md"));
+        String commands = Files.readString(source().resolve("docs/reference/commands.md"));
         for (String variable : variables) {
-            assertTrue(commands.contains("\n| `" + variable + "` |"), "docs/commands.md does not list " + variable);
+            assertTrue(commands.contains("\n| `" + variable + "` |"),
+                    "docs/reference/commands.md does not list " + variable);
         }
     }
 

@@ -123,7 +123,7 @@ class MonitoringTest {
     @Test
     void theFormatIsThatOfPrometheus() throws Exception {
         String text = metrics("");
-        String manual = Files.readString(root().resolve("docs/commands.md"));
+        String manual = Files.readString(root().resolve("docs/reference/metrics.md"));
         List<String> begun = new ArrayList<>();
         String type = "";
         for (String line : text.split("\n")) {

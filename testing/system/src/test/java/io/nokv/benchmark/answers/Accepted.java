@@ -3,7 +3,7 @@ package io.nokv.benchmark.answers;
 import java.util.List;
 
 /**
- * Statements that only one of the two answers. What NoKV refuses stands in {@code docs/sql.md} under "Where NoKV differs
+ * Statements that only one of the two answers. What NoKV refuses stands in {@code docs/reference/sql} under "Where NoKV differs
  * from PostgreSQL".
  */
 final class Accepted {

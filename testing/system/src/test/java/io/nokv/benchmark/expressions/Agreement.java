@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /**
- * The test of whether NoKV's result is PostgreSQL's. It allows only the differences in docs/sql.md.
+ * The test of whether NoKV's result is PostgreSQL's. It allows only the differences in docs/reference/sql.
  *
  * @param binary whether the values were sent in binary
  */
