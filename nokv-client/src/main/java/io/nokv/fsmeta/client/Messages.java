@@ -23,6 +23,7 @@ import io.nokv.proto.fsmeta.v1.ReadDirRequest;
 import io.nokv.proto.fsmeta.v1.ReadDirResponse;
 import io.nokv.proto.fsmeta.v1.TransactRequest;
 import io.nokv.proto.fsmeta.v1.TransactResponse;
+import io.nokv.proto.fsmeta.v1.WatchSubtreeRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -51,6 +52,10 @@ final class Messages {
             long version) {
         return ReadDirRequest.newBuilder().setMount(mount).setDirectory(directory)
                 .setAfter(WireValues.name(after)).setLimit(limit).setVersion(version).build();
+    }
+
+    static WatchSubtreeRequest.Builder watch(String mount, long directory, long cursor) {
+        return WatchSubtreeRequest.newBuilder().setMount(mount).setDirectory(directory).setCursor(cursor);
     }
 
     static TransactRequest transact(List<? extends Operation> steps, RequestId id) {

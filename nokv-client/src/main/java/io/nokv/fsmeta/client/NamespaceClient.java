@@ -1,12 +1,6 @@
 package io.nokv.fsmeta.client;
 
 import io.grpc.ClientInterceptor;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
-import io.netty.channel.EventLoop;
-import io.nokv.base.port.Entropy;
-import io.nokv.base.system.SystemClock;
-import io.nokv.base.system.SystemEntropy;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
@@ -51,10 +45,6 @@ import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireTrees;
 import io.nokv.fsmeta.grpc.wire.WireUsage;
 import io.nokv.fsmeta.grpc.wire.WireValues;
-import io.nokv.proto.fsmeta.v1.BatchGetAttrRequest;
-import io.nokv.proto.fsmeta.v1.BatchGetAttrResponse;
-import io.nokv.proto.fsmeta.v1.BatchLookupRequest;
-import io.nokv.proto.fsmeta.v1.BatchLookupResponse;
 import io.nokv.proto.fsmeta.v1.BatchReadDirRequest;
 import io.nokv.proto.fsmeta.v1.ChangeAuthorityRequest;
 import io.nokv.proto.fsmeta.v1.CheckDatabaseRequest;
@@ -89,16 +79,10 @@ import io.nokv.proto.fsmeta.v1.SetQuotaRequest;
 import io.nokv.proto.fsmeta.v1.SnapshotDiffRequest;
 import io.nokv.proto.fsmeta.v1.SnapshotSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.SyncRequest;
-import io.nokv.proto.fsmeta.v1.WatchSubtreeRequest;
-import java.net.InetSocketAddress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.UnaryOperator;
 
 /**
  * A namespace on a server. Thread-safe; make one for a whole program: all threads share its connection.
@@ -112,38 +96,10 @@ import java.util.function.UnaryOperator;
  * virtual thread each.
  */
 public final class NamespaceClient implements Namespace {
-    private static final long CLOSE_SECONDS = 5;
-
-    private final ManagedChannel channel;
-    private final EventLoop loop;
-    private final Transport transport;
-    private final Retries retries;
-    private final WatchLines watches;
-    private final NamespaceClientOptions options;
-    private final Entropy entropy = new SystemEntropy();
-    private volatile boolean closed;
+    private final ClientConnection connection;
 
     private NamespaceClient(NamespaceClientOptions options, List<ClientInterceptor> interceptors) {
-        this.options = options;
-        loop = ClientLoops.take();
-        ServerFailover failover = new ServerFailover(options.host().split(",", -1).length);
-        NettyChannelBuilder builder = ServerList.channel(options.host(), options.port(), options.credentials())
-                .eventLoopGroup(loop)
-                .setNameResolverArg(ServerList.FAILOVER, failover)
-                .channelFactory(failover::newSocket, InetSocketAddress.class).directExecutor().disableRetry()
-                .maxInboundMessageSize(options.maxResponseBytes()).maxInboundMetadataSize(16 << 10)
-                .keepAliveTime(options.keepAliveMillis(), TimeUnit.MILLISECONDS)
-                .keepAliveTimeout(options.keepAliveMillis(), TimeUnit.MILLISECONDS);
-        if (options.login() != null) {
-            builder.intercept(Authorization.of(options));
-        }
-        channel = builder.intercept(new ResponseLimitHeader(options.maxResponseBytes())).intercept(interceptors)
-                .build();
-        retries = new Retries(new SystemClock(), entropy, loop, channel, options.host() + ":" + options.port(),
-                options.maxAttempts(), failover);
-        transport = options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel);
-        retries.through(transport);
-        watches = new WatchLines(retries);
+        connection = new ClientConnection(options, interceptors);
     }
 
     /** Connects on the first call, not here. */
@@ -161,48 +117,8 @@ public final class NamespaceClient implements Namespace {
         return connect(NamespaceClientOptions.of(host, port));
     }
 
-    // ---- one call ---------------------------------------------------------------------------------------------
-
-    private <Q, R> Exchange<Q, R> exchange(Rpc<Q, R> rpc, Q request) {
-        boolean repeatable = switch (rpc.kind()) {
-            case POINT_READ, READ, IDEMPOTENT, CHANGE -> true; // every change has an id, see #id
-            case ADMIN, STREAM -> false;
-        };
-        return new Exchange<>(rpc, request, repeatable, retries.nanos() + options.deadline().toNanos(), retries);
-    }
-
-    private <Q, R> void send(Exchange<Q, R> exchange) {
-        int bytes = exchange.requestBytes();
-        if (closed) {
-            exchange.refusedHere(Reason.CLOSED, "the client is closed");
-        } else if (bytes > options.maxRequestBytes()) {
-            exchange.refusedHere(Reason.TOO_LARGE, exchange.rpc().name() + " of " + bytes + " bytes, the limit is "
-                    + options.maxRequestBytes());
-        } else {
-            transport.send(exchange);
-        }
-    }
-
     private <Q, R> R call(Rpc<Q, R> rpc, Q request) {
-        if (ClientLoops.isHere()) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a callback executor that runs on the client's own thread cannot make calls that wait");
-        }
-        Exchange<Q, R> exchange = exchange(rpc, request);
-        send(exchange);
-        return exchange.await();
-    }
-
-    private <Q, R, T> CompletableFuture<T> callAsync(Rpc<Q, R> rpc, Q request,
-            Function<R, T> translate) {
-        Exchange<Q, R> exchange = exchange(rpc, request);
-        CompletableFuture<T> future = exchange.future(translate, options.callbackExecutor());
-        send(exchange);
-        return future;
-    }
-
-    private RequestId id(RequestId given) {
-        return given != null ? given : new RequestId(entropy.nextLong(), entropy.nextLong());
+        return connection.call(rpc, request);
     }
 
     // ---- mounts -----------------------------------------------------------------------------------------------
@@ -246,7 +162,7 @@ public final class NamespaceClient implements Namespace {
     }
 
     public CompletableFuture<Entry> lookupAsync(String mount, long parent, FileName name, long version) {
-        return callAsync(Rpc.LOOKUP, Messages.lookup(mount, parent, name, version),
+        return connection.callAsync(Rpc.LOOKUP, Messages.lookup(mount, parent, name, version),
                 r -> WireValues.entry(r.getEntry()));
     }
 
@@ -257,7 +173,7 @@ public final class NamespaceClient implements Namespace {
     }
 
     public CompletableFuture<Entry> lookupPathAsync(String mount, byte[] path, boolean followLast, long version) {
-        return callAsync(Rpc.LOOKUP_PATH, Messages.lookupPath(mount, path, followLast, version),
+        return connection.callAsync(Rpc.LOOKUP_PATH, Messages.lookupPath(mount, path, followLast, version),
                 r -> WireValues.entry(r.getEntry()));
     }
 
@@ -267,7 +183,7 @@ public final class NamespaceClient implements Namespace {
     }
 
     public CompletableFuture<Attributes> getAttrAsync(String mount, long inode, long version) {
-        return callAsync(Rpc.GET_ATTR, Messages.getAttr(mount, inode, version),
+        return connection.callAsync(Rpc.GET_ATTR, Messages.getAttr(mount, inode, version),
                 r -> WireValues.attributes(r.getInode()));
     }
 
@@ -311,53 +227,14 @@ public final class NamespaceClient implements Namespace {
                 DuRequest.newBuilder().setMount(mount).setDirectory(directory).setVersion(version).build()));
     }
 
-    /** Asks again for what a large answer left out, at the same version. */
     @Override
     public List<Entry> batchLookup(String mount, long parent, List<FileName> names, long version) {
-        List<Entry> out = new ArrayList<>(names.size());
-        long at = version;
-        do {
-            BatchLookupRequest.Builder request = BatchLookupRequest.newBuilder().setMount(mount).setParent(parent)
-                    .setVersion(at);
-            for (FileName name : names.subList(out.size(), names.size())) {
-                request.addNames(WireValues.name(name));
-            }
-            BatchLookupResponse response = call(Rpc.BATCH_LOOKUP, request.build());
-            checkProgress(response.getAnswersCount(), request.getNamesCount());
-            for (BatchLookupResponse.Found found : response.getAnswersList()) {
-                out.add(found.hasEntry()
-                        ? new Entry(parent, names.get(out.size()),
-                                WireValues.attributes(found.getEntry().getInode()))
-                        : null);
-            }
-            at = response.getVersion();
-        } while (out.size() < names.size());
-        return out;
+        return BatchReads.lookup(connection, mount, parent, names, version);
     }
 
-    /** Asks again for what a large answer left out, at the same version. */
     @Override
     public List<Attributes> batchGetAttr(String mount, List<Long> inodes, long version) {
-        List<Attributes> out = new ArrayList<>(inodes.size());
-        long at = version;
-        do {
-            BatchGetAttrRequest request = BatchGetAttrRequest.newBuilder().setMount(mount)
-                    .addAllInodes(inodes.subList(out.size(), inodes.size())).setVersion(at).build();
-            BatchGetAttrResponse response = call(Rpc.BATCH_GET_ATTR, request);
-            checkProgress(response.getAnswersCount(), request.getInodesCount());
-            for (BatchGetAttrResponse.Found found : response.getAnswersList()) {
-                out.add(found.hasInode() ? WireValues.attributes(found.getInode()) : null);
-            }
-            at = response.getVersion();
-        } while (out.size() < inodes.size());
-        return out;
-    }
-
-    private static void checkProgress(int answers, int asked) {
-        if (answers > asked || answers == 0 && asked > 0) {
-            throw new NamespaceException(Reason.INTERNAL,
-                    "the server sent " + answers + " answers to " + asked + " questions");
-        }
+        return BatchReads.getAttr(connection, mount, inodes, version);
     }
 
     @Override
@@ -373,7 +250,7 @@ public final class NamespaceClient implements Namespace {
 
     public CompletableFuture<DirPage> readDirPlusAsync(String mount, long directory, FileName after, int limit,
             long version) {
-        return callAsync(Rpc.READ_DIR_PLUS, Messages.readDir(mount, directory, after, limit, version),
+        return connection.callAsync(Rpc.READ_DIR_PLUS, Messages.readDir(mount, directory, after, limit, version),
                 r -> Messages.dirPage(directory, r));
     }
 
@@ -381,54 +258,25 @@ public final class NamespaceClient implements Namespace {
 
     @Override
     public MutationResult apply(Mutation mutation, RequestId id) {
-        RequestId known = id(id);
-        return WireValues.result(switch (mutation) {
-            case Mutation.Create m -> call(Rpc.CREATE, WireRequests.create(m, known));
-            case Mutation.SetAttr m -> call(Rpc.SET_ATTR, WireRequests.setAttr(m, known));
-            case Mutation.Link m -> call(Rpc.LINK, WireRequests.link(m, known));
-            case Mutation.Open m -> call(Rpc.OPEN, WireRequests.open(m, known));
-            case Mutation.Close m -> call(Rpc.CLOSE, WireRequests.close(m, known));
-            case Mutation.Unlink m -> call(Rpc.UNLINK, WireRequests.unlink(m, known));
-            case Mutation.RemoveDir m -> call(Rpc.REMOVE_DIR, WireRequests.removeDir(m, known));
-            case Mutation.RemoveSubtree m -> call(Rpc.REMOVE_SUBTREE, WireRequests.removeSubtree(m, known));
-            case Mutation.Rename m -> call(Rpc.RENAME, WireRequests.rename(m, known));
-            case Mutation.SetXattr m -> call(Rpc.SET_XATTR, WireRequests.setXattr(m, known));
-            case Mutation.RemoveXattr m -> call(Rpc.REMOVE_XATTR, WireRequests.removeXattr(m, known));
-        });
+        return MutationCall.of(mutation, connection.id(id)).send(connection);
     }
 
     public CompletableFuture<MutationResult> applyAsync(Mutation mutation, RequestId id) {
-        RequestId known = id(id);
-        return switch (mutation) {
-            case Mutation.Create m -> callAsync(Rpc.CREATE, WireRequests.create(m, known), WireValues::result);
-            case Mutation.SetAttr m -> callAsync(Rpc.SET_ATTR, WireRequests.setAttr(m, known), WireValues::result);
-            case Mutation.Link m -> callAsync(Rpc.LINK, WireRequests.link(m, known), WireValues::result);
-            case Mutation.Open m -> callAsync(Rpc.OPEN, WireRequests.open(m, known), WireValues::result);
-            case Mutation.Close m -> callAsync(Rpc.CLOSE, WireRequests.close(m, known), WireValues::result);
-            case Mutation.Unlink m -> callAsync(Rpc.UNLINK, WireRequests.unlink(m, known), WireValues::result);
-            case Mutation.RemoveDir m ->
-                callAsync(Rpc.REMOVE_DIR, WireRequests.removeDir(m, known), WireValues::result);
-            case Mutation.RemoveSubtree m ->
-                callAsync(Rpc.REMOVE_SUBTREE, WireRequests.removeSubtree(m, known), WireValues::result);
-            case Mutation.Rename m -> callAsync(Rpc.RENAME, WireRequests.rename(m, known), WireValues::result);
-            case Mutation.SetXattr m -> callAsync(Rpc.SET_XATTR, WireRequests.setXattr(m, known), WireValues::result);
-            case Mutation.RemoveXattr m ->
-                callAsync(Rpc.REMOVE_XATTR, WireRequests.removeXattr(m, known), WireValues::result);
-        };
+        return MutationCall.of(mutation, connection.id(id)).sendAsync(connection);
     }
 
     @Override
     public MutationResult renameSubtree(Mutation.Rename rename, RequestId id) {
-        return WireValues.result(call(Rpc.RENAME_SUBTREE, WireRequests.rename(rename, id(id))));
+        return WireValues.result(call(Rpc.RENAME_SUBTREE, WireRequests.rename(rename, connection.id(id))));
     }
 
     @Override
     public List<MutationResult> transact(List<? extends Operation> steps, RequestId id) {
-        return Messages.results(call(Rpc.TRANSACT, Messages.transact(steps, id(id))));
+        return Messages.results(call(Rpc.TRANSACT, Messages.transact(steps, connection.id(id))));
     }
 
     public CompletableFuture<List<MutationResult>> transactAsync(List<? extends Operation> steps, RequestId id) {
-        return callAsync(Rpc.TRANSACT, Messages.transact(steps, id(id)), Messages::results);
+        return connection.callAsync(Rpc.TRANSACT, Messages.transact(steps, connection.id(id)), Messages::results);
     }
 
     @Override
@@ -459,8 +307,7 @@ public final class NamespaceClient implements Namespace {
 
     @Override
     public UsageReport checkUsage(String mount, boolean repair, LongConsumer progress) {
-        requireOpen();
-        return WireUsage.report(AnswerReader.last(retries.newCall(Rpc.CHECK_USAGE.method()), "the check",
+        return WireUsage.report(AnswerReader.last(connection.streams().newCall(Rpc.CHECK_USAGE.method()), "the check",
                 CheckUsageRequest.newBuilder().setMount(mount).setRepair(repair).build(),
                 response -> progress.accept(response.getDirectories())));
     }
@@ -537,17 +384,17 @@ public final class NamespaceClient implements Namespace {
     /** As {@link Namespace#diff}; returns when the server has found the first ones. A comparison that loses its server is over. */
     @Override
     public Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
-        requireOpen();
-        return RemoteDifferences.open(retries, SnapshotDiffRequest.newBuilder().setMount(mount).setDirectory(directory)
-                .setFromVersion(from).setToVersion(to).build(), progress);
+        return RemoteDifferences.open(connection.streams(),
+                SnapshotDiffRequest.newBuilder().setMount(mount).setDirectory(directory)
+                        .setFromVersion(from).setToVersion(to).build(),
+                progress);
     }
 
     /** As in {@link Namespace}. If the connection is lost, a restore that has changed anything still runs to its end. */
     @Override
     public RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
             boolean fromItself, LongConsumer progress) {
-        requireOpen();
-        RestoreSubtreeResponse last = AnswerReader.last(retries.newCall(Rpc.RESTORE_SUBTREE.method()),
+        RestoreSubtreeResponse last = AnswerReader.last(connection.streams().newCall(Rpc.RESTORE_SUBTREE.method()),
                 "the restoration", RestoreSubtreeRequest.newBuilder().setMount(mount).setDirectory(directory)
                         .setVersion(version).setMissingFiles(WireDifferences.missing(missing))
                         .setFromItself(fromItself).build(),
@@ -559,8 +406,7 @@ public final class NamespaceClient implements Namespace {
     @Override
     public long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
             LongConsumer progress) {
-        requireOpen();
-        return AnswerReader.last(retries.newCall(Rpc.CLONE_SUBTREE.method()), "the copy",
+        return AnswerReader.last(connection.streams().newCall(Rpc.CLONE_SUBTREE.method()), "the copy",
                 CloneSubtreeRequest.newBuilder().setMount(mount).setDirectory(directory).setVersion(version)
                         .setToParent(toParent).setToName(WireValues.name(toName)).build(),
                 response -> progress.accept(response.getEntries())).getInode();
@@ -618,80 +464,42 @@ public final class NamespaceClient implements Namespace {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the window of a watch is 1 to " + Rpc.MAX_WATCH_WINDOW + " events, not " + windowEvents);
         }
-        return watch(mount, directory, cursor, request -> request.setWindowEvents(windowEvents));
+        return connection.watch(Messages.watch(mount, directory, cursor).setWindowEvents(windowEvents));
     }
 
     /** As {@link Namespace#watchSubtree}; goes on by itself as {@link #watch} does. */
     @Override
     public Watch watchSubtree(String mount, long directory, long cursor) {
-        return watch(mount, directory, cursor, request -> request.setRecursive(true));
-    }
-
-    private void requireOpen() {
-        if (closed) {
-            throw new NamespaceException(Reason.CLOSED, "the client is closed");
-        }
-    }
-
-    private Watch watch(String mount, long directory, long cursor, UnaryOperator<WatchSubtreeRequest.Builder> kind) {
-        requireOpen();
-        return StreamWatch.open(watches, retries, kind.apply(WatchSubtreeRequest.newBuilder().setMount(mount)
-                .setDirectory(directory).setCursor(cursor).setProgressNotify(true)).build(),
-                options.deadline().toNanos());
+        return connection.watch(Messages.watch(mount, directory, cursor).setRecursive(true));
     }
 
     /** As {@link Namespace#copyDatabase}. A copy that loses its server is over. */
     @Override
     public DatabaseCopy copyDatabase() {
-        requireOpen();
-        return RemoteCopy.open(retries);
+        return RemoteCopy.open(connection.streams());
     }
 
     @Override
     public ClusterCopy copyCluster() {
-        requireOpen();
-        return new RemoteClusterCopy(retries);
+        return new RemoteClusterCopy(connection.streams());
     }
 
     @Override
     public DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
-        requireOpen();
-        return WireChecks.decode(AnswerReader.last(retries.newCall(Rpc.CHECK_DATABASE.method()), "the check",
-                CheckDatabaseRequest.getDefaultInstance(), next -> {
-                    if (next.hasFinding()) {
-                        findings.accept(WireChecks.decode(next.getFinding()));
-                    } else if (next.hasDirectories()) {
-                        progress.accept(next.getDirectories());
-                    }
-                }).getTotals());
+        return WireChecks
+                .decode(AnswerReader.last(connection.streams().newCall(Rpc.CHECK_DATABASE.method()), "the check",
+                        CheckDatabaseRequest.getDefaultInstance(), next -> {
+                            if (next.hasFinding()) {
+                                findings.accept(WireChecks.decode(next.getFinding()));
+                            } else if (next.hasDirectories()) {
+                                progress.accept(next.getDirectories());
+                            }
+                        }).getTotals());
     }
 
     /** Calls under way end with CANCELLED, changes that may have arrived with UNKNOWN_OUTCOME. Idempotent. */
     @Override
     public void close() {
-        synchronized (this) {
-            if (closed) {
-                return;
-            }
-            closed = true;
-        }
-        retries.close();
-        transport.close();
-        channel.shutdownNow();
-        if (ClientLoops.isHere()) {
-            Thread.ofVirtual().name("nokv-client-close").start(this::giveLoopBack);
-        } else {
-            giveLoopBack();
-        }
-    }
-
-    /** The channel ends its calls on the event loop, so that is given back last: without it they would never end. */
-    private void giveLoopBack() {
-        try {
-            channel.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        ClientLoops.giveBack();
+        connection.close();
     }
 }

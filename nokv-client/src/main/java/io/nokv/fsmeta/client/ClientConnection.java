@@ -1,0 +1,142 @@
+package io.nokv.fsmeta.client;
+
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoop;
+import io.nokv.base.port.Entropy;
+import io.nokv.base.system.SystemClock;
+import io.nokv.base.system.SystemEntropy;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.proto.fsmeta.v1.WatchSubtreeRequest;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The channel of one {@link NamespaceClient}, with its transport, retries and watch streams. Thread-safe. */
+final class ClientConnection {
+    private static final long CLOSE_SECONDS = 5;
+
+    private final ManagedChannel channel;
+    private final EventLoop loop;
+    private final Transport transport;
+    private final Retries retries;
+    private final WatchLines watches;
+    private final NamespaceClientOptions options;
+    private final Entropy entropy = new SystemEntropy();
+    private volatile boolean closed;
+
+    ClientConnection(NamespaceClientOptions options, List<ClientInterceptor> interceptors) {
+        this.options = options;
+        loop = ClientLoops.take();
+        ServerFailover failover = new ServerFailover(options.host().split(",", -1).length);
+        NettyChannelBuilder builder = ServerList.channel(options.host(), options.port(), options.credentials())
+                .eventLoopGroup(loop)
+                .setNameResolverArg(ServerList.FAILOVER, failover)
+                .channelFactory(failover::newSocket, InetSocketAddress.class).directExecutor().disableRetry()
+                .maxInboundMessageSize(options.maxResponseBytes()).maxInboundMetadataSize(16 << 10)
+                .keepAliveTime(options.keepAliveMillis(), TimeUnit.MILLISECONDS)
+                .keepAliveTimeout(options.keepAliveMillis(), TimeUnit.MILLISECONDS);
+        if (options.login() != null) {
+            builder.intercept(Authorization.of(options));
+        }
+        channel = builder.intercept(new ResponseLimitHeader(options.maxResponseBytes())).intercept(interceptors)
+                .build();
+        retries = new Retries(new SystemClock(), entropy, loop, channel, options.host() + ":" + options.port(),
+                options.maxAttempts(), failover);
+        transport = options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel);
+        retries.through(transport);
+        watches = new WatchLines(retries);
+    }
+
+    private <Q, R> Exchange<Q, R> exchange(Rpc<Q, R> rpc, Q request) {
+        boolean repeatable = switch (rpc.kind()) {
+            case POINT_READ, READ, IDEMPOTENT, CHANGE -> true; // every change has an id, see #id
+            case ADMIN, STREAM -> false;
+        };
+        return new Exchange<>(rpc, request, repeatable, retries.nanos() + options.deadline().toNanos(), retries);
+    }
+
+    private <Q, R> void send(Exchange<Q, R> exchange) {
+        int bytes = exchange.requestBytes();
+        if (closed) {
+            exchange.refusedHere(Reason.CLOSED, "the client is closed");
+        } else if (bytes > options.maxRequestBytes()) {
+            exchange.refusedHere(Reason.TOO_LARGE, exchange.rpc().name() + " of " + bytes + " bytes, the limit is "
+                    + options.maxRequestBytes());
+        } else {
+            transport.send(exchange);
+        }
+    }
+
+    /** Sends a request and waits for its response. */
+    <Q, R> R call(Rpc<Q, R> rpc, Q request) {
+        if (ClientLoops.isHere()) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a callback executor that runs on the client's own thread cannot make calls that wait");
+        }
+        Exchange<Q, R> exchange = exchange(rpc, request);
+        send(exchange);
+        return exchange.await();
+    }
+
+    <Q, R, T> CompletableFuture<T> callAsync(Rpc<Q, R> rpc, Q request,
+            Function<R, T> translate) {
+        Exchange<Q, R> exchange = exchange(rpc, request);
+        CompletableFuture<T> future = exchange.future(translate, options.callbackExecutor());
+        send(exchange);
+        return future;
+    }
+
+    /** Returns {@code given}, or a random id if it is null. */
+    RequestId id(@Nullable RequestId given) {
+        return given != null ? given : new RequestId(entropy.nextLong(), entropy.nextLong());
+    }
+
+    /** Returns the starter of streaming calls. It throws CLOSED if the client is closed. */
+    Retries streams() {
+        if (closed) {
+            throw new NamespaceException(Reason.CLOSED, "the client is closed");
+        }
+        return retries;
+    }
+
+    Namespace.Watch watch(WatchSubtreeRequest.Builder request) {
+        return StreamWatch.open(watches, streams(), request.setProgressNotify(true).build(),
+                options.deadline().toNanos());
+    }
+
+    void close() {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+        }
+        retries.close();
+        transport.close();
+        channel.shutdownNow();
+        if (ClientLoops.isHere()) {
+            Thread.ofVirtual().name("nokv-client-close").start(this::giveLoopBack);
+        } else {
+            giveLoopBack();
+        }
+    }
+
+    /** Releases the event loop last, because the channel needs it to end its calls. */
+    private void giveLoopBack() {
+        try {
+            channel.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        ClientLoops.giveBack();
+    }
+}
