@@ -267,13 +267,10 @@ class ReasonsTest {
         Page page = Page.of("docs/reference/grpc.md");
         Map<String, Set<Reason>> listed = listed(page);
         Map<String, Set<Reason>> anyCall = new TreeMap<>();
-        for (Map.Entry<String, String> section : Map.of("Changes", "Besides the reasons below each can be refused with",
-                "Reads", "Besides the reasons above each can be refused with", "Mounts, quotas, snapshots",
-                "Besides the reasons above each can be refused with", "Subtree authority",
-                "Besides the reasons above each can be refused with", "Sessions and open files",
-                "Besides the reasons above each can be refused with").entrySet()) {
-            Page part = page.section(section.getKey());
-            Set<Reason> general = reasons(Page.code(part.line(section.getValue())));
+        for (String section : List.of("Changes", "Reads", "Mounts, quotas, snapshots", "Subtree authority",
+                "Sessions and open files")) {
+            Page part = page.section(section);
+            Set<Reason> general = reasons(Page.code(part.line("Each of these calls can also fail with")));
             part.table("RPC", "request", "response", "reasons")
                     .forEach(row -> anyCall.put(Page.plain(row.get(0)), general));
         }
