@@ -1,0 +1,113 @@
+package io.nokv.sql.engine;
+
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.sql.api.Backend;
+import io.nokv.sql.api.SqlEngine.SessionOptions;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.api.Topology;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.OuterSlots;
+import io.nokv.sql.pgcatalog.CatalogNames;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The state that all statements of a session share. It starts their executions, and chooses the version that they read. */
+final class SessionContext {
+    final NokvSqlEngine engine;
+    final LocalNamespace namespace;
+    final BooleanSupplier administers;
+    final ActiveStatements active = new ActiveStatements(this::releaseTemporary);
+    final SnapshotPin pin = new SnapshotPin();
+    final TempTables temporary;
+    final SessionTransaction transaction;
+    private SessionOptions options;
+    private Map<String, String> settings = Map.of();
+    /** Null unless the client uses PostgreSQL's protocol. */
+    private @Nullable Backend backend;
+
+    SessionContext(NokvSqlEngine engine, SessionOptions options, LocalNamespace namespace,
+            BooleanSupplier administers) {
+        this.engine = engine;
+        this.options = options;
+        this.namespace = namespace;
+        this.administers = administers;
+        this.temporary = new TempTables(engine, active::temporaryInUse);
+        this.transaction = new SessionTransaction(namespace, temporary, active, pin);
+    }
+
+    private void releaseTemporary() {
+        temporary.releaseUnused();
+    }
+
+    SessionOptions options() {
+        return options;
+    }
+
+    void setZone(ZoneId zone) {
+        options = options.withZone(zone);
+    }
+
+    void setSettings(Map<String, String> values) {
+        pin.set(values);
+        settings = values;
+    }
+
+    void attach(Backend connection) {
+        backend = connection;
+    }
+
+    /** Starts the execution of a plan. The caller ends it through {@link #active}. */
+    Execution start(Run run, NamespaceView view) {
+        return active.started(run.statementId(), new Execution(namespace, view, engine.ports(),
+                terms(run.timeoutMillis()), run.parameters(), run.plan().outerSlots()));
+    }
+
+    /** Starts an execution without a plan, which only checks for cancellation and the time limit. */
+    Execution start(long statementId, long timeoutMillis, NamespaceView view) {
+        return active.started(statementId,
+                new Execution(namespace, view, engine.ports(), terms(timeoutMillis), new Object[0], OuterSlots.NONE));
+    }
+
+    /** Opens the view that a query reads. Returns null if it must read through the transaction. */
+    @Nullable
+    NamespaceView ownView() {
+        if (transaction.inBlock()) {
+            transaction.begin();
+        }
+        if (pin.isSet()) {
+            return namespace.view(pin.version(namespace, options, engine.ports().clock()));
+        }
+        if (transaction.inBlock()) {
+            return transaction.isDirty() ? null : namespace.view(transaction.begin().version());
+        }
+        return CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis()).call(() -> namespace.view(0));
+    }
+
+    private Execution.Terms terms(long timeoutMillis) {
+        SqlFailure effectsRefused = transaction.isReadOnly()
+                ? SqlState.READ_ONLY_TRANSACTION.failure("snapshots cannot change in a read-only transaction")
+                : transaction.inBlock()
+                        ? SqlState.ACTIVE_TRANSACTION
+                                .failure("snapshots are published and retired outside of transactions")
+                        : null;
+        return new Execution.Terms(options.mount(), options.user(), options.zone(), options.ofPostgres(),
+                Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectsRefused, longScan(), this::topology,
+                settings, administers, backend, CatalogNames.INSTANCE, temporary.workspace());
+    }
+
+    private int longScan() {
+        return "0".equals(settings.get("max_parallel_workers_per_gather")) ? Integer.MAX_VALUE : engine.longScan();
+    }
+
+    private Topology topology() {
+        if (!administers.getAsBoolean()) {
+            throw SqlState.NOT_PERMITTED.failure("only an administrator may see the nodes of the database");
+        }
+        return engine.topology();
+    }
+}
