@@ -151,7 +151,8 @@ final class Session implements SqlSession {
                 return new UpdateResult(0);
             }
             PlannedStatement query = plans.current(prepared.query()).plan();
-            Run run = new Run(query, ParameterValues.bind(parameters, query.parameters(), context.options().zone()), statementId,
+            Run run = new Run(query, ParameterValues.bind(parameters, query.parameters(), context.options().zone()),
+                    statementId,
                     0,
                     timeoutMillis);
             TempRows empty = tempCommands.create(table, query.columns());
