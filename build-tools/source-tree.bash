@@ -27,6 +27,8 @@ Commands of the source tree itself:
                        with PostgreSQL, which it brings along; `./nokv benchmark engine` the
                        storage engine with RocksDB; `./nokv benchmark raft` replicas with etcd,
                        Ratis and SOFAJRaft.
+  docs-images          Regenerates docs/images: the charts from the benchmark tables, and the screenshots of the console
+                       from example data. The screenshots need Chromium.
   help launcher        This text.
 
 HELP
@@ -271,6 +273,10 @@ own_command() {
       list_skipped_tests
       [ "$code" -eq 0 ] || repeat_failures $((SECONDS - started))
       exit "$code"
+      ;;
+    docs-images)
+      [ $# -eq 1 ] || die 2 "docs-images takes no arguments."
+      own_command test BenchmarkChartsTest -Dnokv.rewrite=true
       ;;
     package)
       shift

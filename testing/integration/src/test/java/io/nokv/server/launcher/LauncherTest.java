@@ -266,7 +266,8 @@ class LauncherTest {
     @Test
     void aPackageRefusesWhatNeedsTheSources() throws Exception {
         Path script = aPackage().resolve("bin/nokv");
-        for (String command : List.of("test", "build", "driver", "package", "format", "outdated", "benchmark")) {
+        for (String command : List.of("test", "build", "driver", "package", "format", "outdated", "benchmark",
+                "docs-images")) {
             assertEquals(new Ended(2, "",
                     "nokv: '" + command + "' works in the source tree only, and this is an installed package.\n"),
                     run(script, Map.of(), command));

@@ -1,0 +1,95 @@
+package io.nokv.server.docs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.nokv.server.docs.RatioChart.Row;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Checks that each chart of the manual shows the figures of its table. With {@code -Dnokv.rewrite=true}, redraws the charts. */
+class BenchmarkChartsTest {
+    private final Page tables = Page.of("docs/benchmarks-appendix.md");
+
+    @Test
+    void namespace() throws IOException {
+        List<Row> rows = tables.section("Namespace operations")
+                .table("Workload", "postgresql", "embedded", "grpc", "pipeline", "jdbc", "echo").stream()
+                .map(row -> new Row(row.getFirst(), List.of(boldRatio(row.get(4)), boldRatio(row.get(3))))).toList();
+        check("namespace", new RatioChart("Namespace operations: throughput relative to PostgreSQL 17",
+                "One server, 16 clients, durable writes. Right of 1×, NoKV is faster.",
+                List.of("NoKV, gRPC Pipeline stream", "NoKV, unary gRPC calls"), rows));
+    }
+
+    @Test
+    void sql() throws IOException {
+        List<Row> rows = tables.section("SQL queries")
+                .table("Query", "NoKV embedded", "NoKV JDBC", "PostgreSQL", "SQLite", "DuckDB", "Ratio").stream()
+                .map(row -> new Row(row.getFirst(), List.of(quotient(row, 3, 2), quotient(row, 5, 1)))).toList();
+        check("sql", new RatioChart("SQL queries: speed relative to PostgreSQL and DuckDB",
+                "1,000,000 files in 1,040 directories; other tree shapes differ. Right of 1×, NoKV is faster.",
+                List.of("NoKV over JDBC against PostgreSQL", "Embedded NoKV against DuckDB"), rows));
+    }
+
+    @Test
+    void engine() throws IOException {
+        List<Row> rows = new ArrayList<>();
+        for (String section : List.of("YCSB", "YCSB with fsync", "Namespace rows")) {
+            rows.add(Row.heading(section));
+            rates(section, "Workload", section.startsWith("YCSB") ? "ops/s" : "rows/s", "RocksDB")
+                    .forEach(row -> rows.add(new Row(row.getFirst(), List.of(number(row.getLast())))));
+        }
+        rows.add(Row.heading("Data larger than the cache, 1 million rows"));
+        tables.section("Data larger than the cache")
+                .table("Workload", "Rows", "NoKV ops/s", "NoKV CPU, µs", "RocksDB ops/s", "RocksDB CPU, µs").stream()
+                .filter(row -> row.get(1).equals("1 million"))
+                .forEach(row -> rows.add(new Row(row.getFirst(), List.of(quotient(row, 2, 4)))));
+        check("engine", new RatioChart("Storage engine: throughput relative to RocksDB",
+                "Equal settings; RocksDB is called through JNI. Right of 1×, NoKV is faster.", List.of(), rows));
+    }
+
+    @Test
+    void raft() throws IOException {
+        List<Row> rows = new ArrayList<>(List.of(Row.heading("Against etcd, three processes")));
+        tables.section("Against etcd")
+                .table("Workload", "NoKV ops/s", "NoKV p50, ms", "NoKV p99, ms", "NoKV CPU, µs", "etcd ops/s",
+                        "etcd p50, ms", "etcd p99, ms", "etcd CPU, µs", "Ratio")
+                .forEach(row -> rows.add(new Row(row.getFirst(), List.of(number(row.getLast())))));
+        rows.add(Row.heading("Against SOFAJRaft, one process"));
+        rates("Against SOFAJRaft", "Clients", "writes/s", "SOFAJRaft").forEach(
+                row -> rows.add(new Row("write, " + row.getFirst() + " clients", List.of(number(row.getLast())))));
+        check("raft", new RatioChart("Raft: throughput relative to etcd and SOFAJRaft",
+                "Three replicas on loopback, commands of 128 bytes. Right of 1×, NoKV is faster.", List.of(), rows));
+    }
+
+    private List<List<String>> rates(String section, String firstColumn, String unit, String peer) {
+        return tables.section(section).table(firstColumn, "NoKV " + unit, "NoKV p99, ms", "NoKV CPU, µs",
+                peer + " " + unit, peer + " p99, ms", peer + " CPU, µs", "Ratio");
+    }
+
+    /** Returns the ratio of a cell that ends like {@code **1.03x**}. */
+    private static double boldRatio(String cell) {
+        return number(cell.substring(cell.indexOf("**") + 2, cell.lastIndexOf("x**")));
+    }
+
+    private static double quotient(List<String> row, int dividend, int divisor) {
+        return number(row.get(dividend)) / number(row.get(divisor));
+    }
+
+    private static double number(String cell) {
+        return Double.parseDouble(cell.replace(",", ""));
+    }
+
+    private static void check(String name, RatioChart chart) throws IOException {
+        assertFalse(chart.rows().isEmpty());
+        Path file = Page.root().resolve("docs/images/chart-" + name + ".svg");
+        if (Boolean.getBoolean("nokv.rewrite")) {
+            Files.writeString(file, chart.svg());
+        }
+        assertEquals(chart.svg(), Files.readString(file), file + " differs from its table; run ./nokv docs-images");
+    }
+}
