@@ -16,20 +16,26 @@ import picocli.CommandLine.Parameters;
 @Command(name = "scale", mixinStandardHelpOptions = true, sortOptions = false, description = {
         "Measures one mount on several store processes of this machine.",
         "throughput: creates and lookups per second, and CPU time per operation, with every store capped at the same share of a core by cpulimit.",
+        "capacity: stores with capped disks take twice the data that one disk holds, and level it; needs root.",
+        "growth: from 3 stores to 9 and back under load, killing a store and a gateway; checks the files, a watch, fsck and the p99 of creates.",
+        "footprint: stored bytes per file, on capped disks; needs root.",
+        "idle: CPU time and heap of stores with many idle regions.",
         "failover: pauses of clients after kill -9 of a data leader and of the root's leader.",
-        "transactions: latency of a transaction over two regions and over one."})
+        "transactions: latency of a transaction over two regions and over one.",
+        "Exits with 1 if a check fails or a goal of the capacity, growth or idle mode is missed."})
 public final class ScaleBenchmark implements Callable<Integer> {
     private static final int USAGE = 2;
+    private static final int MIN_STORES = 3;
     private static final double SETTLE_SECONDS = 3;
 
     enum Mode {
-        THROUGHPUT, FAILOVER, TRANSACTIONS
+        THROUGHPUT, CAPACITY, GROWTH, FOOTPRINT, IDLE, FAILOVER, TRANSACTIONS
     }
 
-    @Parameters(arity = "0..1", paramLabel = "MODE", description = "throughput (default), failover or transactions.")
+    @Parameters(arity = "0..1", paramLabel = "MODE", description = "throughput (default), capacity, growth, footprint, idle, failover or transactions.")
     private Mode mode = Mode.THROUGHPUT;
 
-    @Option(names = "--stores", split = ",", paramLabel = "N", description = "Cluster sizes (default: 3,6,9 for throughput, else 3).")
+    @Option(names = "--stores", split = ",", paramLabel = "N", description = "Cluster sizes (default: 3,6,9 for throughput, 9 for capacity and for the peak of growth, else 3).")
     private @Nullable List<Integer> stores;
 
     @Option(names = "--cap", defaultValue = "15", paramLabel = "PERCENT", description = "Share of one core for each store in the throughput mode; 0: no cap (default: ${DEFAULT-VALUE}).")
@@ -38,14 +44,26 @@ public final class ScaleBenchmark implements Callable<Integer> {
     @Option(names = "--clients", defaultValue = "2048", description = "Operations in flight in the throughput mode, the same for every cluster size (default: ${DEFAULT-VALUE}).")
     private int clients;
 
-    @Option(names = "--directories", defaultValue = "18", description = "Directories, each in its own region (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--directories", defaultValue = "18", description = "Directories, each in its own region; in the capacity mode the cluster splits by itself (default: ${DEFAULT-VALUE}).")
     private int directoryCount;
+
+    @Option(names = "--regions", defaultValue = "5000", description = "Regions in the idle mode (default: ${DEFAULT-VALUE}).")
+    private int regions;
+
+    @Option(names = "--entries", defaultValue = "300000", description = "Files in the footprint mode (default: ${DEFAULT-VALUE}).")
+    private int entries;
+
+    @Option(names = "--disk", defaultValue = "256", paramLabel = "MIB", description = "Size of each disk in the capacity and footprint modes (default: ${DEFAULT-VALUE}).")
+    private long diskMebibytes;
+
+    @Option(names = "--fill", defaultValue = "2", paramLabel = "DISKS", description = "Data in the capacity mode, as a multiple of one disk (default: ${DEFAULT-VALUE}).")
+    private double fill;
 
     @Option(names = "--warm-up", defaultValue = "10", description = "Seconds of each workload without a cap, before it is measured (default: ${DEFAULT-VALUE}).")
     private double warmUp;
 
-    @Option(names = "--seconds", defaultValue = "20", description = "Measured seconds of each workload (default: ${DEFAULT-VALUE}).")
-    private double seconds;
+    @Option(names = "--seconds", description = "Measured seconds of each workload (default: 20; 65 in the idle mode, which covers a round of garbage collection).")
+    private @Nullable Double measuredSeconds;
 
     @Option(names = "--rounds", defaultValue = "5", description = "Kills of each kind in the failover mode (default: ${DEFAULT-VALUE}).")
     private int rounds;
@@ -69,46 +87,65 @@ public final class ScaleBenchmark implements Callable<Integer> {
         }
         StoreProcess.Program program = new StoreProcess.Program(before, List.of(javaOptions.strip().split("\\s+")));
         Rate[] first = null;
-        long missing = 0;
+        boolean holds = true;
         for (int size : sizes) {
-            try (ScaleCluster cluster = new ScaleCluster(directory)) {
-                cluster.start(program, size);
-                if (before == null) {
-                    cluster.keepThreeReplicas();
-                }
-                List<Directory> directories = cluster.createDirectories(directoryCount, before == null);
-                System.out.println(size + " stores: " + cluster.awaitBalance());
+            try (ScaleCluster cluster = new ScaleCluster(directory, program,
+                    mode == Mode.CAPACITY || mode == Mode.FOOTPRINT ? diskMebibytes << 20 : 0)) {
+                cluster.add(mode == Mode.GROWTH ? MIN_STORES : size);
                 switch (mode) {
                     case THROUGHPUT -> {
-                        Rate[] rates = throughput(cluster, directories);
+                        Rate[] rates = throughput(cluster, spread(cluster));
                         first = first == null ? rates : first;
                         print("creates", rates[0], first[0], sizes.getFirst());
                         print("lookups", rates[1], first[1], sizes.getFirst());
                     }
-                    case FAILOVER -> missing += new KillPauses(cluster, directories).run(rounds, warmUp);
-                    case TRANSACTIONS -> new TransactionLatency(cluster, directories).run(warmUp, seconds);
+                    case CAPACITY -> holds &= new Capacity(cluster, cluster.createDirectories(directoryCount, false))
+                            .run((long) (fill * (double) (diskMebibytes << 20)));
+                    case GROWTH -> holds &= new Growth(cluster, spread(cluster)).run(size, warmUp, seconds());
+                    case FOOTPRINT -> Footprint.run(cluster, entries);
+                    case IDLE -> holds &= new IdleRegions(cluster).run(regions, seconds());
+                    case FAILOVER -> holds &= new KillPauses(cluster, spread(cluster)).run(rounds, warmUp) == 0;
+                    case TRANSACTIONS -> new TransactionLatency(cluster, spread(cluster)).run(warmUp, seconds());
                 }
             }
         }
-        return missing == 0 ? 0 : 1;
+        return holds ? 0 : 1;
+    }
+
+    private List<Directory> spread(ScaleCluster cluster) throws IOException {
+        List<Directory> directories = cluster.createDirectories(directoryCount, before == null);
+        System.out.println(cluster.stores().size() + " stores: " + cluster.awaitBalance());
+        return directories;
+    }
+
+    private double seconds() {
+        return measuredSeconds != null ? measuredSeconds : mode == Mode.IDLE ? 65 : 20;
     }
 
     private List<Integer> sizes() {
         if (stores != null) {
             return stores;
         }
-        return mode != Mode.THROUGHPUT ? List.of(3) : before == null ? List.of(3, 6, 9) : List.of(3, 6);
+        return switch (mode) {
+            case THROUGHPUT -> before == null ? List.of(3, 6, 9) : List.of(3, 6);
+            case CAPACITY, GROWTH -> List.of(9);
+            case FOOTPRINT, IDLE, FAILOVER, TRANSACTIONS -> List.of(MIN_STORES);
+        };
     }
 
     private @Nullable String problem(List<Integer> sizes) {
-        if (sizes.stream().anyMatch(size -> size < 3 || size > directoryCount)) {
+        boolean needsDirectories = mode != Mode.CAPACITY && mode != Mode.IDLE;
+        if (sizes.stream().anyMatch(size -> size < MIN_STORES || (needsDirectories && size > directoryCount))) {
             return "--stores must be between 3 and --directories (" + directoryCount + "): " + sizes;
         }
         if (before != null && (mode != Mode.THROUGHPUT || sizes.stream().anyMatch(size -> size > 7))) {
             return "--before measures only throughput, on at most 7 stores";
         }
-        if (cap < 0 || clients < 1 || rounds < 1 || seconds <= 0 || warmUp <= 0 || javaOptions.isBlank()) {
+        if (cap < 0 || clients < 1 || rounds < 1 || seconds() <= 0 || warmUp <= 0 || javaOptions.isBlank()) {
             return "--clients, --rounds, --seconds and --warm-up must be positive, --cap must not be negative, and --java-options must not be empty";
+        }
+        if (directoryCount < 1 || regions < 1 || entries < 1 || diskMebibytes < 1 || fill <= 0) {
+            return "--directories, --regions, --entries, --disk and --fill must be positive";
         }
         return null;
     }
@@ -123,7 +160,9 @@ public final class ScaleBenchmark implements Callable<Integer> {
                     store.limit(cap);
                 }
             }
-            return new Rate[]{load.creates(SETTLE_SECONDS, seconds), load.lookups(SETTLE_SECONDS, seconds)};
+            Rate[] rates = {load.creates(SETTLE_SECONDS, seconds()), load.lookups(SETTLE_SECONDS, seconds())};
+            System.out.println("  " + load.retries());
+            return rates;
         }
     }
 

@@ -15,17 +15,22 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.proto.cluster.v1.GetNodeRequest;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.Region;
+import io.nokv.proto.cluster.v1.RemoveMemberRequest;
 import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.server.cluster.Nodes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /** A cluster of processes with one mount, whose directories are spread over regions. */
@@ -47,23 +52,30 @@ final class ScaleCluster implements AutoCloseable {
     private final Map<Long, StoreProcess> byId = new TreeMap<>();
     private final Thread onExit = new Thread(this::killAll);
     private final Path directory;
+    private final CappedDisks disks;
+    private final StoreProcess.Program program;
+    private final List<StoreProcess> all = new CopyOnWriteArrayList<>();
 
-    ScaleCluster(Path directory) throws IOException {
+    /** @param diskBytes the size of each store's disk; 0 for no cap */
+    ScaleCluster(Path directory, StoreProcess.Program program, long diskBytes) throws IOException {
         this.directory = directory.toAbsolutePath();
         this.scratch = new Scratch(this.directory);
+        this.program = program;
+        this.disks = new CappedDisks(diskBytes);
         Runtime.getRuntime().addShutdownHook(onExit);
     }
 
-    /** Starts {@code count} stores and waits until all of them serve. */
-    void start(StoreProcess.Program program, int count) throws IOException {
+    /** Starts {@code count} more stores and waits until all of them serve. */
+    void add(int count) throws IOException {
         int[] ports = Ports.free(2 * count);
         for (int i = 0; i < count; i++) {
-            StoreProcess store = new StoreProcess(program, directory.resolve("store-" + (i + 1)), ports[2 * i],
-                    ports[2 * i + 1], i == 0 ? null : stores.getFirst().nodeAddress());
-            synchronized (stores) {
-                stores.add(store);
-            }
-            if (i == 0) {
+            String name = "store-" + (all.size() + 1);
+            StoreProcess store = StoreProcess.store(program, disks.create(directory.resolve(name)).resolve("data"),
+                    directory.resolve(name + ".log"), Arrays.copyOfRange(ports, 2 * i, 2 * i + 2),
+                    stores.isEmpty() ? null : stores.getFirst().nodeAddress());
+            all.add(store);
+            stores.add(store);
+            if (stores.size() == 1) {
                 store.awaitReady();
             }
         }
@@ -73,6 +85,28 @@ final class ScaleCluster implements AutoCloseable {
                     () -> nodes.at(store.nodeAddress(), CALL_MILLIS).getNode(GetNodeRequest.getDefaultInstance()))
                     .getId(), store);
         }
+    }
+
+    StoreProcess addGateway() throws IOException {
+        StoreProcess gateway = StoreProcess.gateway(program, directory.resolve("gateway"),
+                directory.resolve("gateway.log"), Ports.free(2), stores.getFirst().nodeAddress());
+        all.add(gateway);
+        gateway.awaitReady();
+        return gateway;
+    }
+
+    /** Takes the store with the highest id out of the cluster, and waits until its replicas have moved. */
+    void removeLast() {
+        long id = Collections.max(byId.keySet());
+        retried(() -> nodes.at(stores.getFirst().nodeAddress(), CALL_MILLIS)
+                .removeMember(RemoveMemberRequest.newBuilder().setId(id).setAgain(true).build()));
+        StoreProcess removed = Objects.requireNonNull(byId.remove(id));
+        stores.remove(removed);
+        removed.close();
+    }
+
+    CappedDisks disks() {
+        return disks;
     }
 
     List<StoreProcess> stores() {
@@ -107,7 +141,8 @@ final class ScaleCluster implements AutoCloseable {
         return directories;
     }
 
-    private long split(String name) {
+    /** Starts a region at a directory below the mount's root, and returns its id. */
+    long split(String name) {
         SplitMountRequest request = SplitMountRequest.newBuilder().setMount(MOUNT)
                 .setPath(ByteString.copyFromUtf8("/" + name)).build();
         return retried(() -> nodes.at(stores.getFirst().nodeAddress(), CALL_MILLIS).splitMount(request)).getRegionId();
@@ -115,7 +150,7 @@ final class ScaleCluster implements AutoCloseable {
 
     /** Repeats a call that the cluster cannot serve at the moment. */
     private static <T> T retried(Supplier<T> call) {
-        long deadline = System.nanoTime() + CALL_MILLIS * 1_000_000;
+        long deadline = System.nanoTime() + BALANCE_NANOS;
         while (true) {
             try {
                 return call.get();
@@ -134,7 +169,7 @@ final class ScaleCluster implements AutoCloseable {
     Map<Long, Region> regions() {
         Map<Long, Region> regions = new TreeMap<>();
         retried(() -> nodes.at(stores.getFirst().nodeAddress(), CALL_MILLIS)
-                .listRegions(ListRegionsRequest.getDefaultInstance())).getRegionsList()
+                .listRegions(ListRegionsRequest.newBuilder().setWithoutPaths(true).build())).getRegionsList()
                 .forEach(region -> regions.put(region.getId(), region));
         return regions;
     }
@@ -150,10 +185,17 @@ final class ScaleCluster implements AutoCloseable {
                 .setScheduling(SetSchedulingRequest.newBuilder().setPaused(paused).build()));
     }
 
-    /** Makes the coordinator keep three replicas of each region, instead of one on every node. */
-    void keepThreeReplicas() {
+    /** Lets each store take part in {@code count} moves at a time. */
+    void allowMoves(int count) {
         retried(() -> nodes.at(stores.getFirst().nodeAddress(), CALL_MILLIS)
-                .setScheduling(SetSchedulingRequest.newBuilder().setReplicas(REPLICAS).build()));
+                .setScheduling(SetSchedulingRequest.newBuilder().setMaxMoves(count).build()));
+    }
+
+    /** Returns the sum of the sizes of each store's regions. */
+    List<Long> bytesPerStore() {
+        Collection<Region> regions = regions().values();
+        return byId.keySet().stream().map(id -> regions.stream().filter(region -> region.getMembersList().contains(id))
+                .mapToLong(Region::getBytes).sum()).toList();
     }
 
     /** Waits until every region has a leader and enough replicas, and the coordinator has stopped moving them. Returns the layout as text. */
@@ -174,7 +216,8 @@ final class ScaleCluster implements AutoCloseable {
             changed = layout.equals(last) ? changed : now;
             last = layout;
             boolean whole = !replicas.contains(0L) && regions.stream()
-                    .allMatch(region -> region.getLeaderId() != 0 && region.getMembersCount() >= REPLICAS);
+                    .allMatch(region -> region.getLeaderId() != 0 && region.getMembersCount() >= REPLICAS
+                            && region.getIncomingCount() == 0);
             boolean level = Collections.max(leaders) - Collections.min(leaders) <= 1;
             if (whole && now - changed > (level ? QUIET_NANOS / 6 : QUIET_NANOS)) {
                 return layout;
@@ -182,13 +225,16 @@ final class ScaleCluster implements AutoCloseable {
             if (now - deadline > 0) {
                 throw new IOException("the cluster did not come to rest: " + layout);
             }
-            Pause.millis(200);
+            Pause.millis(200 + regions.size() / 5);
         }
     }
 
     private void killAll() {
-        synchronized (stores) {
-            stores.forEach(StoreProcess::close);
+        all.forEach(StoreProcess::close);
+        try {
+            disks.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

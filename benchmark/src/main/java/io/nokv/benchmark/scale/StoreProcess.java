@@ -1,14 +1,18 @@
 package io.nokv.benchmark.scale;
 
 import io.nokv.benchmark.group.Pause;
+import io.nokv.raft.admin.RaftAdminClient;
 import io.nokv.server.cli.Main;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One {@code nokv server} process of a cluster on loopback, and the {@code cpulimit} process that caps it. */
@@ -48,20 +52,26 @@ final class StoreProcess implements AutoCloseable {
     private Process process;
     private @Nullable Process limiter;
 
-    /** Starts the process. It begins a cluster if {@code join} is null. */
-    StoreProcess(Program program, Path directory, int nodePort, int grpcPort, @Nullable String join)
-            throws IOException {
-        this.nodePort = nodePort;
-        this.grpcPort = grpcPort;
-        this.log = directory.resolveSibling(directory.getFileName() + ".log");
-        List<String> arguments = new ArrayList<>(List.of("server", "--data", directory.toString(), "--grpc-port",
+    /** Starts a store. It begins a cluster if {@code join} is null. */
+    static StoreProcess store(Program program, Path data, Path log, int[] ports, @Nullable String join) throws IOException {
+        return new StoreProcess(program, data, log, ports, join == null ? List.of() : List.of("--join", join));
+    }
+
+    static StoreProcess gateway(Program program, Path data, Path log, int[] ports, String join) throws IOException {
+        Path config = Files.writeString(log.resolveSibling("gateway.json"),
+                "{\"cluster\": {\"role\": \"gateway\", \"join\": [\"" + join + "\"]}}");
+        return new StoreProcess(program, data, log, ports, List.of("--config", config.toString()));
+    }
+
+    private StoreProcess(Program program, Path data, Path log, int[] ports, List<String> options) throws IOException {
+        this.nodePort = ports[0];
+        this.grpcPort = ports[1];
+        this.log = log;
+        List<String> arguments = new ArrayList<>(List.of("server", "--data", data.toString(), "--grpc-port",
                 Integer.toString(grpcPort), "--jdbc-port", "0", "--postgres-port", "0", "--http-port", "0",
                 "--cluster-address", "127.0.0.1:" + nodePort));
-        if (join != null) {
-            arguments.addAll(List.of("--join", join));
-        }
-        this.command = program.command(arguments).directory(directory.resolveSibling(".").toFile())
-                .redirectErrorStream(true)
+        arguments.addAll(options);
+        this.command = program.command(arguments).directory(log.resolveSibling(".").toFile()).redirectErrorStream(true)
                 .redirectInput(Path.of("/dev/null").toFile()).redirectOutput(log.toFile());
         this.process = command.start();
     }
@@ -105,6 +115,25 @@ final class StoreProcess implements AutoCloseable {
             throw new IOException("cpulimit ended during the measurement with exit code " + limiter.exitValue());
         }
         return process.info().totalCpuDuration().orElseThrow();
+    }
+
+    /** Returns the bytes of the live objects, after a full collection. */
+    long heapBytes() throws IOException {
+        Process jcmd = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                Long.toString(process.pid()), "GC.class_histogram").redirectErrorStream(true).start();
+        String histogram = new String(jcmd.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        Matcher total = Pattern.compile("(?m)^Total +\\d+ +(\\d+)").matcher(histogram);
+        if (!total.find()) {
+            throw new IOException("jcmd printed no histogram: " + histogram);
+        }
+        return Long.parseLong(total.group(1));
+    }
+
+    /** Returns how many replicas of the store do not hibernate. */
+    long awakeRegions() {
+        try (RaftAdminClient admin = RaftAdminClient.of(nodeAddress(), Duration.ofMinutes(1))) {
+            return admin.regions().stream().filter(region -> region.getAwake()).count();
+        }
     }
 
     /** Starts a killed process again, on the same data directory, and waits until it is ready. */

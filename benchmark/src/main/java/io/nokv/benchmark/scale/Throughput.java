@@ -25,6 +25,7 @@ final class Throughput implements AutoCloseable {
     private final List<NamespaceClient> connections;
     /** The number of files that each client has created. */
     private final int[] files;
+    private final Retries retries = new Retries();
 
     Throughput(ScaleCluster cluster, List<ScaleCluster.Directory> directories, int clients) {
         this.cluster = cluster;
@@ -42,6 +43,10 @@ final class Throughput implements AutoCloseable {
         return measure(this::lookup, settleSeconds, seconds);
     }
 
+    Retries retries() {
+        return retries;
+    }
+
     private NamespaceClient connection(int client) {
         return connections.get(client / directories.size() % connections.size());
     }
@@ -52,14 +57,14 @@ final class Throughput implements AutoCloseable {
 
     private void create(int client) {
         FileName name = FileName.of(client + "-" + files[client]);
-        connection(client).apply(new Mutation.Create(ScaleCluster.MOUNT, directory(client), name, NewInode.file(0644)),
-                null);
+        retries.apply(connection(client),
+                new Mutation.Create(ScaleCluster.MOUNT, directory(client), name, NewInode.file(0644)));
         files[client]++;
     }
 
     private void lookup(int client) {
         FileName name = FileName.of(client + "-" + ThreadLocalRandom.current().nextInt(files[client]));
-        connection(client).lookup(ScaleCluster.MOUNT, directory(client), name, 0);
+        retries.call(() -> connection(client).lookup(ScaleCluster.MOUNT, directory(client), name, 0));
     }
 
     private Rate measure(IntConsumer operation, double settleSeconds, double seconds) throws IOException {

@@ -1,0 +1,113 @@
+package io.nokv.benchmark.scale;
+
+import io.nokv.benchmark.group.Pause;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.WatchEvent;
+import io.nokv.fsmeta.client.NamespaceClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+/** Measures the CPU time and the heap of stores that hold many idle regions, while a client watches the whole mount. */
+final class IdleRegions {
+    private static final double MAX_CORES = 0.05;
+    private static final long MAX_HEAP_BYTES = 100L << 20;
+    private static final int PARALLEL_SPLITS = 256;
+    private static final int DIRECTORIES_PER_CALL = 500;
+    private static final int MAX_MOVES = 64;
+    /** The root never hibernates. */
+    private static final int ALWAYS_AWAKE = 1;
+    private static final long HIBERNATION_NANOS = 300_000_000_000L;
+    /** Longer than the interval of garbage collection, whose next round follows the last write of each region. */
+    private static final long SETTLE_MILLIS = 65_000;
+
+    private final ScaleCluster cluster;
+
+    IdleRegions(ScaleCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Returns whether every store stayed below both limits. */
+    boolean run(int regions, double seconds) throws IOException {
+        try (NamespaceClient client = ScaleCluster.connect(cluster.stores().getLast())) {
+            split(client, regions);
+            System.out.println(cluster.awaitBalance());
+            try (Namespace.Watch watch = client.watchSubtree(ScaleCluster.MOUNT, Namespace.ROOT_INODE, 0)) {
+                Pause.millis(SETTLE_MILLIS);
+                awaitHibernation();
+                boolean holds = measure(seconds);
+                FileName name = FileName.of("after");
+                client.apply(new Mutation.Create(ScaleCluster.MOUNT, Namespace.ROOT_INODE, name, NewInode.file(0644)), null);
+                WatchEvent event = watch.next(60_000);
+                if (event == null) {
+                    throw new IOException("the watch has delivered no event for a new file");
+                }
+                return holds;
+            }
+        }
+    }
+
+    private void split(NamespaceClient client, int regions) throws IOException {
+        for (int first = 0; first < regions; first += DIRECTORIES_PER_CALL) {
+            client.transact(IntStream.range(first, Math.min(regions, first + DIRECTORIES_PER_CALL))
+                    .mapToObj(i -> new Mutation.Create(ScaleCluster.MOUNT, Namespace.ROOT_INODE, FileName.of("d" + i),
+                            NewInode.directory(0755)))
+                    .toList(), null);
+        }
+        cluster.allowMoves(MAX_MOVES);
+        AtomicInteger next = new AtomicInteger();
+        try (Load splits = new Load(PARALLEL_SPLITS, _ -> {
+            int directory = next.getAndIncrement();
+            if (directory < regions) {
+                cluster.split("d" + directory);
+            } else {
+                Pause.millis(200);
+            }
+        })) {
+            while (next.get() < regions) {
+                splits.runFor(0.2);
+            }
+        }
+    }
+
+    private void awaitHibernation() throws IOException {
+        long deadline = System.nanoTime() + HIBERNATION_NANOS;
+        while (cluster.stores().stream().anyMatch(store -> store.awakeRegions() > ALWAYS_AWAKE)) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException("regions do not hibernate; awake per store: "
+                        + cluster.stores().stream().map(StoreProcess::awakeRegions).toList());
+            }
+            Pause.millis(2_000);
+        }
+    }
+
+    private boolean measure(double seconds) throws IOException {
+        List<StoreProcess> stores = cluster.stores();
+        List<Duration> before = new ArrayList<>();
+        for (StoreProcess store : stores) {
+            before.add(store.cpuTime());
+        }
+        long began = System.nanoTime();
+        Pause.millis((long) (seconds * 1_000));
+        double[] cores = new double[stores.size()];
+        for (int i = 0; i < cores.length; i++) {
+            cores[i] = (double) stores.get(i).cpuTime().minus(before.get(i)).toNanos()
+                    / (double) (System.nanoTime() - began);
+        }
+        boolean holds = true;
+        for (int i = 0; i < cores.length; i++) {
+            long heap = stores.get(i).heapBytes();
+            System.out.printf(Locale.ROOT, "store %d: %.1f %% of a core, %d MiB of heap, %d regions awake%n", i + 1,
+                    100 * cores[i], heap >> 20, stores.get(i).awakeRegions());
+            holds &= cores[i] < MAX_CORES && heap < MAX_HEAP_BYTES;
+        }
+        return holds;
+    }
+}
