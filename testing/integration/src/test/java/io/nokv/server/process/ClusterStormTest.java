@@ -2,8 +2,11 @@ package io.nokv.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.fsmeta.cluster.RegionShuffler;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
@@ -30,13 +33,14 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A fault-injection run on three real processes. They are killed, stopped for longer than every lease and cut off from each other. Their clocks step,
+ * A fault-injection run on three real processes, or on more with {@code -Dnokv.chaos.nodes=5}. They are killed, stopped for longer than every lease and cut off from each other. Their clocks step,
  * their disks fill and are lost, and they leave and join the cluster. One mount is in at least 20 regions throughout, and regions split, merge and
  * change leaders during all other faults. Clients find exactly what was acknowledged, watches miss no event, and full quotas are never exceeded.
  * Half an hour: {@code ./nokv test --all ClusterStormTest -Dnokv.chaos.seconds=1800}.
  *
  * <p>With {@code -Dnokv.chaos.before=TREE} the nodes run the release in that source tree for the first quarter, and are then upgraded together.
- * {@code git worktree add TREE COMMIT && TREE/nokv build} makes it.
+ * {@code git worktree add TREE COMMIT && TREE/nokv build} makes it. With {@code -Dnokv.chaos.rolling=true}, for a release after 0.2.0, they
+ * are upgraded one by one.
  */
 @Tag("slow")
 class ClusterStormTest {
@@ -46,6 +50,7 @@ class ClusterStormTest {
     private static final int MOVERS = 2;
     /** The first is the spread mount, and has half of the clients. The others are cut less often. */
     private static final List<String> MOUNTS = List.of("default", "a", "b", "c");
+    private static final Duration FSCK_DEADLINE = Duration.ofMinutes(10);
     private static final int MAX_SHUFFLE_PAUSE_MILLIS = 3_000;
     /** Without a fault clients are served again within this. */
     private static final long RECOVERY_SECONDS = 20 * RetryingClient.DEADLINE.toSeconds();
@@ -60,7 +65,7 @@ class ClusterStormTest {
 
     private enum Fault {
         KILL, KILL_ALL, STAND_STILL, CUT_OFF, CUT_ONE_WAY, CLOCK_STEP, DISK_FULL, DISK_LOST, DRAIN, REMOVE, SPLIT,
-        MERGE, MOVE_LEADERS
+        MERGE, MOVE_LEADERS, EVACUATE, ROLLING_RESTART
     }
 
     /** Stays after a failure, with the logs of the nodes. */
@@ -126,11 +131,15 @@ class ClusterStormTest {
         Map<Fault, Integer> faults = new EnumMap<>(Fault.class);
         Map<Fault, Long> silences = new EnumMap<>(Fault.class);
         long upgradeAt = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds) / 4;
-        while (System.nanoTime() < end || cluster.isOld()) {
-            if (cluster.isOld() && System.nanoTime() > upgradeAt) {
+        while (System.nanoTime() < end || cluster.awaitsUpgrade()) {
+            if (cluster.awaitsUpgrade() && System.nanoTime() > upgradeAt) {
                 System.out.println(LocalTime.now() + " UPGRADE");
-                cluster.upgrade(random.nextBoolean());
-                spread(cluster, random);
+                if (cluster.isOld()) {
+                    cluster.upgrade(random.nextBoolean());
+                    spread(cluster, random);
+                } else {
+                    cluster.restartOneByOne();
+                }
             }
             if (deck.isEmpty()) {
                 deck.addAll(allowed);
@@ -179,9 +188,16 @@ class ClusterStormTest {
                         usage.usedBytes());
             }
         }
+        try (NamespaceClient client = NamespaceClient.connect(
+                NamespaceClientOptions.of("127.0.0.1", cluster.grpcPorts().getFirst()).withDeadline(FSCK_DEADLINE))) {
+            List<DatabaseCheck.Finding> findings = new ArrayList<>();
+            client.checkDatabase(findings::add, _ -> {});
+            assertEquals(List.of(), findings);
+        }
         clients.forEach(ClusterClient::close);
         cluster.end();
-        for (int node = 0; node < NODES; node++) {
+        // With more nodes, none has every region.
+        for (int node = 0; NODES == StormCluster.FOUNDERS && node < NODES; node++) {
             CapturedRun.of("fsck", "--data", cluster.data(node).toString()).expect(ExitCode.OK);
         }
     }
@@ -198,6 +214,8 @@ class ClusterStormTest {
         return switch (fault) {
             case DISK_FULL -> cluster.disksFill();
             case SPLIT, MERGE, MOVE_LEADERS -> !cluster.isOld();
+            case EVACUATE -> NODES > StormCluster.FOUNDERS && !cluster.isOld();
+            case ROLLING_RESTART -> !cluster.awaitsUpgrade();
             default -> true;
         };
     }
@@ -254,6 +272,11 @@ class ClusterStormTest {
                 pause(random, 3_000);
                 cluster.drain(node, false);
             }
+            case EVACUATE -> {
+                cluster.evacuate(node);
+                cluster.drain(node, false);
+            }
+            case ROLLING_RESTART -> cluster.restartOneByOne();
             case REMOVE -> cluster.remove(node);
             case SPLIT -> regions.take(RegionShuffler.Step.SPLIT);
             case MERGE -> regions.take(RegionShuffler.Step.MERGE);

@@ -7,8 +7,10 @@ import io.grpc.StatusRuntimeException;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeBlockingStub;
 import io.nokv.proto.cluster.v1.DrainMemberRequest;
 import io.nokv.proto.cluster.v1.ListMembersRequest;
+import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.MemberRole;
+import io.nokv.proto.cluster.v1.RegionHealth;
 import io.nokv.proto.cluster.v1.RemoveMemberRequest;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
 import io.nokv.raft.admin.AdminException;
@@ -23,21 +25,27 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Three real nodes whose links, clocks and disks a test can spoil. Each disk is a small file system in memory, where this user may mount
+ * Real nodes whose links, clocks and disks a test can spoil. Each disk is a small file system in memory, where this user may mount
  * one; else they cannot fill.
  */
 final class StormCluster implements AutoCloseable {
-    static final int NODES = 3;
+    /** The first three found the cluster, and the others join it. Each region has three replicas. */
+    static final int NODES = Integer.getInteger("nokv.chaos.nodes", 3);
+    static final int FOUNDERS = 3;
+    /** Whether the earlier release can run beside this one, so that nodes are upgraded one by one. */
+    private static final boolean ROLLING = Boolean.getBoolean("nokv.chaos.rolling");
     private static final String DISK_BYTES = "1500m";
     private static final long ANSWER_MILLIS = 30_000;
     /** A cluster that is not whole by then never will be. */
@@ -59,13 +67,15 @@ final class StormCluster implements AutoCloseable {
     private final boolean ownDisks;
     /** Null without one. */
     private final OtherVersion before;
+    private final boolean[] runsBefore = new boolean[NODES];
     private boolean isOld;
 
     /** @param before with which all nodes begin; null: they have that of the test */
     StormCluster(Path directory, OtherVersion before) throws IOException {
         this.directory = directory;
         this.before = before;
-        isOld = before != null;
+        isOld = before != null && !ROLLING;
+        Arrays.fill(runsBefore, before != null);
         nodePorts = IntStream.range(0, NODES).mapToObj(ports::get).toList();
         grpcPorts = IntStream.range(NODES, 2 * NODES).mapToObj(ports::get).toList();
         jdbcPorts = IntStream.range(2 * NODES, 3 * NODES).mapToObj(ports::get).toList();
@@ -77,7 +87,8 @@ final class StormCluster implements AutoCloseable {
         }
         ownDisks = mounted;
         try {
-            startAll();
+            startAll(0, FOUNDERS);
+            startAll(FOUNDERS, NODES);
         } catch (RuntimeException | Error e) {
             close();
             throw e;
@@ -91,14 +102,19 @@ final class StormCluster implements AutoCloseable {
 
     private void configure(int node) throws IOException {
         links[node] = new Relay();
-        Files.writeString(config(node),
-                """
-                        {"data": "%s", "jdbc": {"port": %d}, "http": {"port": %d}, "postgres": {"port": %d}, "grpc": {"port": %d},
-                         "cluster": {"replaceAfterMillis": 2000, "node": %d, "members": {"1": "127.0.0.1:%d", "2": "127.0.0.1:%d", "3": "127.0.0.1:%d"}}}
-                        """
-                        .formatted(data(node), jdbcPorts.get(node), ports.get(3 * NODES + node),
-                                ports.get(4 * NODES + node), grpcPorts.get(node), node + 1, nodePorts.get(0),
-                                nodePorts.get(1), nodePorts.get(2)));
+        String founders = IntStream.range(0, FOUNDERS)
+                .mapToObj(other -> "\"" + (other + 1) + "\": \"" + nodeAddresses().get(other) + "\"")
+                .collect(Collectors.joining(", "));
+        String others = IntStream.range(0, NODES).filter(other -> other != node)
+                .mapToObj(other -> "\"" + nodeAddresses().get(other) + "\"").collect(Collectors.joining(", "));
+        String place = node < FOUNDERS
+                ? "\"node\": " + (node + 1) + ", \"members\": {" + founders + "}"
+                : "\"address\": \"" + nodeAddresses().get(node) + "\", \"join\": [" + others + "]";
+        Files.writeString(config(node), """
+                {"data": "%s", "jdbc": {"port": %d}, "http": {"port": %d}, "postgres": {"port": %d}, "grpc": {"port": %d},
+                 "cluster": {"replaceAfterMillis": 2000, %s}}
+                """.formatted(data(node), jdbcPorts.get(node), ports.get(3 * NODES + node), ports.get(4 * NODES + node),
+                grpcPorts.get(node), place));
     }
 
     private Path config(int node) {
@@ -133,14 +149,18 @@ final class StormCluster implements AutoCloseable {
     }
 
     void start(int node) throws IOException {
-        String classPath = isOld ? before.classPath() : System.getProperty("java.class.path");
+        String classPath = runsBefore[node] ? before.classPath() : System.getProperty("java.class.path");
         nodes[node] = ServerProcess.stormNode(classPath, config(node), directory.resolve("n" + node + ".log"),
                 aheadMillis[node], links[node].port());
     }
 
     /** Starts all nodes at the same time. */
     void startAll() {
-        CompletableFuture.allOf(IntStream.range(0, NODES).mapToObj(node -> CompletableFuture.runAsync(() -> {
+        startAll(0, NODES);
+    }
+
+    private void startAll(int from, int to) {
+        CompletableFuture.allOf(IntStream.range(from, to).mapToObj(node -> CompletableFuture.runAsync(() -> {
             try {
                 start(node);
             } catch (IOException e) {
@@ -164,7 +184,26 @@ final class StormCluster implements AutoCloseable {
             end();
         }
         isOld = false;
+        Arrays.fill(runsBefore, false);
         startAll();
+        awaitWhole();
+    }
+
+    /** Returns whether some node still runs the earlier release. */
+    boolean awaitsUpgrade() {
+        return runsBefore[NODES - 1];
+    }
+
+    /** Drains and restarts one node after the other, each with the release of the test. */
+    void restartOneByOne() throws IOException, InterruptedException {
+        for (int node = 0; node < NODES; node++) {
+            awaitWhole();
+            drain(node, true);
+            assertEquals(0, nodes[node].endInput(), nodes[node]::errors);
+            runsBefore[node] = false;
+            start(node);
+            drain(node, false);
+        }
         awaitWhole();
     }
 
@@ -219,6 +258,7 @@ final class StormCluster implements AutoCloseable {
 
     /** The machine of a node is back with an empty disk; returns when it votes again, under a new id. */
     void loseDisk(int node) throws IOException, InterruptedException {
+        awaitWhole();
         kill(node);
         beginAnew(node);
     }
@@ -249,11 +289,16 @@ final class StormCluster implements AutoCloseable {
         }
     }
 
-    /** Whether every member votes in every region, and none is about to go: only then can one be lost. */
+    /** Whether every region has three working voters, and no member is about to go: only then can one be lost. */
     private boolean isWhole() {
         List<Member> members = members();
         return members.size() == NODES && members.stream().allMatch(member -> VOTERS.contains(member.getRole()))
-                && nodePorts.stream().allMatch(StormCluster::votesEverywhere);
+                && (NODES == FOUNDERS ? nodePorts.stream().allMatch(StormCluster::votesEverywhere) : areRegionsHealthy());
+    }
+
+    private boolean areRegionsHealthy() {
+        return ask(any -> any.listRegions(ListRegionsRequest.newBuilder().setWithoutPaths(true).build()))
+                .getRegionsList().stream().allMatch(region -> region.getHealth() == RegionHealth.REGION_HEALTH_HEALTHY);
     }
 
     /** Asks the store of regions of a node: it says the same in all versions. */
@@ -289,6 +334,12 @@ final class StormCluster implements AutoCloseable {
     void drain(int node, boolean now) {
         long id = idOf(node);
         ask(any -> any.drainMember(DrainMemberRequest.newBuilder().setId(id).setDrained(now).build()));
+    }
+
+    /** Moves all replicas off a node, until {@link #drain} ends that. */
+    void evacuate(int node) {
+        long id = idOf(node);
+        ask(any -> any.drainMember(DrainMemberRequest.newBuilder().setId(id).setDrained(true).setReplicas(true).build()));
     }
 
     /** Gives a mount a region of its own, if it has none yet. */
