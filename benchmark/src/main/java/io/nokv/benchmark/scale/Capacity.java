@@ -90,7 +90,8 @@ final class Capacity {
             long data = cluster.regions().values().stream().mapToLong(Region::getBytes).sum();
             double share = (double) Collections.max(bytes) * bytes.size() / REPLICAS / (double) data;
             if (share <= MAX_IMBALANCE || System.nanoTime() - deadline > 0) {
-                System.out.printf(Locale.ROOT, "%s%n%d MiB in regions; MiB per store: %s; MiB used per disk: %s%n", layout,
+                System.out.printf(Locale.ROOT, "%s%n%d MiB in regions; MiB per store: %s; MiB used per disk: %s%n",
+                        layout,
                         data >> 20, mebibytes(bytes), mebibytes(cluster.disks().usedBytes()));
                 return share;
             }
@@ -122,7 +123,8 @@ final class Capacity {
     private void write(NamespaceClient connection, int call) {
         List<FileName> names = namesOf(call);
         List<Mutation.Create> steps = IntStream.range(0, LINKS_PER_CALL).mapToObj(link -> new Mutation.Create(
-                ScaleCluster.MOUNT, directoryOf(call), names.get(link), NewInode.symlink(targetOf(call, link)))).toList();
+                ScaleCluster.MOUNT, directoryOf(call), names.get(link), NewInode.symlink(targetOf(call, link))))
+                .toList();
         RequestId id = new RequestId(call + 1L, ThreadLocalRandom.current().nextLong());
         retries.call(() -> connection.transact(steps, id));
     }

@@ -30,9 +30,11 @@ final class Footprint {
         List<Directory> directories = cluster.createDirectories(Math.ceilDiv(entries, FILES_PER_DIRECTORY), false);
         try (NamespaceClient client = ScaleCluster.connect(cluster.stores().getFirst())) {
             for (Directory directory : directories) {
-                List<Mutation.Create> files = Stream.generate(() -> new Mutation.Create(ScaleCluster.MOUNT, directory.inode(),
-                        FileName.of("part-" + HexFormat.of().toHexDigits(random.nextLong()) + ".parquet"),
-                        new NewInode(FileType.FILE, 0644, 1000, 1000, random.nextLong(1L << 30), 0, null, null)))
+                List<Mutation.Create> files = Stream
+                        .generate(() -> new Mutation.Create(ScaleCluster.MOUNT, directory.inode(),
+                                FileName.of("part-" + HexFormat.of().toHexDigits(random.nextLong()) + ".parquet"),
+                                new NewInode(FileType.FILE, 0644, 1000, 1000, random.nextLong(1L << 30), 0, null,
+                                        null)))
                         .limit(FILES_PER_DIRECTORY).toList();
                 RequestId id = new RequestId(random.nextLong(), random.nextLong());
                 retries.call(() -> client.transact(files, id));
@@ -41,7 +43,8 @@ final class Footprint {
         Pause.millis(MEASURE_MILLIS);
         long files = (long) directories.size() * FILES_PER_DIRECTORY;
         long bytes = cluster.regions().values().stream().mapToLong(Region::getBytes).sum();
-        System.out.printf(Locale.ROOT, "%,d files with random names of 29 bytes: %d bytes each in one replica, with the change log%n",
+        System.out.printf(Locale.ROOT,
+                "%,d files with random names of 29 bytes: %d bytes each in one replica, with the change log%n",
                 files, bytes / files);
     }
 }

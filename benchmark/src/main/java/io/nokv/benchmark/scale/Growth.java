@@ -121,7 +121,8 @@ final class Growth {
 
     private static boolean report(Histogram steady, Histogram changing) {
         double ratio = (double) changing.getValueAtPercentile(99) / (double) steady.getValueAtPercentile(99);
-        System.out.printf(Locale.ROOT, "p99 of creates: %.1f ms steady, %.1f ms during the changes, %.2f times; slowest %.0f ms%n",
+        System.out.printf(Locale.ROOT,
+                "p99 of creates: %.1f ms steady, %.1f ms during the changes, %.2f times; slowest %.0f ms%n",
                 (double) steady.getValueAtPercentile(99) / 1e3, (double) changing.getValueAtPercentile(99) / 1e3, ratio,
                 (double) changing.getMaxValue() / 1e3);
         return ratio <= MAX_P99_RATIO;

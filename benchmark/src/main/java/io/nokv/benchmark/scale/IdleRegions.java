@@ -44,7 +44,8 @@ final class IdleRegions {
                 awaitHibernation();
                 boolean holds = measure(seconds);
                 FileName name = FileName.of("after");
-                client.apply(new Mutation.Create(ScaleCluster.MOUNT, Namespace.ROOT_INODE, name, NewInode.file(0644)), null);
+                client.apply(new Mutation.Create(ScaleCluster.MOUNT, Namespace.ROOT_INODE, name, NewInode.file(0644)),
+                        null);
                 WatchEvent event = watch.next(60_000);
                 if (event == null) {
                     throw new IOException("the watch has delivered no event for a new file");

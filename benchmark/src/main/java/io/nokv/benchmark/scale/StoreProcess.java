@@ -53,7 +53,8 @@ final class StoreProcess implements AutoCloseable {
     private @Nullable Process limiter;
 
     /** Starts a store. It begins a cluster if {@code join} is null. */
-    static StoreProcess store(Program program, Path data, Path log, int[] ports, @Nullable String join) throws IOException {
+    static StoreProcess store(Program program, Path data, Path log, int[] ports, @Nullable String join)
+            throws IOException {
         return new StoreProcess(program, data, log, ports, join == null ? List.of() : List.of("--join", join));
     }
 

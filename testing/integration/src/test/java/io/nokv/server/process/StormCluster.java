@@ -110,11 +110,14 @@ final class StormCluster implements AutoCloseable {
         String place = node < FOUNDERS
                 ? "\"node\": " + (node + 1) + ", \"members\": {" + founders + "}"
                 : "\"address\": \"" + nodeAddresses().get(node) + "\", \"join\": [" + others + "]";
-        Files.writeString(config(node), """
-                {"data": "%s", "jdbc": {"port": %d}, "http": {"port": %d}, "postgres": {"port": %d}, "grpc": {"port": %d},
-                 "cluster": {"replaceAfterMillis": 2000, %s}}
-                """.formatted(data(node), jdbcPorts.get(node), ports.get(3 * NODES + node), ports.get(4 * NODES + node),
-                grpcPorts.get(node), place));
+        Files.writeString(config(node),
+                """
+                        {"data": "%s", "jdbc": {"port": %d}, "http": {"port": %d}, "postgres": {"port": %d}, "grpc": {"port": %d},
+                         "cluster": {"replaceAfterMillis": 2000, %s}}
+                        """
+                        .formatted(data(node), jdbcPorts.get(node), ports.get(3 * NODES + node),
+                                ports.get(4 * NODES + node),
+                                grpcPorts.get(node), place));
     }
 
     private Path config(int node) {
@@ -293,7 +296,9 @@ final class StormCluster implements AutoCloseable {
     private boolean isWhole() {
         List<Member> members = members();
         return members.size() == NODES && members.stream().allMatch(member -> VOTERS.contains(member.getRole()))
-                && (NODES == FOUNDERS ? nodePorts.stream().allMatch(StormCluster::votesEverywhere) : areRegionsHealthy());
+                && (NODES == FOUNDERS
+                        ? nodePorts.stream().allMatch(StormCluster::votesEverywhere)
+                        : areRegionsHealthy());
     }
 
     private boolean areRegionsHealthy() {
@@ -339,7 +344,8 @@ final class StormCluster implements AutoCloseable {
     /** Moves all replicas off a node, until {@link #drain} ends that. */
     void evacuate(int node) {
         long id = idOf(node);
-        ask(any -> any.drainMember(DrainMemberRequest.newBuilder().setId(id).setDrained(true).setReplicas(true).build()));
+        ask(any -> any
+                .drainMember(DrainMemberRequest.newBuilder().setId(id).setDrained(true).setReplicas(true).build()));
     }
 
     /** Gives a mount a region of its own, if it has none yet. */
