@@ -40,9 +40,8 @@ final class CappedDisks implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (Path disk : mounted) {
-            mounted.remove(disk);
-            run("umount", "--lazy", disk.toString());
+        while (!mounted.isEmpty()) {
+            run("umount", "--lazy", mounted.removeLast().toString());
         }
     }
 }

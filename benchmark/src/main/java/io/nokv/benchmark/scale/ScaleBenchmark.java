@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /** The command {@code ./nokv benchmark scale}. */
 @Command(name = "scale", mixinStandardHelpOptions = true, sortOptions = false, description = {
         "Measures one mount on several store processes of this machine.",
-        "throughput: creates and lookups per second, and CPU time per operation, with every store capped at the same share of a core by cpulimit.",
+        "throughput: creates and lookups per second, and CPU time per operation, with every store capped at the same share of a core; needs root.",
         "capacity: stores with capped disks take twice the data that one disk holds, and level it; needs root.",
         "growth: from 3 stores to 9 and back under load, killing a store and a gateway; checks the files, a watch, fsck and the p99 of creates.",
         "footprint: stored bytes per file, on capped disks; needs root.",
@@ -59,7 +59,7 @@ public final class ScaleBenchmark implements Callable<Integer> {
     @Option(names = "--fill", defaultValue = "2", paramLabel = "DISKS", description = "Data in the capacity mode, as a multiple of one disk (default: ${DEFAULT-VALUE}).")
     private double fill;
 
-    @Option(names = "--warm-up", defaultValue = "10", description = "Seconds of each workload without a cap, before it is measured (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--warm-up", defaultValue = "10", description = "Seconds of each workload without a cap, before it is measured; the throughput mode takes this time for every three stores (default: ${DEFAULT-VALUE}).")
     private double warmUp;
 
     @Option(names = "--seconds", description = "Measured seconds of each workload (default: 20; 65 in the idle mode, which covers a round of garbage collection).")
@@ -141,8 +141,9 @@ public final class ScaleBenchmark implements Callable<Integer> {
         if (before != null && (mode != Mode.THROUGHPUT || sizes.stream().anyMatch(size -> size > 7))) {
             return "--before measures only throughput, on at most 7 stores";
         }
-        if (cap < 0 || clients < 1 || rounds < 1 || seconds() <= 0 || warmUp <= 0 || javaOptions.isBlank()) {
-            return "--clients, --rounds, --seconds and --warm-up must be positive, --cap must not be negative, and --java-options must not be empty";
+        if (cap < 0 || cap == 1 || clients < 1 || rounds < 1 || seconds() <= 0 || warmUp <= 0
+                || javaOptions.isBlank()) {
+            return "--clients, --rounds, --seconds and --warm-up must be positive, --cap must be 0 or at least 2, and --java-options must not be empty";
         }
         if (directoryCount < 1 || regions < 1 || entries < 1 || diskMebibytes < 1 || fill <= 0) {
             return "--directories, --regions, --entries, --disk and --fill must be positive";
@@ -153,8 +154,10 @@ public final class ScaleBenchmark implements Callable<Integer> {
     /** Returns the rates of creates and of lookups. */
     private Rate[] throughput(ScaleCluster cluster, List<Directory> directories) throws IOException {
         try (Throughput load = new Throughput(cluster, directories, clients)) {
-            load.creates(0, warmUp);
-            load.lookups(0, warmUp);
+            // Stores share the machine's cores, so more of them take longer to do the same work.
+            double warmUpSeconds = warmUp * cluster.stores().size() / MIN_STORES;
+            load.creates(0, warmUpSeconds);
+            load.lookups(0, warmUpSeconds / 2);
             if (cap > 0) {
                 for (StoreProcess store : cluster.stores()) {
                     store.limit(cap);

@@ -4,7 +4,7 @@ import io.nokv.benchmark.group.Pause;
 import io.nokv.raft.admin.RaftAdminClient;
 import io.nokv.server.cli.Main;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** One {@code nokv server} process of a cluster on loopback, and the {@code cpulimit} process that caps it. */
+/** One {@code nokv server} process of a cluster on loopback. */
 final class StoreProcess implements AutoCloseable {
     private static final long START_NANOS = 120_000_000_000L;
 
@@ -50,7 +50,7 @@ final class StoreProcess implements AutoCloseable {
     private final int nodePort;
     private final int grpcPort;
     private Process process;
-    private @Nullable Process limiter;
+    private @Nullable CpuQuota quota;
 
     /** Starts a store. It begins a cluster if {@code join} is null. */
     static StoreProcess store(Program program, Path data, Path log, int[] ports, @Nullable String join)
@@ -98,22 +98,13 @@ final class StoreProcess implements AutoCloseable {
 
     /** Caps the process at {@code percent} of one core until it ends. */
     void limit(int percent) throws IOException {
-        try {
-            limiter = new ProcessBuilder("cpulimit", "--quiet", "--lazy", "--pid", Long.toString(process.pid()),
-                    "--limit", Integer.toString(percent)).redirectErrorStream(true).redirectOutput(Redirect.DISCARD)
-                    .start();
-        } catch (IOException e) {
-            throw new IOException("cannot run cpulimit; install the package cpulimit, or pass --cap 0", e);
-        }
+        quota = new CpuQuota(process.pid(), percent);
     }
 
     /** Returns the CPU time that the process has used. */
     Duration cpuTime() throws IOException {
         if (!process.isAlive()) {
             throw new IOException("a store ended during the measurement: " + Files.readString(log));
-        }
-        if (limiter != null && !limiter.isAlive()) {
-            throw new IOException("cpulimit ended during the measurement with exit code " + limiter.exitValue());
         }
         return process.info().totalCpuDuration().orElseThrow();
     }
@@ -145,11 +136,15 @@ final class StoreProcess implements AutoCloseable {
 
     /** Ends the process with SIGKILL. */
     void kill() {
-        if (limiter != null) {
-            limiter.destroyForcibly();
-            limiter = null;
-        }
         process.destroyForcibly().onExit().join();
+        if (quota != null) {
+            try {
+                quota.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            quota = null;
+        }
     }
 
     @Override
