@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -40,6 +41,8 @@ public final class ShuffledCluster implements AutoCloseable {
     private final long seed = Long.getLong("nokv.seed", new SecureRandom().nextLong() >>> 16);
     private RegionShuffler shuffler;
     private boolean isShuffling;
+    private Runnable afterSpread = () -> {};
+    private Runnable stop = () -> {};
 
     /** Starts the nodes and waits until each serves. Their data and logs are stored in {@code directory}. */
     public ShuffledCluster(Path directory) throws IOException {
@@ -49,6 +52,19 @@ public final class ShuffledCluster implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    /**
+     * Shuffles a cluster that the caller has started, and that clients reach through one node.
+     *
+     * @param stores where the stores listen for each other
+     * @param readyLine names the ports of that node, as {@code nokv server} prints them
+     */
+    public ShuffledCluster(List<String> stores, String readyLine, Runnable afterSpread, Runnable stop) {
+        this.afterSpread = afterSpread;
+        this.stop = stop;
+        readyLines.addAll(Collections.nCopies(NODES, readyLine));
+        shuffler = new RegionShuffler(stores, address(0, "grpc"), List.of(), MAX_PAUSE_MILLIS, seed);
     }
 
     private void start(Path directory) throws IOException {
@@ -115,6 +131,7 @@ public final class ShuffledCluster implements AutoCloseable {
     public void spread(String mount) {
         shuffler.spread(mount);
         isShuffling = true;
+        afterSpread.run();
     }
 
     /** Removes all entries of a mount and resets its root directory, so that the next test can use it. Its regions stay. */
@@ -155,6 +172,7 @@ public final class ShuffledCluster implements AutoCloseable {
             if (shuffler != null) {
                 shuffler.close();
             }
+            stop.run();
             processes.forEach(process -> process.destroyForcibly().onExit().join());
             for (Socket socket : reserved) {
                 socket.close();

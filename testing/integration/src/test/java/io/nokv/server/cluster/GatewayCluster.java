@@ -2,6 +2,7 @@ package io.nokv.server.cluster;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.nokv.fsmeta.cluster.ShuffledCluster;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeBlockingStub;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.Region;
@@ -43,9 +44,22 @@ public final class GatewayCluster implements AutoCloseable {
         return gateway;
     }
 
+    /** Returns where the stores listen for other nodes. */
+    private List<String> storeAddresses() {
+        return stores.stream().map(cluster::address).toList();
+    }
+
     /** Returns how many calls the nodes have sent to each other to read rows or claim numbers. */
     long calls() {
         return cluster.running().stream().mapToLong(node -> node.regions().kv().stats().remoteReadsTotal()).sum();
+    }
+
+    /** Starts five stores and a gateway whose regions split, merge and change leaders. Clients reach only the gateway. */
+    public static ShuffledCluster shuffled(Path directory) {
+        GatewayCluster cluster = new GatewayCluster(directory, 5);
+        return new ShuffledCluster(cluster.storeAddresses(),
+                "jdbc=" + cluster.gateway.jdbcAddress() + " grpc=" + cluster.gateway.grpcAddress(),
+                cluster::awaitSpread, cluster::close);
     }
 
     /** Makes a region start at a directory, and returns its id. */

@@ -73,7 +73,7 @@ class EveryScriptTest {
     void aClusterAnswersAsOneServer(String script) throws Exception {
         Script statements = Script.parse(Files.readString(SCRIPTS.resolve(script)).replaceAll("(?m)^>$", "> "));
         if (cluster == null) {
-            cluster = new ShuffledCluster(directory.resolve("cluster-" + script));
+            cluster = startCluster(directory.resolve("cluster-" + script));
             try (NamespaceClient client = cluster.connect(0)) {
                 client.registerMount(MOUNT);
             }
@@ -103,6 +103,10 @@ class EveryScriptTest {
                 stopCluster();
             }
         }
+    }
+
+    ShuffledCluster startCluster(Path in) throws IOException {
+        return new ShuffledCluster(in);
     }
 
     private static Connection connect(String address) throws SQLException {

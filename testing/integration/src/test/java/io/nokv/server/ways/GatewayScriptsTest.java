@@ -1,0 +1,16 @@
+package io.nokv.server.ways;
+
+import io.nokv.fsmeta.cluster.ShuffledCluster;
+import io.nokv.server.cluster.GatewayCluster;
+import io.nokv.testing.Tier;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+
+/** The scripts of the SQL engine through a gateway without data, on five stores of which none has all regions. */
+@Tag(Tier.SLOW)
+class GatewayScriptsTest extends EveryScriptTest {
+    @Override
+    ShuffledCluster startCluster(Path in) {
+        return GatewayCluster.shuffled(in);
+    }
+}
