@@ -2,7 +2,6 @@ package io.nokv.server.cluster;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
-import io.nokv.fsmeta.cluster.ShuffledCluster;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc.ClusterNodeBlockingStub;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.Region;
@@ -45,7 +44,7 @@ public final class GatewayCluster implements AutoCloseable {
     }
 
     /** Returns where the stores listen for other nodes. */
-    private List<String> storeAddresses() {
+    public List<String> storeAddresses() {
         return stores.stream().map(cluster::address).toList();
     }
 
@@ -54,12 +53,9 @@ public final class GatewayCluster implements AutoCloseable {
         return cluster.running().stream().mapToLong(node -> node.regions().kv().stats().remoteReadsTotal()).sum();
     }
 
-    /** Starts five stores and a gateway whose regions split, merge and change leaders. Clients reach only the gateway. */
-    public static ShuffledCluster shuffled(Path directory) {
-        GatewayCluster cluster = new GatewayCluster(directory, 5);
-        return new ShuffledCluster(cluster.storeAddresses(),
-                "jdbc=" + cluster.gateway.jdbcAddress() + " grpc=" + cluster.gateway.grpcAddress(),
-                cluster::awaitSpread, cluster::close);
+    /** Returns the gateway's ports for clients, as {@code nokv server} prints them. */
+    public String readyLine() {
+        return "jdbc=" + gateway.jdbcAddress() + " grpc=" + gateway.grpcAddress();
     }
 
     /** Makes a region start at a directory, and returns its id. */
@@ -75,7 +71,7 @@ public final class GatewayCluster implements AutoCloseable {
     }
 
     /** Waits until every store has a region, and none has all. */
-    void awaitSpread() {
+    public void awaitSpread() {
         Await.value("every store to have some regions, and none all", Duration.ofMinutes(3), this::regions,
                 all -> stores.stream()
                         .mapToLong(

@@ -1,5 +1,6 @@
 package io.nokv.server.process;
 
+import io.nokv.fsmeta.cluster.ShuffledCluster;
 import io.nokv.server.cluster.GatewayCluster;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class GatewayMountTest extends ShuffledMountCases {
     @BeforeAll
     static void start(@TempDir Path directory) {
-        use(GatewayCluster.shuffled(directory));
+        GatewayCluster nodes = new GatewayCluster(directory, 5);
+        use(new ShuffledCluster(nodes.storeAddresses(), nodes.readyLine(), nodes::awaitSpread, nodes::close));
     }
 }

@@ -6,14 +6,17 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.cluster.ShuffledCluster;
 import io.nokv.fsmeta.exec.BesideModel;
 import io.nokv.fsmeta.exec.Replay;
+import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The gRPC client's cases and the namespace model on a cluster whose regions split, merge and change leaders meanwhile. */
+@Tag(Tier.SLOW)
 abstract class ShuffledMountCases extends ClientCases {
     private static final int CHANGES = Integer.getInteger("nokv.steps", 3_000);
     private static final int CHANGES_PER_COMPARISON = 250;

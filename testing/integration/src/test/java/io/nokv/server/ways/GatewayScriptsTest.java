@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 class GatewayScriptsTest extends EveryScriptTest {
     @Override
     ShuffledCluster startCluster(Path in) {
-        return GatewayCluster.shuffled(in);
+        GatewayCluster nodes = new GatewayCluster(in, 5);
+        return new ShuffledCluster(nodes.storeAddresses(), nodes.readyLine(), nodes::awaitSpread, nodes::close);
     }
 }
