@@ -114,9 +114,9 @@ public final class Catalog {
             }
         }
         functions.add(new SqlCatalog.Function("PATH_OF", false, "PATH_OF(mount, inode)",
-                "path of one name of the inode; NULL when there is none"));
+                "Returns one of the paths of an inode, or NULL if it has none"));
         functions.add(new SqlCatalog.Function("INODE_OF", false, "INODE_OF(path)",
-                "inode that the path leads to; NULL when there is none"));
+                "Returns the inode number at a path, or NULL if the path does not exist"));
         return new SqlCatalog(SCHEMA, List.of(ALL_MOUNTS), List.copyOf(tables), List.copyOf(functions));
     }
 

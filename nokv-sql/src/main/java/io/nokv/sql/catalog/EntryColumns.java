@@ -23,25 +23,26 @@ final class EntryColumns {
     private EntryColumns() {}
 
     static TableColumn mount() {
-        return TableColumn.text("mount", MOUNT_LENGTH, "the mount", (mount, _) -> mount);
+        return TableColumn.text("mount", MOUNT_LENGTH, "Mount name", (mount, _) -> mount);
     }
 
     /** (mount, parent, name). */
     static List<TableColumn> key(Function<Object, Entry> entry) {
         return List.of(mount(),
-                TableColumn.bigint("parent", "inode of the directory that has the name",
+                TableColumn.bigint("parent", "Inode number of the parent directory",
                         (_, s) -> entry.apply(s).parent()),
-                TableColumn.text("name", NAME_LENGTH, "UTF-8; other bytes and the backslash as \\xNN; ordered by byte",
+                TableColumn.text("name", NAME_LENGTH,
+                        "File name as UTF-8 text, with backslashes and invalid bytes escaped as \\xnn",
                         (_, s) -> entry.apply(s).name().escaped()));
     }
 
     static TableColumn nameBytes(Function<Object, Entry> entry) {
         return new TableColumn("name_bytes", SqlTypeName.VARBINARY, FileName.MAX_BYTES, false,
-                "the name as it is stored", (_, s) -> entry.apply(s).name().bytes());
+                "File name as raw bytes", (_, s) -> entry.apply(s).name().bytes());
     }
 
     static TableColumn inode(Function<Object, Attributes> attributes) {
-        return TableColumn.bigint("inode", "inode number", (_, s) -> attributes.apply(s).inode());
+        return TableColumn.bigint("inode", "Inode number", (_, s) -> attributes.apply(s).inode());
     }
 
     static TableColumn type(Function<Object, Attributes> attributes) {
@@ -54,25 +55,31 @@ final class EntryColumns {
     static List<TableColumn> attributes(Function<Object, Attributes> a) {
         List<TableColumn> columns = new ArrayList<>();
         columns.add(type(a));
-        columns.add(TableColumn.bigint("size", "bytes; of a symlink the length of its target",
+        columns.add(TableColumn.bigint("size", "Size in bytes; for a symlink, the length of its target",
                 (_, s) -> a.apply(s).size()));
-        columns.add(TableColumn.integer("mode", "permission bits, 0 to 4095 (07777)", (_, s) -> a.apply(s).mode()));
-        columns.add(TableColumn.bigint("uid", "owner, 0 to 4294967295",
+        columns.add(TableColumn.integer("mode", "Permission bits, from 0 to 4095 (octal 7777)",
+                (_, s) -> a.apply(s).mode()));
+        columns.add(TableColumn.bigint("uid", "User ID of the owner, from 0 to 4294967295",
                 (_, s) -> Integer.toUnsignedLong(a.apply(s).uid())));
-        columns.add(TableColumn.bigint("gid", "group, 0 to 4294967295",
+        columns.add(TableColumn.bigint("gid", "Group ID, from 0 to 4294967295",
                 (_, s) -> Integer.toUnsignedLong(a.apply(s).gid())));
-        columns.add(TableColumn.bigint("link_count", "names of a file; 2 + subdirectories of a directory",
+        columns.add(TableColumn.bigint("link_count",
+                "Number of hard links; for a directory, 2 plus the number of subdirectories",
                 (_, s) -> a.apply(s).linkCount()));
-        columns.add(TableColumn.timestamp("atime", "last access", (_, s) -> millis(a.apply(s).atimeNs())));
-        columns.add(TableColumn.timestamp("mtime", "last change of the content",
+        columns.add(TableColumn.timestamp("atime", "Time of the last access", (_, s) -> millis(a.apply(s).atimeNs())));
+        columns.add(TableColumn.timestamp("mtime", "Time of the last content modification",
                 (_, s) -> millis(a.apply(s).mtimeNs())));
-        columns.add(TableColumn.timestamp("ctime", "last change of the inode",
+        columns.add(TableColumn.timestamp("ctime", "Time of the last inode change",
                 (_, s) -> millis(a.apply(s).ctimeNs())));
-        columns.add(TableColumn.timestamp("created_at", "creation", (_, s) -> millis(a.apply(s).createdNs())));
-        columns.add(TableColumn.bigint("atime_ns", "nanoseconds since the epoch", (_, s) -> a.apply(s).atimeNs()));
-        columns.add(TableColumn.bigint("mtime_ns", "nanoseconds since the epoch", (_, s) -> a.apply(s).mtimeNs()));
-        columns.add(TableColumn.bigint("ctime_ns", "nanoseconds since the epoch", (_, s) -> a.apply(s).ctimeNs()));
-        columns.add(TableColumn.bigint("version", "version that last changed the inode; 0 for the own transaction's",
+        columns.add(TableColumn.timestamp("created_at", "Creation time", (_, s) -> millis(a.apply(s).createdNs())));
+        columns.add(TableColumn.bigint("atime_ns", "atime in nanoseconds since the Unix epoch",
+                (_, s) -> a.apply(s).atimeNs()));
+        columns.add(TableColumn.bigint("mtime_ns", "mtime in nanoseconds since the Unix epoch",
+                (_, s) -> a.apply(s).mtimeNs()));
+        columns.add(TableColumn.bigint("ctime_ns", "ctime in nanoseconds since the Unix epoch",
+                (_, s) -> a.apply(s).ctimeNs()));
+        columns.add(TableColumn.bigint("version",
+                "Version that last modified the inode; 0 if the current transaction has modified it",
                 (_, s) -> a.apply(s).version()));
         return columns;
     }

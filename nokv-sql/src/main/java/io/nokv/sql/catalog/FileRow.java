@@ -48,21 +48,23 @@ public record FileRow(String path, Entry entry, @Nullable Datum xattrs) {
         Function<Object, Attributes> attributes = entry.andThen(Entry::attributes);
         return NamespaceTable.concat(
                 List.of(EntryColumns.mount(),
-                        TableColumn.text("path", EntryColumns.PATH_LENGTH, "path in the mount; ordered by byte",
+                        TableColumn.text("path", EntryColumns.PATH_LENGTH,
+                                "Absolute path within the mount, such as /data/run-1/log",
                                 (_, row) -> ((FileRow) row).path),
-                        TableColumn.integer("depth", "number of names in the path",
+                        TableColumn.integer("depth", "Number of components in the path",
                                 (_, row) -> depth(((FileRow) row).path))),
                 EntryColumns.key(entry).subList(1, 3),
                 List.of(TableColumn.text("extension", EntryColumns.NAME_LENGTH,
-                        "the name after its last dot; NULL if there is none, and for a directory",
+                        "Text after the last dot of the name; NULL for directories and for names without an"
+                                + " extension, such as .profile",
                         (_, row) -> ((FileRow) row).extension()).asNullable(), EntryColumns.inode(attributes)),
                 EntryColumns.attributes(attributes),
                 List.of(TableColumn
-                        .text("target", EntryColumns.PATH_LENGTH, "target of a symlink; NULL for other types",
+                        .text("target", EntryColumns.PATH_LENGTH, "Target of a symlink; NULL for other types",
                                 (_, row) -> ((FileRow) row).target())
                         .asNullable(),
                         new TableColumn("xattrs", SqlTypeName.OTHER, 0, false,
-                                "extended attributes by name; a value that is not text is null",
+                                "Extended attributes as an object of strings; a value that is not valid text is a JSON null",
                                 (_, row) -> ((FileRow) row).xattrs, Column.Type.JSONB, 0)));
     }
 }

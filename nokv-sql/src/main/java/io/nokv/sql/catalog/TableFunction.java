@@ -31,202 +31,230 @@ import org.apache.calcite.sql.type.SqlTypeName;
 public enum TableFunction {
     /** Source rows: {@link Entry} with attributes. */
     READDIRPLUS("READDIRPLUS(path) or (mount, parent) [, snapshot => version]",
-            "one directory with attributes, in name order", false,
+            "Lists one directory with attributes, ordered by name", false,
             List.of(Parameter.text("path"), Parameter.text("mount"), Parameter.number("parent"),
                     Parameter.number("snapshot")),
             List.of(List.of("path"), List.of("mount", "parent")), List.of("snapshot"),
             NamespaceTable.ENTRIES.columns()),
     /** Source rows: {@link TreeRow}. */
-    SUBTREE("SUBTREE(path [, max_depth] [, snapshot])", "every entry below a directory, parents before children", false,
+    SUBTREE("SUBTREE(path [, max_depth] [, snapshot])", "Lists a directory recursively, parents before their children",
+            false,
             List.of(Parameter.text("path"), Parameter.number("max_depth"), Parameter.number("snapshot")),
             List.of(List.of("path", "max_depth", "snapshot")), List.of("max_depth", "snapshot"),
             NamespaceTable.concat(
-                    List.of(text("path", EntryColumns.PATH_LENGTH, "path in the mount",
+                    List.of(text("path", EntryColumns.PATH_LENGTH, "Absolute path within the mount",
                             (_, s) -> ((TreeRow) s).path()),
-                            integer("depth", "1 for entries of the directory itself", (_, s) -> ((TreeRow) s).depth())),
+                            integer("depth", "Depth below the given directory; 1 for its own entries",
+                                    (_, s) -> ((TreeRow) s).depth())),
                     EntryColumns.key(s -> ((TreeRow) s).entry()),
                     List.of(EntryColumns.nameBytes(s -> ((TreeRow) s).entry()),
                             EntryColumns.inode(s -> ((TreeRow) s).entry().attributes())),
                     EntryColumns.attributes(s -> ((TreeRow) s).entry().attributes()))),
     /** Source rows: {@link SnapshotInfo}. */
     SNAPSHOT_SUBTREE("SNAPSHOT_SUBTREE(path) or (mount, root_inode) [, label => text] [, ttl => interval]",
-            "publishes a snapshot of a directory and everything below", true,
+            "Creates a snapshot of a directory tree", true,
             List.of(Parameter.text("path"), Parameter.text("mount"), Parameter.number("root_inode"),
                     Parameter.text("label"), Parameter.number("ttl")),
             List.of(List.of("path"), List.of("mount", "root_inode")), List.of("label", "ttl"), snapshotColumns()),
     /** Source rows: {@link SnapshotInfo}. */
-    RETIRE_SNAPSHOT("RETIRE_SNAPSHOT(mount, root_inode, read_version)", "retires a snapshot", true,
+    RETIRE_SNAPSHOT("RETIRE_SNAPSHOT(mount, root_inode, read_version)", "Retires a snapshot", true,
             List.of(Parameter.text("mount"), Parameter.number("root_inode"), Parameter.number("read_version")),
             List.of(List.of("mount", "root_inode", "read_version")), List.of(), snapshotColumns()),
     /** Source rows: {@link DuRow}. */
     DU("DU(path [, depth] [, snapshot => version])",
-            "files, directories and bytes of a directory (and of those down to depth below it), each with all below it;"
-                    + " a hard-linked inode counts once, where it is met first",
+            "Returns the number of files, directories and bytes in a directory tree, and in each"
+                    + " subdirectory down to depth levels. An inode with several hard links counts once",
             false, List.of(Parameter.text("path"), Parameter.number("depth"), Parameter.number("snapshot")),
             List.of(List.of("path", "depth")), List.of("depth", "snapshot"),
-            List.of(text("path", EntryColumns.PATH_LENGTH, "path in the mount", (_, s) -> ((DuRow) s).path()),
-                    integer("depth", "0 for the directory asked for", (_, s) -> ((DuRow) s).depth()),
-                    bigint("inode", "the directory", (_, s) -> ((DuRow) s).inode()),
-                    bigint("files", "inodes that are no directory", (_, s) -> ((DuRow) s).files()),
-                    bigint("directories", "itself included", (_, s) -> ((DuRow) s).directories()),
-                    bigint("bytes", "sum of the sizes, its own included", (_, s) -> ((DuRow) s).bytes()))),
+            List.of(text("path", EntryColumns.PATH_LENGTH, "Absolute path of the directory within the mount",
+                    (_, s) -> ((DuRow) s).path()),
+                    integer("depth", "Depth below the given directory; 0 for that directory",
+                            (_, s) -> ((DuRow) s).depth()),
+                    bigint("inode", "Inode number of the directory", (_, s) -> ((DuRow) s).inode()),
+                    bigint("files", "Number of inodes in the tree, excluding directories",
+                            (_, s) -> ((DuRow) s).files()),
+                    bigint("directories", "Number of directories in the tree, including this one",
+                            (_, s) -> ((DuRow) s).directories()),
+                    bigint("bytes", "Total size of the tree, including the directory itself",
+                            (_, s) -> ((DuRow) s).bytes()))),
     /** Source rows: {@link DiffRow}. */
     SNAPSHOT_DIFF("SNAPSHOT_DIFF(path, from_version [, to_version])",
-            "what differs below a directory, itself included, between two versions (to_version: the present one), by inode",
+            "Lists the differences in a directory tree between two versions. to_version defaults"
+                    + " to the latest version",
             false,
             List.of(Parameter.text("path"), Parameter.number("from_version"), Parameter.number("to_version")),
             List.of(List.of("path", "from_version", "to_version")), List.of("to_version"),
-            List.of(text("kind", 8, "CREATED, REMOVED, LINKED (a further name), RENAMED or CHANGED",
+            List.of(text("kind", 8, "CREATED, REMOVED, LINKED (a new hard link), RENAMED or CHANGED",
                     (_, s) -> ((DiffRow) s).difference().kind().name()),
-                    bigint("inode", "what the name names", (_, s) -> ((DiffRow) s).difference().inode()),
-                    text("type", 12, "type of the inode",
+                    bigint("inode", "Inode number", (_, s) -> ((DiffRow) s).difference().inode()),
+                    text("type", 12, "Type of the inode",
                             (_, s) -> ((DiffRow) s).difference().attributes().type().name()),
-                    text("path_before", EntryColumns.PATH_LENGTH, "path in the mount; NULL for a new name",
+                    text("path_before", EntryColumns.PATH_LENGTH, "Path at the first version; NULL for a new entry",
                             (_, s) -> ((DiffRow) s).pathBefore()).asNullable(),
-                    text("path_after", EntryColumns.PATH_LENGTH, "path in the mount; NULL for a name that is gone",
+                    text("path_after", EntryColumns.PATH_LENGTH, "Path at the second version; NULL for a removed entry",
                             (_, s) -> ((DiffRow) s).pathAfter()).asNullable(),
-                    bigint("size_before", "bytes; NULL when the directory did not have the inode",
+                    bigint("size_before", "Size in bytes at the first version; NULL if the inode was not in the tree",
                             (_, s) -> size(((DiffRow) s).difference().before())).asNullable(),
-                    bigint("size_after", "bytes; NULL when the directory does not have the inode",
+                    bigint("size_after", "Size in bytes at the second version; NULL if the inode is not in the tree",
                             (_, s) -> size(((DiffRow) s).difference().after())).asNullable(),
-                    text("changes", 32, "what else differs, as size,mtime: of size, mode, uid, gid, mtime and xattrs",
+                    text("changes", 32,
+                            "Comma-separated list of the attributes that differ: size, mode, uid, gid, mtime, xattrs",
                             (_, s) -> ((DiffRow) s).changes()))),
     /** Source rows: {@link RestoreResult}. */
     RESTORE_SUBTREE("RESTORE_SUBTREE(path, version [, missing_files => text])",
-            "sets a directory with everything below back to what it was; files whose inodes are gone are refused, or"
-                    + " with missing_files SKIP left out, with RECREATE made anew",
+            "Reverts a directory tree to an earlier version. Fails if a file's inode cannot be"
+                    + " restored, unless missing_files is SKIP or RECREATE",
             true,
             List.of(Parameter.text("path"), Parameter.number("version"), Parameter.text("missing_files")),
             List.of(List.of("path", "version")), List.of("missing_files"),
-            List.of(bigint("changes", "made; 0 when nothing differed", (_, s) -> ((RestoreResult) s).changes()),
-                    bigint("missing", "files that are not what they were", (_, s) -> ((RestoreResult) s).missing()))),
+            List.of(bigint("changes", "Number of changes applied", (_, s) -> ((RestoreResult) s).changes()),
+                    bigint("missing", "Number of files whose original inodes could not be restored",
+                            (_, s) -> ((RestoreResult) s).missing()))),
     /** Source rows: {@link Long}. */
     CLONE_SUBTREE("CLONE_SUBTREE(path, to_path [, version])",
-            "copies a directory with everything below, as it is or was at a version, to a new path, as new inodes",
+            "Copies a directory tree to a new path as new inodes, optionally from an earlier version",
             true,
             List.of(Parameter.text("path"), Parameter.text("to_path"), Parameter.number("version")),
             List.of(List.of("path", "to_path", "version")), List.of("version"),
-            List.of(bigint("inode", "the copy", (_, s) -> (Long) s))),
+            List.of(bigint("inode", "Inode number of the copied directory", (_, s) -> (Long) s))),
     /** Source rows: {@link WatchRow}. */
     WATCH_SUBTREE("WATCH_SUBTREE(path [, cursor] [, timeout])",
-            "what happened below a directory after cursor (without one: from now on), up to the present; when nothing has, waits"
-                    + " up to timeout seconds for it. The last row is PROGRESS: its cursor is where the next call goes on",
+            "Returns the change events of a directory tree after cursor, or from now on, waiting"
+                    + " up to timeout seconds for the first. The last row, PROGRESS, has the cursor for"
+                    + " the next call",
             false,
             List.of(Parameter.text("path"), Parameter.number("cursor"), Parameter.number("timeout")),
             List.of(List.of("path", "cursor", "timeout")), List.of("cursor", "timeout"),
-            List.of(bigint("cursor", "grows from row to row; where a later call goes on",
+            List.of(bigint("cursor", "Position of the event; pass it to a later call to resume after this row",
                     (_, s) -> ((WatchRow) s).cursor()),
                     text("event", 12,
-                            "CREATED, REMOVED, LINKED, CHANGED, RENAMED_FROM, RENAMED_TO or PROGRESS, which has nothing else",
+                            "CREATED, REMOVED, LINKED, CHANGED, RENAMED_FROM, RENAMED_TO, or PROGRESS for a row"
+                                    + " with only a cursor",
                             (_, s) -> ((WatchRow) s).event() == null
                                     ? "PROGRESS"
                                     : ((WatchRow) s).event().kind().name()),
-                    bigint("version", "of the commit", (_, s) -> WatchRow.of(s, WatchEvent::version)).asNullable(),
-                    bigint("parent", "the directory in which it happened", (_, s) -> WatchRow.of(s, WatchEvent::parent))
+                    bigint("version", "Version of the commit", (_, s) -> WatchRow.of(s, WatchEvent::version))
                             .asNullable(),
-                    text("name", EntryColumns.NAME_LENGTH, "the entry; NULL for a change of the directory itself",
+                    bigint("parent", "Inode number of the directory in which the event occurred",
+                            (_, s) -> WatchRow.of(s, WatchEvent::parent))
+                            .asNullable(),
+                    text("name", EntryColumns.NAME_LENGTH, "Name of the entry; NULL if the directory itself changed",
                             (_, s) -> WatchRow.of(s, event -> escaped(event.name()))).asNullable(),
-                    bigint("inode", "what the entry names", (_, s) -> WatchRow.of(s, WatchEvent::inode)).asNullable(),
-                    bigint("other_parent", "of a rename the directory at the other end",
+                    bigint("inode", "Inode number of the entry", (_, s) -> WatchRow.of(s, WatchEvent::inode))
+                            .asNullable(),
+                    bigint("other_parent", "For a rename, the directory of the other location",
                             (_, s) -> WatchRow.of(s, event -> event.otherParent() == 0 ? null : event.otherParent()))
                             .asNullable(),
-                    text("other_name", EntryColumns.NAME_LENGTH, "of a rename the name at the other end",
+                    text("other_name", EntryColumns.NAME_LENGTH, "For a rename, the name at the other location",
                             (_, s) -> WatchRow.of(s, event -> escaped(event.otherName()))).asNullable())),
     /** Source rows: {@link UserRow}. */
     USERS("USERS()",
-            "who may use the database: a row for each mount or directory that was granted to a user or to a role of his, one with"
-                    + " NULL for none",
+            "Lists users and roles, with one row for each granted mount or directory",
             false,
             List.of(), List.of(List.of()), List.of(),
-            List.of(text("user_name", 63, "the user", (_, s) -> ((UserRow) s).user().name()),
-                    text("superuser", 3, "YES for an administrator, who may do everything; else NO",
+            List.of(text("user_name", 63, "Name of the user or role", (_, s) -> ((UserRow) s).user().name()),
+                    text("superuser", 3, "YES for a superuser, otherwise NO",
                             (_, s) -> ((UserRow) s).user().administrator() ? "YES" : "NO"),
-                    timestamp("created_at", "when the user was made", (_, s) -> ((UserRow) s).user().createdAtMillis()),
-                    text("mount", EntryColumns.MOUNT_LENGTH, "a mount that was granted",
+                    timestamp("created_at", "Time when the user was created",
+                            (_, s) -> ((UserRow) s).user().createdAtMillis()),
+                    text("mount", EntryColumns.MOUNT_LENGTH, "Mount of the grant; NULL if the user has no grants",
                             (_, s) -> ((UserRow) s).grant() == null ? null : ((UserRow) s).grant().mount())
                             .asNullable(),
-                    bigint("directory", "the one directory of it that was granted; NULL for the whole mount",
+                    bigint("directory", "Inode number of the granted directory; NULL for a whole mount",
                             (_, s) -> ((UserRow) s).grant() == null || ((UserRow) s).grant().isWhole()
                                     ? null
                                     : ((UserRow) s).grant().directory())
                             .asNullable(),
-                    text("privilege", 6, "SELECT to read, ALL to change as well",
+                    text("privilege", 6, "SELECT for read access, ALL for read and write access",
                             (_, s) -> ((UserRow) s).grant() == null
                                     ? null
                                     : ((UserRow) s).grant().privilege() == Privilege.READ ? "SELECT" : "ALL")
                             .asNullable(),
-                    text("login", 3, "YES when the user may log in; NO for a role that is there for its members",
+                    text("login", 3, "YES if the user can log in, otherwise NO",
                             (_, s) -> ((UserRow) s).user().login() ? "YES" : "NO"),
-                    text("role", 63, "the role through which the user has it; NULL when it was granted to him",
+                    text("role", 63, "Role from which the grant is inherited; NULL for a direct grant",
                             (_, s) -> ((UserRow) s).role()).asNullable(),
-                    bigint("uid", "as whom modes and ACLs count for the user; NULL when they do not",
+                    bigint("uid", "User ID for POSIX permission checks; NULL if they do not apply",
                             (_, s) -> ofIdentity(s, who -> Integer.toUnsignedLong(who.uid()))).asNullable(),
-                    bigint("gid", "his group", (_, s) -> ofIdentity(s, who -> Integer.toUnsignedLong(who.gid())))
+                    bigint("gid", "Primary group ID", (_, s) -> ofIdentity(s, who -> Integer.toUnsignedLong(who.gid())))
                             .asNullable(),
-                    text("gids", 11 * Identity.MAX_GROUPS, "his further groups, with commas between",
+                    text("gids", 11 * Identity.MAX_GROUPS, "Comma-separated list of supplementary group IDs",
                             (_, s) -> ofIdentity(s,
                                     who -> who.groups().stream().sorted().map(Integer::toUnsignedString)
                                             .collect(Collectors.joining(","))))
                             .asNullable())),
     /** Source rows: {@link Topology.Node}. */
-    NODES("NODES()", "the nodes that hold the database, for administrators; a server that works alone is one", false,
+    NODES("NODES()", "Nodes of the cluster (superusers only)", false,
             List.of(), List.of(List.of()), List.of(),
-            List.of(bigint("node", "its id", (_, s) -> ((Topology.Node) s).id()),
-                    text("address", 262, "where the other nodes reach it; NULL for a server that works alone",
+            List.of(bigint("node", "Node ID", (_, s) -> ((Topology.Node) s).id()),
+                    text("address", 262, "Address for connections from other nodes; NULL for a standalone server",
                             (_, s) -> ((Topology.Node) s).address()).asNullable(),
-                    text("role", 8, "LEADER, FOLLOWER, LEARNER, SPARE, GATEWAY, LOST, or CHANGING on its way in or out",
+                    text("role", 8,
+                            "LEADER, FOLLOWER, LEARNER, SPARE, GATEWAY, LOST, or CHANGING while the node joins or leaves",
                             (_, s) -> ((Topology.Node) s).role()),
-                    text("drained", 3, "YES when it takes no leadership; else NO",
+                    text("drained", 3, "YES if the node does not accept leadership, otherwise NO",
                             (_, s) -> ((Topology.Node) s).drained() ? "YES" : "NO"),
-                    bigint("entries_behind", "of the log, that it has not applied; NULL when it does not answer",
+                    bigint("entries_behind",
+                            "Number of committed log entries that the node has not applied; NULL if it does not"
+                                    + " respond or has no replica of the root region",
                             (_, s) -> ((Topology.Node) s).entriesBehind()).asNullable(),
-                    bigint("silent_ms", "for how long the leader has not heard from it; NULL when it never has",
+                    bigint("silent_ms",
+                            "Milliseconds since the leader last received a message from the node; NULL if it has"
+                                    + " received none",
                             (_, s) -> ((Topology.Node) s).silentMillis()).asNullable(),
-                    text("note", 1024, "what is wrong with it or becomes of it", (_, s) -> ((Topology.Node) s).note())
+                    text("note", 1024, "Description of a problem or a pending change of the node",
+                            (_, s) -> ((Topology.Node) s).note())
                             .asNullable())),
     /** Source rows: {@link RegionRow}. */
     REGIONS("REGIONS()",
-            "which node leads which mount, for administrators: a row for each mount, one with NULL for none",
+            "Regions of the cluster, with one row for each mount in a region (superusers only)",
             false, List.of(), List.of(List.of()), List.of(),
-            List.of(bigint("region", "its id", (_, s) -> ((RegionRow) s).region().id()),
-                    text("mount", EntryColumns.MOUNT_LENGTH, "a mount that is in it", (_, s) -> ((RegionRow) s).mount())
+            List.of(bigint("region", "Region ID", (_, s) -> ((RegionRow) s).region().id()),
+                    text("mount", EntryColumns.MOUNT_LENGTH, "Name of a mount that has data in the region",
+                            (_, s) -> ((RegionRow) s).mount())
                             .asNullable(),
-                    bigint("leader", "the node that makes its changes; NULL while there is none",
+                    bigint("leader", "Node ID of the region's leader; NULL while there is no leader",
                             (_, s) -> ((RegionRow) s).region().leader()).asNullable(),
-                    bigint("term", "grows with each leader; NULL for a server that works alone",
+                    bigint("term", "Raft term of the leader; NULL for a standalone server",
                             (_, s) -> ((RegionRow) s).region().term()).asNullable(),
-                    text("nodes", 255, "those that have a replica, as 1,2,3",
+                    text("nodes", 255, "IDs of the nodes that have a replica, such as 1,2,3",
                             (_, s) -> ((RegionRow) s).region().nodes().stream().map(String::valueOf)
                                     .collect(Collectors.joining(","))),
-                    text("starts_at", 8192, "a mount or a directory, as MOUNT:/path; NULL for the first region",
+                    text("starts_at", 8192,
+                            "Mount or directory at which the region starts, such as training:/images; NULL for"
+                                    + " the first region",
                             (_, s) -> ((RegionRow) s).region().start()).asNullable(),
                     text("health", 16, "HEALTHY, UNDER_REPLICATED or UNAVAILABLE",
                             (_, s) -> ((RegionRow) s).region().health()).asNullable(),
-                    bigint("bytes", "its approximate size", (_, s) -> ((RegionRow) s).region().bytes()).asNullable(),
-                    bigint("commits_per_second", "the lowest rate of the last 5 s",
+                    bigint("bytes", "Approximate stored size, including historical versions",
+                            (_, s) -> ((RegionRow) s).region().bytes()).asNullable(),
+                    bigint("commits_per_second", "Lowest commit rate in the last 5 seconds",
                             (_, s) -> ((RegionRow) s).region().commitsPerSecond()).asNullable(),
-                    bigint("reads_per_second", "the same for the reads that its leader serves",
+                    bigint("reads_per_second", "Lowest rate of reads served by the leader in the last 5 seconds",
                             (_, s) -> ((RegionRow) s).region().readsPerSecond()).asNullable(),
-                    text("hot_directory", 8192, "the directory with the largest part of its load, as MOUNT:/path",
+                    text("hot_directory", 8192,
+                            "Directory with the largest share of the region's load, such as training:/images;"
+                                    + " NULL if no directory has at least one eighth",
                             (_, s) -> ((RegionRow) s).region().hotDirectory()).asNullable(),
-                    text("moving_to", 255, "the nodes to which a replica is being copied, as 4,5; empty for none",
+                    text("moving_to", 255,
+                            "IDs of the nodes that are receiving a new replica, such as 4,5; otherwise empty",
                             (_, s) -> ((RegionRow) s).region().incoming().stream().map(String::valueOf)
                                     .collect(Collectors.joining(","))))),
     /** Source rows: {@link Topology.Store}. */
-    STORES("STORES()", "version, disk, regions and ports of each node, for administrators", false, List.of(),
+    STORES("STORES()", "Release, disk space, regions and addresses of each node (superusers only)", false, List.of(),
             List.of(List.of()), List.of(), ClusterViews.stores()),
     /** Source rows: {@link Topology.Event}. */
-    ROOT_EVENTS("ROOT_EVENTS()", "the history of a cluster, for administrators", false, List.of(), List.of(List.of()),
+    ROOT_EVENTS("ROOT_EVENTS()", "Recent cluster events (superusers only)", false, List.of(), List.of(List.of()),
             List.of(), ClusterViews.events()),
     /** Source rows: {@link Topology.Lock}. */
     TRANSACTION_LOCKS("TRANSACTION_LOCKS()",
-            "the locks of transactions over several regions, for administrators", false, List.of(),
+            "Locks of transactions that span several regions (superusers only)", false, List.of(),
             List.of(List.of()), List.of(), ClusterViews.locks()),
     /** Source rows: {@link Long}. */
-    GENERATE_SERIES("GENERATE_SERIES(first, last [, step])", "whole numbers from first to last", false,
+    GENERATE_SERIES("GENERATE_SERIES(first, last [, step])", "Returns the integers from first to last", false,
             List.of(Parameter.number("first"), Parameter.number("last"), Parameter.number("step")),
             List.of(List.of("first", "last", "step")), List.of("step"),
-            List.of(bigint("generate_series", "the number", (_, s) -> (Long) s)));
+            List.of(bigint("generate_series", "Generated number", (_, s) -> (Long) s)));
 
     private final String signature;
     private final String remarks;

@@ -112,7 +112,7 @@ class PostgresMetadataTest {
     /** The means by which Metabase finds the comments of columns. */
     @Test
     void aComputedNameBecomesTheNumberOfItsTable() throws SQLException {
-        assertEquals(List.of("the mount"),
+        assertEquals(List.of("Mount name"),
                 values("SELECT col_description(format('%I.%I', table_schema, table_name)::regclass::oid, 1) AS v"
                         + " FROM information_schema.tables WHERE table_schema = 'nokv' AND table_name = 'dentries'"));
     }

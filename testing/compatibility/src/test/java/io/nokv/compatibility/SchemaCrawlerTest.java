@@ -53,7 +53,7 @@ class SchemaCrawlerTest {
             assertEquals(List.of("mount", "parent", "name"), names(entries.getPrimaryKey().getConstrainedColumns()));
             Column size = entries.lookupColumn("size").orElseThrow();
             assertEquals("BIGINT", size.getColumnDataType().getName());
-            assertEquals("bytes; of a symlink the length of its target", size.getRemarks());
+            assertEquals("Size in bytes; for a symlink, the length of its target", size.getRemarks());
             assertTrue(names(catalog.getRoutines()).contains("SUBTREE"), catalog.getRoutines().toString());
         } finally {
             source.close();

@@ -85,7 +85,7 @@ class PgJdbcTest {
                 columns(metadata.getSchemas(), "TABLE_SCHEM"));
         assertEquals(List.of("open_files|TABLE"),
                 columns(metadata.getTables(null, "nokv", escaped, null), "TABLE_NAME", "TABLE_TYPE"));
-        assertEquals(List.of("mount|varchar|1020|NO|the mount"),
+        assertEquals(List.of("mount|varchar|1020|NO|Mount name"),
                 columns(metadata.getColumns(null, "nokv", escaped, "mount"),
                         "COLUMN_NAME", "TYPE_NAME", "COLUMN_SIZE", "IS_NULLABLE", "REMARKS"));
         assertEquals(List.of("mount|1", "inode|2"),

@@ -73,7 +73,7 @@ class ToolQueriesTest {
                                 union select schemaname, matviewname from pg_matviews) o
                             where o.schemaname = 'nokv' and pg_catalog.has_schema_privilege(current_user, o.schemaname, 'usage'))
                         select r.* from rights r where r.table in ('entries', 'nodes', 'snapshots') order by 2""");
-        check("mount|varchar|0|t|the mount|t|f, state|varchar|3|f|ACTIVE or RETIRED|t|f",
+        check("mount|varchar|0|t|Mount name|t|f, state|varchar|3|f|ACTIVE or RETIRED|t|f",
                 """
                         SELECT c.column_name, CASE WHEN c.udt_schema IN ('public', 'pg_catalog') THEN FORMAT('%s', c.udt_name) END, c.ordinal_position - 1 AS "position",
                             k.column_name IS NOT NULL AS "pk??",

@@ -32,12 +32,12 @@ class SqlReferenceTest {
         Page page = Page.of("docs/reference/sql/tables.md");
         SqlCatalog catalog = catalog();
         List<String> names = catalog.tables().stream().map(SqlCatalog.Table::name).toList();
-        assertEquals(names, page.section("Tables").headings(3));
+        assertEquals(names, page.headings(3));
         for (SqlCatalog.Table table : catalog.tables()) {
             Page section = page.section(table.name());
             List<List<String>> expected = table.columns().stream()
                     .map(c -> List.of(c.label(), type(c), c.nullable() ? "yes" : "no")).toList();
-            List<List<String>> described = section.table("column", "type", "NULL", "meaning").stream()
+            List<List<String>> described = section.table("column", "type", "nullable", "description").stream()
                     .map(row -> List.of(Page.plain(row.get(0)), row.get(1), row.get(2))).toList();
             assertEquals(expected, described, table.name());
             if (!table.type().equals("VIEW")) {
@@ -53,13 +53,13 @@ class SqlReferenceTest {
         for (SqlCatalog.Function function : catalog().functions()) {
             signatures.put(function.signature(), function.table() ? "table" : "scalar");
         }
-        assertEquals(signatures, page.map(0, 1, "function", "kind", "what it gives"));
+        assertEquals(signatures, page.map(0, 1, "function", "kind", "description"));
         for (TableFunction function : TableFunction.values()) {
             if (function.isView()) {
                 continue;
             }
             assertEquals(function.columns().stream().map(TableColumn::name).toList(),
-                    Page.code(page.line("Columns of `" + function.name() + "`:")), function.name());
+                    Page.code(page.section(function.name()).line("Result columns:")), function.name());
         }
     }
 

@@ -59,7 +59,7 @@ def connect():
 @step
 def reflect():
     shows("\\d dentries", "parent|bigint||not null|\n", '"dentries_pk" PRIMARY KEY, btree (mount, parent, name)')
-    shows("\\d+ entries", "the mount", "|not null|'FILE'|")
+    shows("\\d+ entries", "Mount name", "|not null|'FILE'|")
     shows("\\d xattrs", '"by_label" btree (value) WHERE name', "'user.label'")
     shows("\\d entries_pk", 'primary key, btree, for table "nokv.entries"')
     shows("\\d+ nodes", "node|bigint|")

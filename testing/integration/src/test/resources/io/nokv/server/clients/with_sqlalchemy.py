@@ -44,7 +44,7 @@ def reflect():
     columns = inspector.get_columns("dentries")
     equal(DENTRIES, [column["name"] for column in columns])
     equal(["VARCHAR(1020)", "BIGINT", "VARCHAR(1020)", "BIGINT", "VARCHAR(12)"], [str(column["type"]) for column in columns])
-    equal((False, "the mount"), (columns[0]["nullable"], columns[0]["comment"]))
+    equal((False, "Mount name"), (columns[0]["nullable"], columns[0]["comment"]))
     equal(["mount", "parent", "name"], inspector.get_pk_constraint("entries")["constrained_columns"])
     equal([], inspector.get_foreign_keys("entries") + inspector.get_unique_constraints("entries")
           + inspector.get_check_constraints("entries") + inspector.get_indexes("entries"))
