@@ -26,14 +26,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** {@code docs/reference/commands.md} against the command line, the configuration and a running server. */
+/** The reference pages on commands, configuration and metrics, compared with the program. */
 class CommandsReferenceTest {
     private final Page page = Page.joined("docs/reference/commands.md", "docs/reference/configuration.md",
             "docs/reference/metrics.md");
+    private final Page commands = Page.joined(
+            Page.allIn("docs/reference/commands").stream().map(Page::name).toArray(String[]::new));
 
     @Test
     void everyCommandIsDescribedWithEveryOption() {
@@ -43,11 +46,12 @@ class CommandsReferenceTest {
             String name = command.getKey();
             if (!name.equals("nokv") && !name.equals("nokv help")) {
                 expected.put(name, arguments(command.getValue()));
-                described.put(name, described(page.section(name)));
+                described.put(name, described(name));
             }
         }
         assertEquals(expected, described);
-        assertEquals(expected.keySet(), new TreeSet<>(page.section("Commands").headings(3)));
+        assertEquals(List.copyOf(expected.keySet()), Stream.of(2, 3).flatMap(level -> commands.headings(level).stream())
+                .filter(heading -> heading.startsWith("nokv ")).sorted().toList());
     }
 
     private static TreeSet<String> arguments(CommandSpec command) {
@@ -57,24 +61,40 @@ class CommandsReferenceTest {
         return names;
     }
 
-    private static TreeSet<String> described(Page section) {
-        TreeSet<String> names = new TreeSet<>(Page.code(section.line("Also:")));
-        boolean table = section.lines().stream().anyMatch(line -> line.startsWith("| argument"));
-        if (table) {
-            section.table("argument", "meaning").forEach(row -> {
-                for (String span : Page.code(row.getFirst())) {
-                    names.add(span.split(" ")[0]);
-                }
-            });
+    /** Returns the arguments in a command's table, and the common options that its "accepts" line names or links to. */
+    private TreeSet<String> described(String command) {
+        Page section = new Page(command,
+                commands.section(command).lines().stream().takeWhile(line -> !line.startsWith("#")).toList());
+        TreeSet<String> names = new TreeSet<>(List.of("-h", "--help"));
+        if (section.lines().contains("| argument | meaning |")) {
+            names.addAll(argumentsIn(section));
+        }
+        Map<String, Page> groups = Map.of("[database options]", page.section("Database options"),
+                "[connection options]", page.section("Connection options"), "[cluster options]",
+                page.section("Cluster options"), "[server options]", commands.section("nokv server"));
+        for (String line : section.lines()) {
+            if (line.startsWith("Accepts ") || line.startsWith("Also accepts ")) {
+                names.addAll(Page.code(line));
+                groups.forEach((link, group) -> {
+                    if (line.contains(link)) {
+                        names.addAll(argumentsIn(group));
+                    }
+                });
+            }
         }
         return names;
+    }
+
+    private static List<String> argumentsIn(Page section) {
+        return section.table("argument", "meaning").stream().flatMap(row -> Page.code(row.getFirst()).stream())
+                .map(span -> span.split(" ")[0]).toList();
     }
 
     @Test
     void everyFieldOfTheConfigurationIsListedWithItsDefault() throws ReflectiveOperationException {
         Map<String, String> expected = new TreeMap<>();
         fields("", NokvConfig.defaults(), expected);
-        assertEquals(expected, page.map(0, 1, "field", "default", "range", "meaning"));
+        assertEquals(expected, configurationColumn(1));
     }
 
     @Test
@@ -82,9 +102,19 @@ class CommandsReferenceTest {
         Map<String, String> expected = new TreeMap<>();
         NokvConfig.bounds().forEach(b -> expected.put(b.field(),
                 amount(b, b.least()) + " to " + amount(b, b.most())));
-        Map<String, String> described = page.map(0, 2, "field", "default", "range", "meaning");
+        Map<String, String> described = configurationColumn(2);
         described.values().removeIf(String::isEmpty);
         assertEquals(expected, described);
+    }
+
+    /** Returns one column of the configuration page's tables, by field name. */
+    private static Map<String, String> configurationColumn(int column) {
+        Page configuration = Page.of("docs/reference/configuration.md");
+        Map<String, String> values = new TreeMap<>();
+        configuration.headings(2).stream().filter(heading -> !heading.equals("Configuration"))
+                .forEach(heading -> values
+                        .putAll(configuration.section(heading).map(0, column, "field", "default", "range", "meaning")));
+        return values;
     }
 
     /** "64 KiB" for bytes, "65,536" for what is counted. */
@@ -128,7 +158,7 @@ class CommandsReferenceTest {
         try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"), config);
                 HttpClient client = HttpClient.newHttpClient()) {
             List<String> answered = new ArrayList<>();
-            for (String path : page.map(0, 1, "path", "answer").keySet()) {
+            for (String path : page.map(0, 1, "path", "response").keySet()) {
                 answered.add(path + " " + get(client, server, path).statusCode());
             }
             assertEquals(List.of("/console/ 200", "/debug/vars 200", "/healthz 200", "/metrics 200", "/readyz 200"),
@@ -139,7 +169,7 @@ class CommandsReferenceTest {
             vars.properties().forEach(group -> groups.put(group.getKey(),
                     group.getValue().properties().stream().map(Map.Entry::getKey).toList()));
             Map<String, List<String>> described = new TreeMap<>();
-            page.table("group", "fields", "what it tells")
+            page.table("group", "fields", "subject")
                     .forEach(row -> described.put(Page.plain(row.get(0)), Page.code(row.get(1))));
             assertEquals(groups, described);
         }

@@ -71,16 +71,20 @@ class ErrorsReferenceTest {
     @Test
     void everySqlStateOfTheFrontIsListed() throws IOException {
         assertEquals(refusals("(?:Failures\\.)?of", "avatica", "http"),
-                page.map(1, 0, "SQLSTATE of the front", "reason", "when"));
+                reasonsIn("JDBC server errors"));
     }
 
     @Test
     void everySqlStateForClientsOfPostgresIsListed() throws IOException {
         Map<String, String> expected = refusals("(?:SqlFailure|broken)", "postgres");
-        expected.entrySet().removeAll(page.map(1, 0, "SQLSTATE of the front", "reason", "when").entrySet());
+        expected.entrySet().removeAll(reasonsIn("JDBC server errors").entrySet());
         // Nobody is left to hear it.
         expected.remove("CLIENT_GONE");
-        assertEquals(expected, page.map(1, 0, "SQLSTATE for PostgreSQL's clients", "reason", "when"));
+        assertEquals(expected, reasonsIn("PostgreSQL protocol errors"));
+    }
+
+    private Map<String, String> reasonsIn(String section) {
+        return page.section(section).map(1, 0, "SQLSTATE", "reason", "when");
     }
 
     /** SQLSTATEs by reason that these packages give and that the engine does not have. */

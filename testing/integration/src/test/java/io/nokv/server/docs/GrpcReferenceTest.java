@@ -55,7 +55,7 @@ class GrpcReferenceTest {
             expected.add(option.getName() + " = " + option.getAccessor().invoke(GrpcServerOptions.defaults()));
         }
         Set<String> described = new TreeSet<>();
-        Page.of("docs/reference/limits.md").map(0, 1, "option", "default", "what it bounds")
+        Page.of("docs/reference/limits.md").map(0, 1, "option", "default", "meaning")
                 .forEach((option, value) -> described.add(option + " = " + value.replace(",", "")));
         assertEquals(expected, described);
     }

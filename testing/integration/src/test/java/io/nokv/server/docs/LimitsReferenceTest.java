@@ -52,47 +52,44 @@ class LimitsReferenceTest {
         MetaOptions sessions = MetaOptions.defaults();
         EndpointOptions endpoint = EndpointOptions.defaults();
         Map<String, String> expected = new TreeMap<>();
-        expected.put("a statement", mib(StatementParser.MAX_BYTES) + " of UTF-8");
-        expected.put("rows that a statement changes", count(Changes.MAX_ROWS));
-        expected.put("memory of a statement for sorting, grouping, joining", mib(MemoryBudget.DEFAULT_BYTES));
-        expected.put("request to the server", "jdbc.maxRequestBytes, " + mib(endpoint.maxRequestBytes()));
-        expected.put("connections of the server", "jdbc.maxConnections, " + count(sessions.maxConnections()));
-        expected.put("statements, open results of a connection",
-                count(sessions.maxStatementsPerConnection()) + ", " + count(sessions.maxCursorsPerConnection()));
-        expected.put("requests in progress at the server", count(endpoint.maxInFlight()));
-        expected.put("a connection of the server without requests",
-                sessions.idleNanos() / 60_000_000_000L + " minutes; then it is closed and rolled back");
-        Map<String, String> described = Page.of("docs/reference/limits.md").section("SQL").map(0, 1, "what", "limit",
-                "refused with");
+        expected.put("Statement text", mib(StatementParser.MAX_BYTES) + " of UTF-8");
+        expected.put("Rows changed per statement", count(Changes.MAX_ROWS));
+        expected.put("Memory per statement for sorting, grouping and joining", mib(MemoryBudget.DEFAULT_BYTES));
+        expected.put("Request size", "jdbc.maxRequestBytes, " + mib(endpoint.maxRequestBytes()) + " by default");
+        expected.put("Connections per server",
+                "jdbc.maxConnections, " + count(sessions.maxConnections()) + " by default");
+        expected.put("Open statements per connection", count(sessions.maxStatementsPerConnection()));
+        expected.put("Open results per connection", count(sessions.maxCursorsPerConnection()));
+        expected.put("In-flight requests per server", count(endpoint.maxInFlight()));
+        expected.put("Idle time of a connection",
+                "jdbc.idleTimeoutMillis, " + sessions.idleNanos() / 60_000_000_000L + " minutes by default");
+        Map<String, String> described = limitsIn("SQL");
         described.keySet().retainAll(expected.keySet());
         assertEquals(expected, described);
     }
 
     @Test
     void theLimitsOfTheNamespace() {
-        Map<String, String> expected = new TreeMap<>(Map.of("a name",
-                "1 to " + count(FileName.MAX_BYTES) + " bytes; not ., .., / or NUL",
-                "an extended attribute",
-                "a name of 1 to " + XattrName.MAX_BYTES + " bytes without NUL, "
-                        + count(NamespaceLimits.MAX_XATTR_BYTES) + " bytes",
-                "those of one inode",
-                count(NamespaceLimits.MAX_XATTRS) + ", with " + mib(NamespaceLimits.MAX_XATTRS_BYTES)
-                        + " of names and values",
-                "a path",
-                count(NamespaceLimits.MAX_PATH_BYTES) + " bytes, " + NamespaceLimits.MAX_PATH_COMPONENTS
-                        + " components, " + NamespaceLimits.MAX_SYMLINKS + " symlinks on the way",
-                "a symlink's target", count(NamespaceLimits.MAX_TARGET_BYTES) + " bytes", "names of one file",
-                count(NamespaceLimits.MAX_LINKS), "steps of a Transact call", count(NamespaceLimits.MAX_STEPS),
-                "versions of the past",
-                "an hour unless [retentionMillis](configuration.md#configuration) says otherwise, and as long as a snapshot holds them"));
-        expected.put("indexes of a mount",
+        Map<String, String> expected = new TreeMap<>();
+        expected.put("Name", "1 to " + count(FileName.MAX_BYTES) + " bytes without / or NUL; not . or ..");
+        expected.put("Path", count(NamespaceLimits.MAX_PATH_BYTES) + " bytes, " + NamespaceLimits.MAX_PATH_COMPONENTS
+                + " components, " + NamespaceLimits.MAX_SYMLINKS + " symlinks followed");
+        expected.put("Symlink target", count(NamespaceLimits.MAX_TARGET_BYTES) + " bytes");
+        expected.put("Hard links per file", count(NamespaceLimits.MAX_LINKS));
+        expected.put("Extended attribute", "Name of 1 to " + XattrName.MAX_BYTES + " bytes without NUL; value of "
+                + count(NamespaceLimits.MAX_XATTR_BYTES) + " bytes");
+        expected.put("Extended attributes per inode", count(NamespaceLimits.MAX_XATTRS) + ", with "
+                + mib(NamespaceLimits.MAX_XATTRS_BYTES) + " of names and values");
+        expected.put("Indexes per mount",
                 XattrIndex.MOST + ", with names of 1 to " + XattrIndex.MAX_NAME_BYTES + " bytes");
-        expected.put("locks of a file", count(NamespaceLimits.MAX_LOCKS));
-        expected.put("a session without a renewal", "1 s to 24 hours, as its client says; 60 s unless it does");
+        expected.put("Locks per file", count(NamespaceLimits.MAX_LOCKS));
+        expected.put("Steps per Transact call", count(NamespaceLimits.MAX_STEPS));
+        expected.put("Retention period of old versions", "One hour by default");
+        expected.put("Session lifetime without a renewal",
+                "1 second to 24 hours, chosen by the client; 60 seconds by default");
         assertEquals(List.of(1_000L, 24 * 3_600_000L, 60_000L),
                 List.of(Session.MIN_TTL_MILLIS, Session.MAX_TTL_MILLIS, Session.DEFAULT_TTL_MILLIS));
-        assertEquals(expected,
-                Page.of("docs/reference/limits.md").section("Namespace").map(0, 1, "what", "limit", "refused with"));
+        assertEquals(expected, limitsIn("Namespace"));
         assertEquals(3_600_000, KvOptions.defaults().retentionMillis());
     }
 
@@ -103,12 +100,16 @@ class LimitsReferenceTest {
                 "more than " + count(NamespaceLimits.MAX_PATH_BYTES) + " bytes or "
                         + NamespaceLimits.MAX_PATH_COMPONENTS
                         + " components",
-                Reason.TOO_MANY_LINKS, "more than " + count(NamespaceLimits.MAX_LINKS) + " names of",
+                Reason.TOO_MANY_LINKS, "more than " + count(NamespaceLimits.MAX_LINKS) + " names",
                 Reason.TOO_MANY_SYMLINKS, "more than " + NamespaceLimits.MAX_SYMLINKS + " ");
         Map<String, String> described = Page.of("docs/reference/errors.md").map(1, 4, "SQLSTATE", "reason",
                 "gRPC status",
                 "retryable", "when");
-        bounds.forEach((reason, bound) -> assertTrue(described.get(reason.name()).startsWith(bound), reason.name()));
+        bounds.forEach((reason, bound) -> assertTrue(described.get(reason.name()).contains(bound), reason.name()));
+    }
+
+    private static Map<String, String> limitsIn(String section) {
+        return Page.of("docs/reference/limits.md").section(section).map(0, 1, "item", "limit", "error");
     }
 
     private static String count(long value) {
