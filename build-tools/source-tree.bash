@@ -3,42 +3,39 @@
 
 help_of_own_commands() {
   print_lines <<'HELP'
-The launcher of the source tree. It finds a JDK 25 or newer, builds what is missing or older than its sources (the
-first time takes minutes, later starts take none), and runs the command. `./nokv --help` lists the commands.
+This script runs NoKV from the source tree. It finds JDK 25 or newer, rebuilds anything that is out of date, and runs
+the command. The first build takes a few minutes. `./nokv --help` lists the database commands.
 
-Commands of the source tree itself:
+Development commands:
   test [--quick | --all] [--coverage] [--seed N] [TEST...] [ARGS]
-                       Builds everything and runs one of three tiers of tests, then lists the skipped tests and why.
-                         --quick   the unit tests, without the format check: for the inner loop
-                         (default) also the tests with clusters, processes and outside tools: what CI runs
-                         --all     also the slow tests, and random tests at full length with fresh seeds
-                       With names of test classes, as in ./nokv test WalTest EngineModelTest#method, it builds what
-                       they need and runs only them; --seed repeats a random test's run. ARGS, which begin with -, go
-                       to Maven. --coverage also writes a JaCoCo report for each module.
-  build                Builds what is missing or stale, and nothing else.
-  driver               Builds the JDBC driver as one jar, for DBeaver, Spark and other tools, and prints where it is.
+                       Builds the project, runs one of three test tiers, and lists the skipped tests with their reasons.
+                         --quick   unit tests only, without the format check
+                         (default) also the tests with clusters, processes and external tools; CI runs this tier
+                         --all     also the slow tests, and randomized tests at full length with new seeds
+                       To run only some tests, name them: ./nokv test WalTest EngineModelTest#method. --seed replays
+                       a randomized test. --coverage writes a JaCoCo report for each module. Other arguments that
+                       start with - are passed to Maven.
+  build                Builds anything that is missing or out of date.
+  driver               Builds the JDBC driver as a single jar for tools such as DBeaver and Spark, and prints its path.
   package [--check] [--record]
-                       Builds the packages into target/packages: archives with and without Java, the Debian package, the
-                       image's build file, the driver, the modules for Maven. --check installs each into a place of its own
-                       and runs it there; --record first renews the list of classes that make starts fast.
-  format               Formats all Java sources as the build wants them.
+                       Builds the packages in target/packages: archives with and without Java, the Debian package, the
+                       container build file, the driver and the Maven modules. --check installs and runs each package
+                       in a separate directory. --record first regenerates the list of classes to preload at startup.
+  format               Formats all Java sources.
   outdated             Lists the pinned libraries and Maven plugins that have a newer release.
-  benchmark [ARGS]     Builds the benchmarks and runs one; --help lists them. `./nokv benchmark namespace` compares
-                       with PostgreSQL, which it brings along; `./nokv benchmark engine` the
-                       storage engine with RocksDB; `./nokv benchmark raft` replicas with etcd,
-                       Ratis and SOFAJRaft.
-  docs-images          Regenerates docs/images: the charts from the benchmark tables, and the screenshots of the console
-                       from example data. The screenshots need Chromium.
-  help launcher        This text.
+  benchmark [ARGS]     Builds the benchmarks and runs one; --help lists them. For example, `namespace` compares NoKV
+                       with a bundled PostgreSQL, `engine` compares the storage engine with RocksDB, and `raft`
+                       compares replication with etcd, Ratis and SOFAJRaft.
+  help launcher        Shows this help.
 
 HELP
 }
 
 help_of_own_environment() {
   print_lines <<'HELP'
-  MAVEN                The Maven to build with; default: mvn on the PATH (3.8 or newer, on JDK 17 or newer).
+  MAVEN                The Maven executable (3.8 or newer, on JDK 17 or newer). Default: mvn on the PATH.
   CI                   If set, a test fails when a tool that it needs is missing. Otherwise the test is skipped.
-  NOKV_BUILD=off       Never build; fail when something is missing.
+  NOKV_BUILD=off       Disables automatic builds. A command fails if it would need one.
 HELP
 }
 
@@ -46,7 +43,7 @@ is_ready() { is_built; }
 
 make_ready() {
   build
-  read_class_path "$class_path_file" || die 5 "the built tree lacks a library that $class_path_file names; run ./nokv build"
+  read_class_path "$class_path_file" || die 5 "a library listed in $class_path_file is missing; run ./nokv build"
 }
 
 benchmark_class_path_file=$state/benchmark-class-path
@@ -56,9 +53,9 @@ benchmark_class_path_file=$state/benchmark-class-path
 maven=
 find_maven() {
   maven=${MAVEN:-$(command -v mvn 2>/dev/null)}
-  [ -n "$maven" ] || die 4 "needs Apache Maven (mvn, 3.8 or newer) to build and found none on the PATH." \
+  [ -n "$maven" ] || die 4 "Apache Maven 3.8 or newer is required to build, but mvn is not on the PATH." \
     "Install it (Debian: apt-get install maven) or point MAVEN at it."
-  command -v "$maven" >/dev/null 2>&1 || die 4 "MAVEN names $maven, which cannot be run."
+  command -v "$maven" >/dev/null 2>&1 || die 4 "cannot run $maven, which MAVEN points to."
   # The toolchain plugin looks at this variable among others, so the build uses the JDK found here.
   export JAVA25_HOME=$java_home
   # Maven runs on the same JDK: the compiler then works inside of it instead of starting anew for each module.
@@ -78,7 +75,7 @@ lock_tree() {
   mkdir -p "$state" || die 5 "cannot write to $state"
   exec 8>"$state/lock"
   flock -n 8 && return 0
-  printf 'nokv: waiting for the build, test or package that runs in this tree ...\n' >&2
+  printf 'nokv: waiting for another build or test run in this source tree ...\n' >&2
   flock 8
 }
 
@@ -129,7 +126,7 @@ is_built() {
 
 build() { # the modules to build, with those they need; is_done: what says that another process has done it
   local modules=${1:-nokv-cli} is_done=${2:-is_built}
-  [ "${NOKV_BUILD:-}" != off ] || die 5 "not built, and NOKV_BUILD=off forbids building."
+  [ "${NOKV_BUILD:-}" != off ] || die 5 "a build is needed, but NOKV_BUILD=off disables building."
   find_maven
   mkdir -p "$state" || die 5 "cannot write to $state"
   lock_tree
@@ -141,7 +138,7 @@ build() { # the modules to build, with those they need; is_done: what says that 
   if ! with_progress "building (the first time takes minutes)" "$state/build.log" \
     run_maven -B package -Dmaven.test.skip=true -Ddriver.jar.skip=true -Dformatter.skip=true -pl "$modules" -am; then
     grep -E '^\[ERROR\]' "$state/build.log" | head -n 25 >&2
-    die 5 "the build failed; all of its output is in $state/build.log"
+    die 5 "the build failed; the full output is in $state/build.log"
   fi
   build_time=$(date +%s)
   write_class_path "$class_path_file" "$(jar_of nokv-cli nokv-cli)" \
@@ -238,7 +235,7 @@ own_command() {
             arguments+=(-Pcoverage)
             ;;
           --seed)
-            [ $# -gt 1 ] || die 2 "--seed needs the number that the failed test printed."
+            [ $# -gt 1 ] || die 2 "--seed requires a value: the seed that the failed test printed."
             shift
             arguments+=("-Dnokv.seed=$1" "${slow_too[@]}")
             ;;
@@ -298,7 +295,7 @@ own_command() {
       lock_tree
       with_progress "building the driver" "$state/driver.log" \
         run_maven -B package -Dmaven.test.skip=true -Dformatter.skip=true -pl nokv-jdbc -am ||
-        die 5 "the build failed; all of its output is in $state/driver.log"
+        die 5 "the build failed; the full output is in $state/driver.log"
       ls "$root"/nokv-jdbc/target/nokv-jdbc-*-all.jar
       exit 0
       ;;

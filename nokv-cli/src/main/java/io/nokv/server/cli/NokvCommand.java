@@ -37,11 +37,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code nokv} without a command: explains itself. */
-@Command(name = "nokv", synopsisSubcommandLabel = "COMMAND", sortOptions = false, description = "A namespace metadata database: SQL over JDBC and namespace calls over gRPC on the metadata of "
-        + "file trees.", footerHeading = "%nExit codes: 0 done; 1 refused or failed; 2 wrong usage or configuration; 3 the database is "
-                + "locked by another process or cannot be reached.%n%n", footer = {"Start here:",
-                        "  nokv quickstart            imports /usr/share and opens the SQL shell",
-                        "  nokv COMMAND --help        explains a command, with an example"})
+@Command(name = "nokv", synopsisSubcommandLabel = "COMMAND", sortOptions = false, description = "NoKV is a database for file system metadata, with SQL and gRPC interfaces.", footerHeading = "%nExit codes: 0 success; 1 failure; 2 invalid arguments or configuration; 3 the database "
+        + "is in use by another process, or the server is unreachable.%n%n", footer = {"Getting started:",
+                "  nokv quickstart            imports /usr/share and opens the SQL shell",
+                "  nokv COMMAND --help        shows the options of a command, and an example"})
 final class NokvCommand implements Runnable {
     private static final List<Class<?>> COMMANDS = List.of(QuickstartCommand.class, SqlCommand.class,
             ServerCommand.class, ClusterCommand.class, MigrateCommand.class, ImportCommand.class, MountCommand.class,

@@ -28,10 +28,11 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv quickstart}. */
 @Command(name = "quickstart", description = {
-        "Imports the metadata of a directory tree into an embedded database under ./nokv-data, asks it a few "
-                + "questions, and opens the SQL shell. When the input is no terminal it ends after the answers.",
-        "Again on the same database it brings the namespace up to date first."}, footer = {"",
-                "Example: nokv quickstart /usr/share"})
+        "Imports a directory tree and runs sample queries on it.",
+        "The metadata is stored in an embedded database, by default in ./nokv-data. If standard "
+                + "input is a terminal, the SQL shell opens afterwards. Running the command again updates "
+                + "the imported tree."}, footer = {"",
+                        "Example: nokv quickstart /usr/share"})
 final class QuickstartCommand implements Callable<Integer> {
     /** What is asked, with what it asks for people. */
     private record Question(String about, String sql) {}
@@ -51,7 +52,7 @@ final class QuickstartCommand implements Callable<Integer> {
 
     private final Terminal terminal;
 
-    @Parameters(arity = "0..1", paramLabel = "DIR", description = "The tree to import; default: /usr/share.")
+    @Parameters(arity = "0..1", paramLabel = "DIR", description = "The directory tree to import. Default: /usr/share.")
     private String source = "/usr/share";
 
     @Mixin

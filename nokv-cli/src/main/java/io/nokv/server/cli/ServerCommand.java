@@ -25,10 +25,13 @@ import picocli.CommandLine.Mixin;
 
 /** {@code nokv server}. */
 @Command(name = "server", description = {
-        "Serves one database: SQL over JDBC and PostgreSQL's protocol, namespace calls over gRPC, health and metrics over HTTP. Listens "
-                + "on loopback unless told otherwise, and elsewhere only with TLS and users.",
-        "Prints one line that begins with \"ready\" and names the ports once all answer. SIGTERM and SIGINT let "
-                + "requests in progress end, close the database and end the process (exit code 143 or 130)."}, footer = {
+        "Runs a database server or a cluster node.",
+        "The server offers SQL over JDBC and the PostgreSQL protocol, file system operations over "
+                + "gRPC, and health checks and metrics over HTTP. It listens on loopback by default. Other "
+                + "addresses require TLS and users, or --insecure.",
+        "When all ports are open, it prints a line that starts with \"ready\" and lists them. On "
+                + "SIGTERM or SIGINT it waits for in-flight requests, closes the database, and exits with "
+                + "143 or 130."}, footer = {
                         "", "Example: nokv server --data /var/lib/nokv --jdbc-port 0 --grpc-port 0 --http-port 0"})
 final class ServerCommand implements Callable<Integer> {
     private static final System.Logger LOG = System.getLogger("io.nokv.server");

@@ -17,7 +17,7 @@ public final class CoordinatorMetrics {
     private CoordinatorMetrics() {}
 
     public static String of(ListRegionsResponse cluster) {
-        Exposition out = new Exposition().metric("nokv_cluster_regions", "gauge", "Regions by health.");
+        Exposition out = new Exposition().metric("nokv_cluster_regions", "gauge", "Number of regions, by health.");
         for (RegionHealth health : List.of(RegionHealth.REGION_HEALTH_HEALTHY,
                 RegionHealth.REGION_HEALTH_UNDER_REPLICATED, RegionHealth.REGION_HEALTH_UNAVAILABLE)) {
             out.sample(
@@ -33,12 +33,13 @@ public final class CoordinatorMetrics {
                 Region::getCommitsPerSecond);
         eachRegion(out, hot, "nokv_cluster_hot_region_reads", "Reads per second of the busiest regions.",
                 Region::getReadsPerSecond);
-        eachStore(out, cluster, "nokv_cluster_store_regions", "Regions of which a node has a replica.",
+        eachStore(out, cluster, "nokv_cluster_store_regions", "Number of replicas on a node.",
                 StoreUsage::getRegions);
-        eachStore(out, cluster, "nokv_cluster_store_leaders", "Regions that a node leads.", StoreUsage::getLeaders);
-        eachStore(out, cluster, "nokv_cluster_store_used_bytes", "The sum of the sizes of a node's regions.",
+        eachStore(out, cluster, "nokv_cluster_store_leaders", "Number of regions that a node leads.",
+                StoreUsage::getLeaders);
+        eachStore(out, cluster, "nokv_cluster_store_used_bytes", "Total size of a node's replicas.",
                 StoreUsage::getBytes);
-        eachStore(out, cluster, "nokv_cluster_store_capacity_bytes", "The size of a node's disk.",
+        eachStore(out, cluster, "nokv_cluster_store_capacity_bytes", "Total size of a node's disk.",
                 StoreUsage::getDiskSizeBytes);
         eachStore(out, cluster, "nokv_cluster_store_incoming_replicas", "Replicas that are being copied to a node.",
                 StoreUsage::getIncoming);

@@ -57,7 +57,7 @@ public final class StatsText {
         }
         Exposition out = new Exposition();
         samples.forEach((name, series) -> {
-            out.metric(name, name.endsWith("_total") ? "counter" : "untyped", "A number of /debug/vars.");
+            out.metric(name, name.endsWith("_total") ? "counter" : "untyped", "Internal statistic from /debug/vars.");
             series.forEach(sample -> out.sample(sample.value(), sample.labels().toArray(String[]::new)));
         });
         return out.toString();

@@ -15,13 +15,13 @@ public final class ClusterMetrics {
 
     public static String nodes(List<Node> nodes) {
         Exposition out = new Exposition().metric("nokv_cluster_leader", "gauge",
-                "1 for the node that leads, as this one knows.");
+                "1 for the leader of the root region, as seen by this node.");
         nodes.forEach(node -> out.sample(node.role().equals("LEADER") ? 1 : 0, "node", id(node)));
         out.metric("nokv_cluster_behind_entries", "gauge",
-                "Committed entries of the log that a node has yet to apply; of nodes that answer.");
+                "Committed log entries that a node has not applied yet. Absent for unreachable nodes.");
         nodes.stream().filter(node -> node.entriesBehind() != null)
                 .forEach(node -> out.sample(node.entriesBehind(), "node", id(node)));
-        out.metric("nokv_cluster_silent_seconds", "gauge", "Since when a node has not been heard.");
+        out.metric("nokv_cluster_silent_seconds", "gauge", "Time since a node's last heartbeat.");
         nodes.stream().filter(node -> node.silentMillis() != null)
                 .forEach(node -> out.sample(node.silentMillis() / 1e3, "node", id(node)));
         return out.toString();
@@ -35,19 +35,20 @@ public final class ClusterMetrics {
     public static String regions(List<RegionStatus> replicas, Predicate<RegionStatus> hasLeader, LongPredicate serves) {
         Exposition out = new Exposition();
         List<RegionStatus> all = replicas.stream().filter(replica -> replica.region() != null).toList();
-        each(out, all, "nokv_region_has_leader", "gauge", "1 while this node knows a leader of the region.",
+        each(out, all, "nokv_region_has_leader", "gauge", "1 if this node knows the region's leader.",
                 region -> hasLeader.test(region) ? 1 : 0);
         each(out, all, "nokv_region_serving", "gauge",
                 "1 while this node leads the region and accepts its commits.",
                 region -> serves.test(region.regionId()) ? 1 : 0);
-        each(out, all, "nokv_region_term", "gauge", "The Raft term, which grows with each election.",
+        each(out, all, "nokv_region_term", "gauge", "Raft term of the region. It increases with each election.",
                 RegionStatus::term);
-        each(out, all, "nokv_region_voters", "gauge", "Replicas that vote.",
+        each(out, all, "nokv_region_voters", "gauge", "Number of voting replicas of the region.",
                 region -> region.region().peers().stream().filter(peer -> peer.role() != Peer.Role.LEARNER).count());
-        each(out, all, "nokv_region_applied_entries_total", "counter", "How far this replica has applied the log.",
+        each(out, all, "nokv_region_applied_entries_total", "counter",
+                "Index of the last log entry that this replica has applied.",
                 RegionStatus::applied);
         each(out, all, "nokv_region_unapplied_entries", "gauge",
-                "Committed entries that this replica has yet to apply.",
+                "Committed log entries that this replica has not applied yet.",
                 region -> Math.max(0, region.committed() - region.applied()));
         return out.toString();
     }
@@ -61,10 +62,10 @@ public final class ClusterMetrics {
     /** @param pending operators by kind, as {@code completed} */
     public static String control(long rootRevision, Map<String, Long> pending, Map<String, Long> completed) {
         Exposition out = new Exposition().counter("nokv_root_events_total",
-                "The revision of the last root event that this node has.", rootRevision);
-        out.metric("nokv_cluster_operators_pending", "gauge", "Operators that this node is to carry out.");
+                "Revision of the last cluster event that this node has received.", rootRevision);
+        out.metric("nokv_cluster_operators_pending", "gauge", "Operators pending on this node.");
         pending.forEach((kind, count) -> out.sample(count, "kind", kind));
-        out.metric("nokv_cluster_operators_total", "counter", "Operators that this node has carried out.");
+        out.metric("nokv_cluster_operators_total", "counter", "Operators completed by this node.");
         completed.forEach((kind, count) -> out.sample(count, "kind", kind));
         return out.toString();
     }

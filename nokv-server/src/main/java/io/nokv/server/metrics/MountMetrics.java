@@ -31,11 +31,11 @@ public final class MountMetrics {
             }
         }
         Exposition out = new Exposition();
-        add(out, "nokv_mount_used_bytes", "Sum of the sizes of all files of a mount.", all, Quota::usedBytes);
-        add(out, "nokv_mount_used_inodes", "Files, directories and links of a mount.", all, Quota::usedInodes);
-        add(out, "nokv_mount_limit_bytes", "The quota of a mount; only of mounts that have one.",
+        add(out, "nokv_mount_used_bytes", "Total size of the files in a mount.", all, Quota::usedBytes);
+        add(out, "nokv_mount_used_inodes", "Number of inodes in a mount.", all, Quota::usedInodes);
+        add(out, "nokv_mount_limit_bytes", "Byte quota of a mount. Absent if it has none.",
                 all.stream().filter(used -> used.quota.limitBytes() > 0).toList(), Quota::limitBytes);
-        add(out, "nokv_mount_limit_inodes", "The quota of a mount; only of mounts that have one.",
+        add(out, "nokv_mount_limit_inodes", "Inode quota of a mount. Absent if it has none.",
                 all.stream().filter(used -> used.quota.limitInodes() > 0).toList(), Quota::limitInodes);
         return out.toString();
     }

@@ -12,21 +12,24 @@ public final class ProcessMetrics {
 
     /** Returns the metrics of a standby, which is not ready by design. */
     public static String standbyText() {
-        return text(false) + new Exposition().gauge("nokv_standby", "1 while another server holds the lease.", 1);
+        return text(false)
+                + new Exposition().gauge("nokv_standby", "1 while this server is a standby for a PostgreSQL store.", 1);
     }
 
     /** Returns the metrics of one of several active servers on a PostgreSQL store. */
     public static String activeText(int servers, boolean leads) {
-        return new Exposition().gauge("nokv_active_servers", "The active servers of the PostgreSQL store.", servers)
-                .gauge("nokv_active_leader", "1 at the active server that runs sessions and background work.",
+        return new Exposition()
+                .gauge("nokv_active_servers", "Number of active servers of the PostgreSQL store.", servers)
+                .gauge("nokv_active_leader", "1 if this server is the leader of the active servers.",
                         leads ? 1 : 0)
                 .toString();
     }
 
     /** @param isReady what {@code /readyz} says */
     public static String text(boolean isReady) {
-        return new Exposition().metric("nokv_build_info", "gauge", "1, with the versions of this server and its Java.")
+        return new Exposition()
+                .metric("nokv_build_info", "gauge", "Always 1. The labels give the NoKV and Java versions.")
                 .sample(1, "version", version(), "java", Runtime.version().toString())
-                .gauge("nokv_ready", "1 when this server should get requests.", isReady ? 1 : 0).toString();
+                .gauge("nokv_ready", "1 if this server is ready to serve requests.", isReady ? 1 : 0).toString();
     }
 }

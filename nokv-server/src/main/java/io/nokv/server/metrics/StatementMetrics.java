@@ -47,12 +47,12 @@ public final class StatementMetrics {
 
     /** @param connections open now */
     public String text(int connections) {
-        Exposition out = new Exposition().gauge("nokv_sql_connections", "Open sessions of SQL clients.", connections)
+        Exposition out = new Exposition().gauge("nokv_sql_connections", "Open SQL connections.", connections)
                 .metric("nokv_sql_statements_total", "counter",
-                        "SQL statements of clients by outcome: OK, or the reason of the error.");
+                        "SQL statements by outcome: OK or the error reason.");
         outcomes.forEach((outcome, count) -> out.sample(count.sum(), "outcome", outcome));
         out.metric("nokv_sql_statement_duration_seconds", "histogram",
-                "How long the server worked on SQL statements, without the time in which clients read rows.");
+                "Execution time of SQL statements, excluding the time that clients take to read rows.");
         long below = 0;
         for (int i = 0; i < MICROS.length; i++) {
             below += buckets[i].sum();

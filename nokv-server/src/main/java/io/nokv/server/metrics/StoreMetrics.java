@@ -15,30 +15,30 @@ public final class StoreMetrics {
     public static String text(EngineStats stats, Path directory) {
         long tables = stats.levels().stream().mapToLong(EngineStats.Level::bytes).sum();
         Exposition out = new Exposition()
-                .metric("nokv_store_bytes", "gauge", "What the database takes on disk, by kind of file.")
+                .metric("nokv_store_bytes", "gauge", "Disk space used by the database, by kind of file.")
                 .sample(tables, "kind", "tables").sample(stats.log().kept().bytes(), "kind", "log")
                 .sample(stats.values().bytes(), "kind", "values")
-                .gauge("nokv_store_read_only", "1 when the store takes no writes: the disk is full or has failed.",
+                .gauge("nokv_store_read_only", "1 if the store rejects writes because the disk is full or has failed.",
                         stats.failure() == null ? 0 : 1)
-                .counter("nokv_store_written_bytes_total", "Written to log, tables and value files.",
+                .counter("nokv_store_written_bytes_total", "Bytes written to the log, tables and value files.",
                         stats.log().bytes() + stats.flushes().bytes() + stats.compactions().bytesWritten()
                                 + stats.values().bytesWritten())
-                .counter("nokv_store_stopped_writes_total", "Writes that waited until tables were merged.",
+                .counter("nokv_store_stopped_writes_total", "Writes that stalled while waiting for compaction.",
                         stats.stalls().stopped())
                 .metric("nokv_store_cache_reads_total", "counter",
-                        "Blocks of tables that reads wanted, by whether they were in memory.")
+                        "Table block reads, by whether the block was cached.")
                 .sample(stats.reads().cacheHits(), "cached", "true")
                 .sample(stats.reads().cacheMisses(), "cached", "false");
         summary(out, "nokv_store_sync_duration_seconds",
-                "How long syncs of the log took; every change waits for one. Quantiles cover the whole uptime.",
+                "Duration of log syncs. Quantiles cover the whole uptime.",
                 stats.log().syncTimes());
-        summary(out, "nokv_store_commit_duration_seconds", "How long changes waited until they were durable.",
+        summary(out, "nokv_store_commit_duration_seconds", "Time until a write was durable.",
                 stats.log().commitTimes());
         try {
             FileStore disk = Files.getFileStore(directory);
-            out.gauge("nokv_disk_free_bytes", "Free for the server on the disk of the data directory.",
+            out.gauge("nokv_disk_free_bytes", "Space available to the server on the data directory's disk.",
                     disk.getUsableSpace())
-                    .gauge("nokv_disk_size_bytes", "Size of that disk.", disk.getTotalSpace());
+                    .gauge("nokv_disk_size_bytes", "Total size of the data directory's disk.", disk.getTotalSpace());
         } catch (IOException e) {
             // The database will say more; these two are missing.
             return out.toString();

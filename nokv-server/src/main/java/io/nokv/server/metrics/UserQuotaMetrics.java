@@ -7,9 +7,10 @@ public final class UserQuotaMetrics {
     public static String text(long delayedRequests, long refusedRequests, long refusedConnections,
             long refusedWatches) {
         return new Exposition()
-                .metric("nokv_user_quota_delays_total", "counter", "Requests that waited for the rate of their user.")
+                .metric("nokv_user_quota_delays_total", "counter", "Requests delayed by a user's rate limit.")
                 .sample(delayedRequests)
-                .metric("nokv_user_quota_refusals_total", "counter", "What was refused for a quota of its user.")
+                .metric("nokv_user_quota_refusals_total", "counter",
+                        "Requests, connections and watches rejected by a user's quota.")
                 .sample(refusedRequests, "quota", "requests").sample(refusedConnections, "quota", "connections")
                 .sample(refusedWatches, "quota", "watches").toString();
     }

@@ -25,14 +25,14 @@ final class RpcMetricsText {
             return "";
         }
         Exposition out = new Exposition().metric("nokv_rpc_requests_total", "counter",
-                "Calls by outcome: OK, or the reason of the refusal.");
+                "gRPC calls by outcome: OK or the error reason.");
         for (RpcStats rpc : called) {
             out.sample(rpc.succeeded(), "rpc", rpc.rpc(), "outcome", "OK");
             rpc.failures().forEach((reason, count) -> out.sample(count, "rpc", rpc.rpc(), "outcome", reason.name()));
         }
-        out.metric("nokv_rpc_in_flight", "gauge", "Calls being worked on.");
+        out.metric("nokv_rpc_in_flight", "gauge", "gRPC calls in flight.");
         called.forEach(rpc -> out.sample(rpc.inFlight(), "rpc", rpc.rpc()));
-        out.metric("nokv_rpc_duration_seconds", "histogram", "How long calls took.");
+        out.metric("nokv_rpc_duration_seconds", "histogram", "Duration of gRPC calls.");
         called.forEach(rpc -> histogram(out, rpc));
         return out.toString();
     }

@@ -20,16 +20,17 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv cluster begin}. */
 @Command(name = "begin", description = {
-        "Has the server that runs on a data directory of this machine take other nodes in: its database becomes that of the first node of a cluster.",
-        "Its process and its ports stay; clients notice a moment's pause, as with a restart."}, footer = {"",
-                "Example: nokv cluster begin 10.0.0.1:7300 --data /var/lib/nokv"})
+        "Turns a running server into the first node of a cluster.",
+        "Run it on the server's machine. The server keeps its process and ports. Clients see a "
+                + "short interruption, as in a restart."}, footer = {"",
+                        "Example: nokv cluster begin 10.0.0.1:7300 --data /var/lib/nokv"})
 final class BeginCommand implements Callable<Integer> {
     private static final long TAKEN_UP_SECONDS = 15;
     private static final long SERVES_SECONDS = 120;
 
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "ADDRESS", description = "HOST:PORT where the other nodes will reach it.")
+    @Parameters(paramLabel = "ADDRESS", description = "The HOST:PORT at which the other nodes will reach this node.")
     private String address;
 
     @Mixin

@@ -27,14 +27,16 @@ import picocli.CommandLine.Spec;
 
 /** {@code nokv cluster}: one database on three processes of this machine. */
 @Command(name = "cluster", description = {
-        "One database on several processes; any of them answers, and any may die.",
-        "up and down are for nodes of this machine; the others for any cluster."}, footer = {
-                "", "Example: nokv cluster up && nokv sql jdbc:nokv://127.0.0.1:8765/default"}, subcommands = {
-                        ClusterCommand.Up.class, ClusterCommand.Down.class, ClusterStatus.class, BeginCommand.class,
-                        MemberCommands.Nodes.class, MemberCommands.Add.class, MemberCommands.Remove.class,
-                        MemberCommands.Drain.class, RegionCommands.Regions.class, RegionCommands.Split.class,
-                        RegionCommands.Merge.class, RegionCommands.Operators.class, EventsCommand.class,
-                        RecoverCommand.class})
+        "Starts, inspects and manages a cluster.",
+        "The subcommands up and down manage a cluster on this machine. The others work with any "
+                + "cluster."}, footer = {
+                        "", "Example: nokv cluster up && nokv sql jdbc:nokv://127.0.0.1:8765/default"}, subcommands = {
+                                ClusterCommand.Up.class, ClusterCommand.Down.class, ClusterStatus.class,
+                                BeginCommand.class,
+                                MemberCommands.Nodes.class, MemberCommands.Add.class, MemberCommands.Remove.class,
+                                MemberCommands.Drain.class, RegionCommands.Regions.class, RegionCommands.Split.class,
+                                RegionCommands.Merge.class, RegionCommands.Operators.class, EventsCommand.class,
+                                RecoverCommand.class})
 public final class ClusterCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -53,7 +55,8 @@ public final class ClusterCommand implements Runnable {
     abstract static class OnCluster implements Callable<Integer> {
         final Terminal terminal;
 
-        @Option(names = "--dir", paramLabel = "DIR", defaultValue = "nokv-cluster", description = "Where the nodes have their data, configuration and logs; default: nokv-cluster.")
+        @Option(names = "--dir", paramLabel = "DIR", defaultValue = "nokv-cluster", description = "The directory that holds the data, configuration and logs of the nodes. Default: "
+                + "nokv-cluster.")
         private Path directory;
 
         @Mixin
@@ -86,16 +89,19 @@ public final class ClusterCommand implements Runnable {
         }
     }
 
-    @Command(name = "up", description = {"Starts the nodes of a cluster that do not run, and waits until they serve.",
-            "The first time it makes the cluster: a folder for each node, with the first free ports from 8765 (JDBC), 8432 (PostgreSQL), 8090 (gRPC), 9101 (HTTP) and 7301 on."}, footer = {
-                    "", "Example: nokv cluster up --dir /tmp/trial --nodes 3"})
+    @Command(name = "up", description = {
+            "Starts a cluster on this machine.",
+            "Starts the nodes that are not running, and waits until the cluster is ready. The first "
+                    + "run creates a directory for each node, and assigns the first free ports from 8765 "
+                    + "(JDBC), 8432 (PostgreSQL), 8090 (gRPC), 9101 (HTTP) and 7301 (between nodes)."}, footer = {
+                            "", "Example: nokv cluster up --dir /tmp/trial --nodes 3"})
     static final class Up extends OnCluster {
         private static final int MAX_NODES = 15;
 
-        @Option(names = "--nodes", paramLabel = "N", defaultValue = "3", description = "How many nodes a new cluster gets: 1 to 15; default: 3.")
+        @Option(names = "--nodes", paramLabel = "N", defaultValue = "3", description = "The number of nodes in a new cluster, 1 to 15. Default: 3.")
         private int count;
 
-        @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "How many nodes hold each region: 3 to 7, or all. Default: 3 for a new cluster.")
+        @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "The replication factor: 3 to 7, or all. Default for a new cluster: 3.")
         private Integer replicas;
 
         Up(Terminal terminal) {
@@ -140,7 +146,8 @@ public final class ClusterCommand implements Runnable {
         }
     }
 
-    @Command(name = "down", description = "Ends the nodes of a cluster; their data stays.", footer = {"",
+    @Command(name = "down", description = "Stops the nodes of a cluster on this machine, and keeps their data.", footer = {
+            "",
             "Example: nokv cluster down"})
     static final class Down extends OnCluster {
         Down(Terminal terminal) {

@@ -24,10 +24,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code nokv cluster status}: what the nodes say of themselves, and what follows for those who depend on the cluster. */
-@Command(name = "status", description = "Shows the nodes of a cluster with their replicas, and the regions that need attention. Ends with 3 when none serves.", footer = {
-        "", "Example: nokv cluster status"})
+@Command(name = "status", description = {
+        "Shows the state of each node, and the regions that need attention.",
+        "Exits with 3 if the cluster is not serving requests."}, footer = {
+                "", "Example: nokv cluster status"})
 final class ClusterStatus extends MemberCommands.OnMembers {
-    @Option(names = "--json", description = "Prints JSON instead of columns.")
+    @Option(names = "--json", description = "Prints JSON instead of a table.")
     private boolean json;
 
     ClusterStatus(Terminal terminal) {

@@ -23,20 +23,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code nokv cluster events}: a subscriber of the root log, which goes on at the next node when one fails. */
-@Command(name = "events", description = "Lists the history of a cluster: nodes, regions, leaders, mounts, quotas and snapshots.", footer = {
-        "", "Example: nokv cluster events --follow --addr 10.0.0.1:7300"})
+@Command(name = "events", description = {
+        "Lists the event history of a cluster.",
+        "Events record changes to nodes, regions, leaders, mounts, quotas and snapshots."}, footer = {
+                "", "Example: nokv cluster events --follow --addr 10.0.0.1:7300"})
 final class EventsCommand extends MemberCommands.OnMembers {
     /** A stream is opened anew after this, so that a node which stands still is left. */
     private static final long STREAM_SECONDS = 20;
     private static final String LINE = "%8s  %-20s  %-10s  %-7s  %s";
 
-    @Option(names = "--after", paramLabel = "REVISION", description = "Begins after this event; default: with the oldest one that is retained.")
+    @Option(names = "--after", paramLabel = "REVISION", description = "Starts after this revision. Default: starts at the oldest retained event.")
     private Long after;
 
-    @Option(names = "--follow", description = "Goes on with events as they happen.")
+    @Option(names = "--follow", description = "Keeps running, and prints new events as they happen.")
     private boolean follow;
 
-    @Option(names = "--json", description = "Prints a JSON object for each event, one a line.")
+    @Option(names = "--json", description = "Prints one JSON object per line for each event.")
     private boolean json;
 
     private String cluster = "";

@@ -12,11 +12,13 @@ import picocli.CommandLine.Option;
 
 /** What one node has been asked to do to its regions. */
 @Command(name = "execution", description = {
-        "Lists the last splits, merges, changes of members and of leaders that one node of a cluster was asked for, with their outcomes.",
-        "Exit code 1 when a replica of that node did not come back at its start."}, footer = {"",
-                "Example: nokv execution --addr 10.0.0.1:7300"})
+        "Lists recent region operations of one cluster node.",
+        "Shows the splits, merges, membership changes and leader transfers that were requested of "
+                + "the node, with their outcomes. Exits with 1 if a replica was not recovered when the node "
+                + "started."}, footer = {"",
+                        "Example: nokv execution --addr 10.0.0.1:7300"})
 public final class ExecutionCommand extends MemberCommands.OnMembers {
-    @Option(names = "--json", description = "Prints JSON instead of columns.")
+    @Option(names = "--json", description = "Prints JSON instead of a table.")
     private boolean json;
 
     ExecutionCommand(Terminal terminal) {

@@ -61,10 +61,12 @@ final class MemberCommands {
 
         final Terminal terminal;
 
-        @Option(names = "--addr", paramLabel = "HOST:PORT", split = ",", description = "Where nodes listen for each other; the first that answers is asked. Default: those of --dir, else of nokv.json in the working directory or of the data directory.")
+        @Option(names = "--addr", paramLabel = "HOST:PORT", split = ",", description = "The cluster addresses of one or more nodes, separated by commas. The first node that "
+                + "responds is used. Default: the nodes in --dir, or else those known from nokv.json or the "
+                + "data directory.")
         private List<String> addresses;
 
-        @Option(names = "--dir", paramLabel = "DIR", defaultValue = "nokv-cluster", description = "Where nokv cluster up has its nodes; default: nokv-cluster.")
+        @Option(names = "--dir", paramLabel = "DIR", defaultValue = "nokv-cluster", description = "The directory of a cluster that nokv cluster up created. Default: nokv-cluster.")
         private Path directory;
 
         @Mixin
@@ -163,13 +165,15 @@ final class MemberCommands {
     }
 
     @Command(name = "nodes", description = {
-            "Lists the members of a cluster: where each is, what it does, how many committed entries of the log it"
-                    + " has yet to apply, and when it was last heard from.",
-            "A learner gets the rows and does not vote yet; a spare one votes when it takes the place of a lost node; a gateway never does."}, footer = {
-                    "",
-                    "Example: nokv cluster nodes --addr 10.0.0.1:7300"})
+            "Lists the members of a cluster.",
+            "Shows each node's address and role, the number of committed log entries that it has not "
+                    + "applied yet, and the time since its last heartbeat. A learner is catching up and does "
+                    + "not vote yet. A spare votes only after it has replaced a lost node. A gateway never "
+                    + "votes."}, footer = {
+                            "",
+                            "Example: nokv cluster nodes --addr 10.0.0.1:7300"})
     static final class Nodes extends OnMembers {
-        @Option(names = "--json", description = "Prints JSON instead of columns.")
+        @Option(names = "--json", description = "Prints JSON instead of a table.")
         private boolean json;
 
         Nodes(Terminal terminal) {
@@ -199,11 +203,12 @@ final class MemberCommands {
     }
 
     @Command(name = "add", description = {
-            "Keeps a place for a node that is going to join from an address. Its certificate counts as that of a node from then on.",
-            "Not needed for a node whose host has one already, or without TLS."}, footer = {"",
-                    "Example: nokv cluster add 10.0.0.4:7300 --addr 10.0.0.1:7300"})
+            "Authorizes a new node to join from an address.",
+            "With TLS, the cluster then accepts that host's certificate as a node certificate. This "
+                    + "step is not needed without TLS, or if the host already runs a node."}, footer = {"",
+                            "Example: nokv cluster add 10.0.0.4:7300 --addr 10.0.0.1:7300"})
     static final class Add extends OnMembers {
-        @Parameters(paramLabel = "ADDRESS", description = "HOST:PORT where the other nodes will reach it.")
+        @Parameters(paramLabel = "ADDRESS", description = "The HOST:PORT at which the other nodes will reach the new node.")
         private String address;
 
         Add(Terminal terminal) {
@@ -222,14 +227,16 @@ final class MemberCommands {
     }
 
     @Command(name = "remove", description = {
-            "Takes a node out of the cluster for good and waits until it is out; its process ends. Its leaderships and replicas move to other nodes first.",
-            "Refused when the nodes that stay would have no majority that answers. Its id is never used again."}, footer = {
-                    "", "Example: nokv cluster remove 3 --addr 10.0.0.1:7300"})
+            "Removes a node from the cluster permanently.",
+            "Moves its leaderships and replicas to other nodes, and waits until the node is removed. "
+                    + "The node's process then exits, and its ID is never reused. Fails if a region would be "
+                    + "left without a reachable majority."}, footer = {
+                            "", "Example: nokv cluster remove 3 --addr 10.0.0.1:7300"})
     static final class Remove extends OnMembers {
-        @Parameters(paramLabel = "ID", description = "The node, as nokv cluster nodes numbers it.")
+        @Parameters(paramLabel = "ID", description = "The node ID, as shown by nokv cluster nodes.")
         private long id;
 
-        @Option(names = "--json", description = "Prints JSON instead of a sentence.")
+        @Option(names = "--json", description = "Prints JSON instead of text.")
         private boolean json;
 
         Remove(Terminal terminal) {
@@ -246,19 +253,23 @@ final class MemberCommands {
         }
     }
 
-    @Command(name = "drain", description = "Has a node give up its leaderships and take none, as before maintenance, and waits until it leads no region. It keeps its replicas and votes.", footer = {
-            "", "Example: nokv cluster drain 2 --addr 10.0.0.1:7300"})
+    @Command(name = "drain", description = {
+            "Moves all leaderships off a node, for example before maintenance.",
+            "Waits until the node leads no region. The node keeps its replicas and still votes, but "
+                    + "does not become a leader until you run the command with --end."}, footer = {
+                            "", "Example: nokv cluster drain 2 --addr 10.0.0.1:7300"})
     static final class Drain extends OnMembers {
-        @Parameters(paramLabel = "ID", description = "The node, as nokv cluster nodes numbers it.")
+        @Parameters(paramLabel = "ID", description = "The node ID, as shown by nokv cluster nodes.")
         private long id;
 
-        @Option(names = "--end", description = "It may lead again.")
+        @Option(names = "--end", description = "Ends the drain, so that the node can lead regions and receive replicas again.")
         private boolean end;
 
-        @Option(names = "--replicas", description = "Also moves its replicas to other nodes. Needs a replication factor.")
+        @Option(names = "--replicas", description = "Also moves the node's replicas to other nodes. Requires a replication factor other than "
+                + "all.")
         private boolean replicas;
 
-        @Option(names = "--json", description = "Prints JSON instead of a sentence.")
+        @Option(names = "--json", description = "Prints JSON instead of text.")
         private boolean json;
 
         Drain(Terminal terminal) {

@@ -34,12 +34,13 @@ import picocli.CommandLine.Spec;
 
 /** {@code nokv migrate}: what {@code nokv cluster} does to make a cluster of one server, in steps for scripts. */
 @Command(name = "migrate", description = {
-        "Makes the database of one machine that of a cluster, in steps for scripts: each can be repeated, and does what is left to do.",
-        "nokv cluster has the same for people."}, footer = {"",
-                "Example: nokv migrate init 10.0.0.1:7300 && nokv migrate expand 10.0.0.2:7300 10.0.0.3:7300 --addr 10.0.0.1:7300"}, subcommands = {
-                        MigrateCommand.Plan.class, MigrateCommand.Init.class, MigrateCommand.Status.class,
-                        MigrateCommand.Expand.class, MigrateCommand.RemovePeer.class,
-                        MigrateCommand.TransferLeader.class})
+        "Converts a single server into a cluster, in steps for scripts.",
+        "Each step is safe to repeat, and does only the remaining work. For interactive use, see "
+                + "nokv cluster."}, footer = {"",
+                        "Example: nokv migrate init 10.0.0.1:7300 && nokv migrate expand 10.0.0.2:7300 10.0.0.3:7300 --addr 10.0.0.1:7300"}, subcommands = {
+                                MigrateCommand.Plan.class, MigrateCommand.Init.class, MigrateCommand.Status.class,
+                                MigrateCommand.Expand.class, MigrateCommand.RemovePeer.class,
+                                MigrateCommand.TransferLeader.class})
 public final class MigrateCommand implements Runnable {
     private static final int VOTERS = 3;
     private static final long LOOK_MILLIS = 100;
@@ -63,7 +64,7 @@ public final class MigrateCommand implements Runnable {
         @Mixin
         private ConfigArguments where;
 
-        @Option(names = "--json", description = "Prints JSON instead of columns.")
+        @Option(names = "--json", description = "Prints JSON instead of a table.")
         private boolean json;
 
         OnDirectory(Terminal terminal) {
@@ -85,10 +86,12 @@ public final class MigrateCommand implements Runnable {
         }
     }
 
-    @Command(name = "plan", description = "Says whether a database can become that of the first node of a cluster, and what is to be done next. Changes nothing. Ends with 1 when it cannot.", footer = {
-            "", "Example: nokv migrate plan 10.0.0.1:7300 --data /var/lib/nokv"})
+    @Command(name = "plan", description = {
+            "Checks whether a database can become the first node of a cluster.",
+            "Changes nothing, and prints the next step. Exits with 1 if there is a problem."}, footer = {
+                    "", "Example: nokv migrate plan 10.0.0.1:7300 --data /var/lib/nokv"})
     static final class Plan extends OnDirectory {
-        @Parameters(paramLabel = "ADDRESS", description = "HOST:PORT where the other nodes will reach it.")
+        @Parameters(paramLabel = "ADDRESS", description = "The HOST:PORT at which the other nodes will reach this node.")
         private String address;
 
         Plan(Terminal terminal) {
@@ -107,10 +110,12 @@ public final class MigrateCommand implements Runnable {
         }
     }
 
-    @Command(name = "init", description = "Makes the database of a data directory that of the first node of a cluster, whether a server runs on it or not. One that runs goes on, as with nokv cluster begin.", footer = {
-            "", "Example: nokv migrate init 10.0.0.1:7300 --data /var/lib/nokv"})
+    @Command(name = "init", description = {
+            "Converts a data directory into the first node of a cluster.",
+            "If a server is running on the directory, it keeps running, as with nokv cluster begin."}, footer = {
+                    "", "Example: nokv migrate init 10.0.0.1:7300 --data /var/lib/nokv"})
     static final class Init extends OnDirectory {
-        @Parameters(paramLabel = "ADDRESS", description = "HOST:PORT where the other nodes will reach it.")
+        @Parameters(paramLabel = "ADDRESS", description = "The HOST:PORT at which the other nodes will reach this node.")
         private String address;
 
         Init(Terminal terminal) {
@@ -142,8 +147,10 @@ public final class MigrateCommand implements Runnable {
         }
     }
 
-    @Command(name = "status", description = "Says how far a database is on its way to a cluster, and what is to be done next. Ends with 3 when it is that of a node and no node answers.", footer = {
-            "", "Example: nokv migrate status --data /var/lib/nokv --json"})
+    @Command(name = "status", description = {
+            "Shows the progress of the migration, and the next step.",
+            "Exits with 3 if the data directory belongs to a cluster and no node responds."}, footer = {
+                    "", "Example: nokv migrate status --data /var/lib/nokv --json"})
     static final class Status extends OnDirectory {
         Status(Terminal terminal) {
             super(terminal);
@@ -181,10 +188,10 @@ public final class MigrateCommand implements Runnable {
 
     /** A step that a cluster takes. */
     abstract static class OnCluster extends MemberCommands.OnMembers {
-        @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "30", description = "How long it waits until that is so; default: 30.")
+        @Option(names = "--wait", paramLabel = "SECONDS", defaultValue = "30", description = "The maximum time to wait, in seconds. Default: 30.")
         private int seconds;
 
-        @Option(names = "--json", description = "Prints JSON instead of columns.")
+        @Option(names = "--json", description = "Prints JSON instead of a table.")
         private boolean json;
 
         OnCluster(Terminal terminal) {
@@ -213,11 +220,12 @@ public final class MigrateCommand implements Runnable {
     }
 
     @Command(name = "expand", description = {
-            "Keeps a place in the cluster for each new node, and waits until all of them vote. Start them with nokv server --join.",
-            "Ends with 3 when one does not vote in time; repeated, it waits on."}, footer = {"",
-                    "Example: nokv migrate expand 10.0.0.2:7300 10.0.0.3:7300 --addr 10.0.0.1:7300"})
+            "Authorizes new nodes to join, and waits until they are voters.",
+            "Start the nodes with nokv server --join. Exits with 3 on a timeout; repeat the command "
+                    + "to keep waiting."}, footer = {"",
+                            "Example: nokv migrate expand 10.0.0.2:7300 10.0.0.3:7300 --addr 10.0.0.1:7300"})
     static final class Expand extends OnCluster {
-        @Parameters(paramLabel = "ADDRESS", arity = "1..*", description = "HOST:PORT where the other nodes will reach a new one.")
+        @Parameters(paramLabel = "ADDRESS", arity = "1..*", description = "The HOST:PORT at which the other nodes will reach a new node. Give one address per node.")
         private List<String> targets;
 
         Expand(Terminal terminal) {
@@ -253,13 +261,15 @@ public final class MigrateCommand implements Runnable {
         }
     }
 
-    @Command(name = "remove-peer", description = "Takes a node out of the cluster for good and waits until it is out, as nokv cluster remove. One that is out already may be named again.", footer = {
-            "", "Example: nokv migrate remove-peer 3 --addr 10.0.0.1:7300"})
+    @Command(name = "remove-peer", description = {
+            "Removes a node from the cluster permanently.",
+            "Works like nokv cluster remove, but also succeeds if the node has already been removed."}, footer = {
+                    "", "Example: nokv migrate remove-peer 3 --addr 10.0.0.1:7300"})
     static final class RemovePeer extends MemberCommands.OnMembers {
-        @Parameters(paramLabel = "ID", description = "The node, as nokv cluster nodes numbers it.")
+        @Parameters(paramLabel = "ID", description = "The node ID, as shown by nokv cluster nodes.")
         private long id;
 
-        @Option(names = "--json", description = "Prints JSON instead of columns.")
+        @Option(names = "--json", description = "Prints JSON instead of a table.")
         private boolean json;
 
         RemovePeer(Terminal terminal) {
@@ -276,10 +286,13 @@ public final class MigrateCommand implements Runnable {
         }
     }
 
-    @Command(name = "transfer-leader", description = "Has a node lead, and waits until it does. Of several regions it is the first one, which has the users.", footer = {
-            "", "Example: nokv migrate transfer-leader 2 --addr 10.0.0.1:7300"})
+    @Command(name = "transfer-leader", description = {
+            "Makes a node the leader of the root region.",
+            "Waits until the transfer is complete. The leader of the root region coordinates the "
+                    + "cluster."}, footer = {
+                            "", "Example: nokv migrate transfer-leader 2 --addr 10.0.0.1:7300"})
     static final class TransferLeader extends OnCluster {
-        @Parameters(paramLabel = "ID", description = "The node, as nokv cluster nodes numbers it.")
+        @Parameters(paramLabel = "ID", description = "The node ID, as shown by nokv cluster nodes.")
         private long id;
 
         TransferLeader(Terminal terminal) {

@@ -36,35 +36,40 @@ import picocli.CommandLine.Parameters;
 
 /** The command {@code nokv cluster recover}. */
 @Command(name = "recover", description = {
-        "Makes the surviving nodes a new cluster, after a region has lost its majority for good. Commits that they had not received are lost.",
-        "Stop all nodes first. Write a --report on each survivor, --make-plan from all reports, and apply that --plan on each survivor. "
-                + "A node that has every region can instead be recovered alone, without these options.",
-        "Without --yes it changes no data and shows what would be lost. Repeat the command after a crash."}, footer = {
-                "", "Example: nokv cluster recover --report node1.json",
-                "         nokv cluster recover --make-plan plan.json node1.json node2.json node4.json",
-                "         nokv cluster recover --plan plan.json --yes"})
+        "Recovers a cluster after a region has permanently lost its majority.",
+        "The surviving nodes form a new cluster. Commits that they had not received are lost.",
+        "Stop all nodes first. Run --report on each survivor, run --make-plan once with all "
+                + "reports, and then run --plan on each survivor. A node that has every region can instead "
+                + "be recovered alone, without these options.",
+        "Without --yes, the command changes no data and shows what would be lost. If it crashes, "
+                + "run it again."}, footer = {
+                        "", "Example: nokv cluster recover --report node1.json",
+                        "         nokv cluster recover --make-plan plan.json node1.json node2.json node4.json",
+                        "         nokv cluster recover --plan plan.json --yes"})
 final class RecoverCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Option(names = "--yes", description = "Recovers the node.")
+    @Option(names = "--yes", description = "Performs the recovery.")
     private boolean confirmed;
 
-    @Option(names = "--allow-partial-transactions", description = "Recovers the node even if it cannot show that transactions over several regions are whole.")
+    @Option(names = "--allow-partial-transactions", description = "Recovers a single node even if transactions that span several regions may be incomplete.")
     private boolean allowPartial;
 
-    @Option(names = "--report", paramLabel = "FILE", description = "Writes which replicas this node has.")
+    @Option(names = "--report", paramLabel = "FILE", description = "Writes a report of this stopped node's replicas to FILE.")
     private @Nullable Path report;
 
-    @Option(names = "--make-plan", paramLabel = "FILE", description = "Writes the plan for the nodes of the reports, and shows what it loses.")
+    @Option(names = "--make-plan", paramLabel = "FILE", description = "Writes a recovery plan for the given reports to FILE, and shows what it would lose. "
+            + "Needs no data directory.")
     private @Nullable Path newPlan;
 
-    @Parameters(paramLabel = "REPORT", description = "With --make-plan: the report of each surviving node.")
+    @Parameters(paramLabel = "REPORT", description = "With --make-plan: the report file of each surviving node.")
     private List<Path> reports = new ArrayList<>();
 
-    @Option(names = "--keep-later-commits", description = "With --make-plan: rolls nothing back, although transactions may be incomplete then.")
+    @Option(names = "--keep-later-commits", description = "With --make-plan: keeps all surviving commits instead of rolling back to a consistent "
+            + "version. Some transactions may then be incomplete.")
     private boolean keepLater;
 
-    @Option(names = "--plan", paramLabel = "FILE", description = "Applies the plan to this node.")
+    @Option(names = "--plan", paramLabel = "FILE", description = "Applies the plan in FILE to this stopped node.")
     private @Nullable Path plan;
 
     @Mixin

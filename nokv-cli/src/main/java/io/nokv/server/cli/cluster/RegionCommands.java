@@ -37,10 +37,10 @@ final class RegionCommands {
         };
     }
 
-    @Command(name = "regions", description = "Lists the regions of a cluster: where each starts, which nodes hold and lead it, its size and its load.", footer = {
+    @Command(name = "regions", description = "Lists the regions with their start, replicas, leader, size and load.", footer = {
             "", "Example: nokv cluster regions --addr 10.0.0.1:7300"})
     static final class Regions extends MemberCommands.OnMembers {
-        @Option(names = "--json", description = "Prints JSON instead of columns.")
+        @Option(names = "--json", description = "Prints JSON instead of a table.")
         private boolean json;
 
         Regions(Terminal terminal) {
@@ -70,11 +70,13 @@ final class RegionCommands {
     }
 
     @Command(name = "split", description = {
-            "Gives a mount a region of its own, or starts a new region at a directory. Another node can lead that region.",
-            "A directory's entries stay together; its subdirectories may be in any region of the mount. The cluster never merges this boundary away by itself."}, footer = {
-                    "", "Example: nokv cluster split training:/images --addr 10.0.0.1:7300"})
+            "Starts a new region at a mount or directory.",
+            "Another node can then lead that region. The split keeps a directory's entries together, "
+                    + "but its subdirectories can be in any region of the mount. The cluster never removes this "
+                    + "boundary automatically."}, footer = {
+                            "", "Example: nokv cluster split training:/images --addr 10.0.0.1:7300"})
     static final class Split extends MemberCommands.OnMembers {
-        @Parameters(paramLabel = "MOUNT[:/PATH]", description = "The mount, or a directory in it.")
+        @Parameters(paramLabel = "MOUNT[:/PATH]", description = "The mount, or a directory in it, such as training:/images.")
         private String place;
 
         Split(Terminal terminal) {
@@ -97,11 +99,13 @@ final class RegionCommands {
     }
 
     @Command(name = "merge", description = {
-            "Merges a region into the one that nokv cluster regions lists before it. Every node with a replica of the two must answer.",
-            "Its replicas are first moved to the nodes of that region."}, footer = {"",
-                    "Example: nokv cluster merge 201326592412345 --addr 10.0.0.1:7300"})
+            "Merges a region into the preceding region.",
+            "The preceding region is the one that nokv cluster regions lists before it. The replicas "
+                    + "first move to the nodes of that region. Every node with a replica of either region must "
+                    + "be reachable."}, footer = {"",
+                            "Example: nokv cluster merge 201326592412345 --addr 10.0.0.1:7300"})
     static final class Merge extends MemberCommands.OnMembers {
-        @Parameters(paramLabel = "REGION", description = "The region, as nokv cluster regions numbers it.")
+        @Parameters(paramLabel = "REGION", description = "The region ID, as shown by nokv cluster regions.")
         private long region;
 
         Merge(Terminal terminal) {
@@ -118,38 +122,45 @@ final class RegionCommands {
         }
     }
 
-    @Command(name = "operators", description = "Lists what a cluster is doing to its regions, and has done lately; the options change what it does by itself.", footer = {
+    @Command(name = "operators", description = "Lists pending and recent region operations, and configures scheduling.", footer = {
             "",
             "Example: nokv cluster operators --pause --addr 10.0.0.1:7300"})
     static final class Operators extends MemberCommands.OnMembers {
-        @Option(names = "--json", description = "Prints JSON instead of columns.")
+        @Option(names = "--json", description = "Prints JSON instead of a table.")
         private boolean json;
 
-        @Option(names = "--pause", description = "Balances, splits and merges nothing automatically until --resume. Lost replicas are still restored.")
+        @Option(names = "--pause", description = "Pauses automatic balancing, splits and merges until --resume. Lost replicas are still "
+                + "restored.")
         private boolean pause;
 
-        @Option(names = "--cancel", paramLabel = "OPERATOR", description = "The same for one operator, as in balance-leader:REGION.")
+        @Option(names = "--cancel", paramLabel = "OPERATOR", description = "Cancels one automatic operator until --resume, such as balance-leader:REGION.")
         private String cancel;
 
         @Option(names = "--resume", description = "Ends the pause and all cancellations.")
         private boolean resume;
 
-        @Option(names = "--split-above", paramLabel = "COMMITS", description = "A region with more commits a second may be split between directories; eight reads count as one commit. 0: never.")
+        @Option(names = "--split-above", paramLabel = "COMMITS", description = "The load above which a region may be split, in commits per second, where eight reads "
+                + "count as one commit. 0 disables splits by load. Default for a new cluster: 500.")
         private Integer splitAbove;
 
-        @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "How many nodes hold each region: 3 to 7, or all.")
+        @Option(names = "--replicas", paramLabel = "N", converter = ReplicaCount.class, description = "The replication factor: 3 to 7, or all.")
         private Integer replicas;
 
-        @Option(names = "--region-size", paramLabel = "SIZE", converter = ByteSize.class, description = "A larger region is split, and neighbours with an eighth of it together are merged; 0: neither. In a new cluster: 256M.")
+        @Option(names = "--region-size", paramLabel = "SIZE", converter = ByteSize.class, description = "The size above which a region is split, 64K to 1T, or 0 to disable splits and merges by "
+                + "size. Adjacent regions are merged if together they have at most an eighth of this size. "
+                + "Default for a new cluster: 256M.")
         private Long regionBytes;
 
-        @Option(names = "--merge-after", paramLabel = "TIME", converter = Millis.class, description = "How long small neighbours stay unchanged before they are merged. In a new cluster: 10min.")
+        @Option(names = "--merge-after", paramLabel = "TIME", converter = Millis.class, description = "How long small adjacent regions must stay unchanged before they are merged. Default for "
+                + "a new cluster: 10min.")
         private Long mergeAfterMillis;
 
-        @Option(names = "--max-moves", paramLabel = "N", description = "How many replicas one node sends, and receives, at a time. In a new cluster: 4.")
+        @Option(names = "--max-moves", paramLabel = "N", description = "The number of replicas that a node sends, and the number that it receives, at one time: "
+                + "1 to 64. Default for a new cluster: 4.")
         private Integer maxMoves;
 
-        @Option(names = "--restore-after", paramLabel = "TIME", converter = Millis.class, description = "The silence after which the replicas of a node are restored on others. In a new cluster: 5min.")
+        @Option(names = "--restore-after", paramLabel = "TIME", converter = Millis.class, description = "How long a node must be unreachable before its replicas are restored on other nodes. "
+                + "Default for a new cluster: 5min.")
         private Long restoreAfterMillis;
 
         Operators(Terminal terminal) {

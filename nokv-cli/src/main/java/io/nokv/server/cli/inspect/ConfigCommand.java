@@ -17,7 +17,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code nokv config}. */
-@Command(name = "config", description = "The configuration of a server: what is wrong with it, and where each value is from.", footer = {
+@Command(name = "config", description = "Validates and shows the server configuration.", footer = {
         "", "Example: nokv config check && nokv config show"}, subcommands = {
                 ConfigCommand.Check.class, ConfigCommand.Show.class})
 public final class ConfigCommand implements Runnable {
@@ -34,9 +34,10 @@ public final class ConfigCommand implements Runnable {
 
     /** {@code nokv config check}. */
     @Command(name = "check", description = {
-            "Names every problem of the configuration at once, with its line, and ends with 2; or finds none and ends with 0.",
-            "Takes the options of nokv server, and the environment as the server would."}, footer = {"",
-                    "Example: nokv config check --config /etc/nokv/nokv.json"})
+            "Validates the configuration.",
+            "Reports every problem with its line number, and exits with 2 if there is any. Accepts "
+                    + "the options of nokv server, and reads the same environment variables."}, footer = {"",
+                            "Example: nokv config check --config /etc/nokv/nokv.json"})
     static final class Check implements Callable<Integer> {
         private final Terminal terminal;
 
@@ -66,13 +67,15 @@ public final class ConfigCommand implements Runnable {
 
     /** {@code nokv config show}. */
     @Command(name = "show", description = {
-            "Lists every field with the value that a server started here would have, and where that is from: default, file, environment or flag.",
-            "Takes the options of nokv server. Of passwords and keys it shows the names of their files."}, footer = {
-                    "", "Example: nokv config show --memory 2G"})
+            "Shows the effective configuration.",
+            "Lists every field with its value and its source: default, file, environment or flag. "
+                    + "Accepts the options of nokv server. For passwords and keys, it shows only the file "
+                    + "names."}, footer = {
+                            "", "Example: nokv config show --memory 2G"})
     static final class Show implements Callable<Integer> {
         private final Terminal terminal;
 
-        @Option(names = "--json", description = "Prints JSON instead of columns.")
+        @Option(names = "--json", description = "Prints JSON instead of a table.")
         private boolean json;
 
         @Mixin

@@ -20,16 +20,21 @@ import picocli.CommandLine.Option;
 
 /** {@code nokv doctor}. */
 @Command(name = "doctor", description = {
-        "Looks at configuration, disk, clock, limits, ports and certificates, and at the server when one runs: says what is wrong, how bad it is, and what to do.",
-        "Ends with 1 when there is a problem, and with 0 when there are warnings only. Run it as the user of the server, with the same options."}, footer = {
-                "", "Example: nokv doctor --config /etc/nokv/nokv.json"})
+        "Diagnoses problems with a server and its machine.",
+        "Checks the configuration, disk, clock, system limits, ports and certificates, and the "
+                + "server itself if it is running. Each finding has a severity, and each warning or problem "
+                + "suggests a remedy.",
+        "Exits with 1 if there is a problem; warnings do not affect the exit code. Run it as the "
+                + "server's operating system user, with the server's options."}, footer = {
+                        "", "Example: nokv doctor --config /etc/nokv/nokv.json"})
 public final class DoctorCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Option(names = "--http", paramLabel = "HOST:PORT", description = "The HTTP address of a running server; default: that of the configuration, when a process has the database open.")
+    @Option(names = "--http", paramLabel = "HOST:PORT", description = "The HTTP address of a running server. Default: the configured address, if a process has "
+            + "the database open.")
     private String address;
 
-    @Option(names = "--json", description = "Prints JSON instead of lines.")
+    @Option(names = "--json", description = "Prints JSON instead of text.")
     private boolean json;
 
     @Mixin

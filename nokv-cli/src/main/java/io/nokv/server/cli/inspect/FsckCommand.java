@@ -16,11 +16,13 @@ import picocli.CommandLine.Option;
 
 /** {@code nokv fsck}. */
 @Command(name = "fsck", description = {
-        "Checks a running server or cluster with --addr, at one version and while others write, or a data directory that is not open.",
-        "It checks every mount: that every inode can be reached, that "
-                + "names and inodes agree, that link counts, directory counters and usage are what a recount gives. "
-                + "In a data directory it first verifies every stored checksum and names each damaged file.",
-        "Lists what it finds and ends with 1, or finds nothing and ends with 0. It repairs nothing."}, footer = {"",
+        "Checks a database for damage and inconsistencies.",
+        "Verifies in every mount that all inodes are reachable, that names and inodes agree, and "
+                + "that link counts, directory counters and usage match a recount.",
+        "With --addr, it checks a running server or cluster at one version, without blocking "
+                + "writes. Otherwise it checks a data directory that is not in use, and first verifies "
+                + "every stored checksum.",
+        "Exits with 1 if it finds a problem. It repairs nothing."}, footer = {"",
                 "Example: nokv fsck --data /var/lib/nokv", "         nokv fsck --addr 10.0.0.1:8090"})
 public final class FsckCommand implements Callable<Integer> {
     private static final int MAX_LISTED = 1_000;
@@ -30,7 +32,7 @@ public final class FsckCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Prints the findings as JSON.")
     private boolean json;
 
-    @Option(names = "--skip-checksums", description = "Checks only the mounts, without reading every file in full.")
+    @Option(names = "--skip-checksums", description = "Skips the verification of checksums, and checks only the mounts.")
     private boolean skipChecksums;
 
     @Mixin

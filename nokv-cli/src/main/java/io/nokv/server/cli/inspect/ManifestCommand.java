@@ -18,8 +18,10 @@ import picocli.CommandLine.Option;
 
 /** {@code nokv manifest}. */
 @Command(name = "manifest", description = {
-        "Shows what the manifest of a data directory that nobody has open says: the tables by level, the value files, and "
-                + "from where on the log is needed. It opens nothing else, so it also works where the database does not open."}, footer = {
+        "Shows the storage engine's manifest.",
+        "Lists the tables by level, the value files, and the oldest part of the log that is still "
+                + "needed. The data directory must not be in use. The command reads only the manifest, so "
+                + "it works even if the database cannot be opened."}, footer = {
                         "", "Example: nokv manifest --data /var/lib/nokv --json"})
 public final class ManifestCommand implements Callable<Integer> {
     private static final JsonMapper JSON = JsonMapper.builder()
@@ -28,7 +30,7 @@ public final class ManifestCommand implements Callable<Integer> {
 
     private final Terminal terminal;
 
-    @Option(names = "--json", description = "Prints JSON.")
+    @Option(names = "--json", description = "Prints JSON instead of text.")
     private boolean json;
 
     @Mixin

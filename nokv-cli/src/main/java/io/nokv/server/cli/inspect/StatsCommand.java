@@ -22,9 +22,10 @@ import picocli.CommandLine.Option;
 
 /** {@code nokv stats}. */
 @Command(name = "stats", description = {
-        "Shows what the database counts: of a data directory that nobody has open, or of a running server.",
-        "Without --json one line per number, \"group.field value\"."}, footer = {"",
-                "Example: nokv stats --http 127.0.0.1:9101 --json"})
+        "Shows the internal statistics of a database.",
+        "Reads them from a running server with --http, or from a data directory that is not in "
+                + "use. Prints one line per statistic, in the form \"group.field value\"."}, footer = {"",
+                        "Example: nokv stats --http 127.0.0.1:9101 --json"})
 public final class StatsCommand implements Callable<Integer> {
     private static final String USUAL_PORT = "a server has HTTP on port 9101 unless configured";
 
@@ -33,10 +34,11 @@ public final class StatsCommand implements Callable<Integer> {
     @Option(names = "--http", paramLabel = "HOST:PORT", description = "The HTTP address of a running server.")
     private String address;
 
-    @Option(names = "--names", description = "Shows hot keys with the names of users' files instead of their directories.")
+    @Option(names = "--names", description = "Shows file names in hot keys. A server allows this only for administrators on its own "
+            + "machine.")
     private boolean names;
 
-    @Option(names = "--json", description = "Prints JSON.")
+    @Option(names = "--json", description = "Prints JSON instead of text.")
     private boolean json;
 
     @Mixin

@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "version", description = "Prints the version of NoKV, the Java it runs on, and the commit it was built from.", footer = {
+@Command(name = "version", description = "Prints the NoKV version, the Java version and the source commit.", footer = {
         "",
         "Example: nokv version"})
 public final class VersionCommand implements Callable<Integer> {

@@ -15,17 +15,17 @@ import picocli.CommandLine.Option;
 
 /** {@code nokv vlog}. */
 @Command(name = "vlog", description = {
-        "Shows the value files of a data directory that nobody has open: what is in them, and how much of it is garbage that "
-                + "tables know of.",
-        "With --gc tables are rewritten first, so that they know of all garbage, and then values are moved out of every file "
-                + "that has any."}, footer = {"", "Example: nokv vlog --data /var/lib/nokv --gc"})
+        "Shows the storage engine's value files, and collects their garbage.",
+        "Lists each file with its contents and its known garbage. The data directory must not be "
+                + "in use."}, footer = {"", "Example: nokv vlog --data /var/lib/nokv --gc"})
 public final class VlogCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Option(names = "--gc", description = "Collects all garbage before it shows what is there.")
+    @Option(names = "--gc", description = "Collects garbage first: rewrites the tables to find all garbage, then moves the live "
+            + "values out of every file that has any.")
     private boolean collect;
 
-    @Option(names = "--json", description = "Prints the files as JSON.")
+    @Option(names = "--json", description = "Prints JSON instead of text.")
     private boolean json;
 
     @Mixin

@@ -29,10 +29,11 @@ public final class AttributeCommands {
 
     abstract static class OfTree extends NamespaceCommand.InMount {
         @Option(names = {"-R",
-                "--recursive"}, description = "With everything below. After an interruption the same command changes what is left.")
+                "--recursive"}, description = "Also changes everything below the directory. If it is interrupted, run the command again "
+                        + "to change the rest.")
         private boolean recursive;
 
-        @Parameters(index = "1", paramLabel = "PATH", description = "What to change; a symlink is not followed.")
+        @Parameters(index = "1", paramLabel = "PATH", description = "The entry to change. Symlinks are not followed.")
         private String path;
 
         OfTree(Terminal terminal) {
@@ -54,10 +55,10 @@ public final class AttributeCommands {
         }
     }
 
-    @Command(name = "chown", description = "Changes the owner or the group of an entry, or of a whole tree.", footer = {
+    @Command(name = "chown", description = "Changes the owner or group of an entry or a tree.", footer = {
             "", "Example: nokv chown -R 1000:100 /datasets"})
     public static final class Chown extends OfTree {
-        @Parameters(index = "0", paramLabel = "OWNER", description = "UID, UID:GID or :GID, as numbers.")
+        @Parameters(index = "0", paramLabel = "OWNER", description = "The new owner as UID, UID:GID or :GID, with numeric IDs.")
         private String owner;
 
         Chown(Terminal terminal) {
@@ -84,13 +85,15 @@ public final class AttributeCommands {
         }
     }
 
-    @Command(name = "chmod", description = "Changes the mode of an entry, or of a whole tree; symlinks keep theirs.", footer = {
-            "", "Example: nokv chmod -R 640 --directories 750 /datasets"})
+    @Command(name = "chmod", description = {
+            "Changes the mode of an entry or a tree.",
+            "The mode of a symlink is not changed."}, footer = {
+                    "", "Example: nokv chmod -R 640 --directories 750 /datasets"})
     public static final class Chmod extends OfTree {
-        @Parameters(index = "0", paramLabel = "MODE", description = "Octal.")
+        @Parameters(index = "0", paramLabel = "MODE", description = "The new mode, in octal.")
         private String mode;
 
-        @Option(names = "--directories", paramLabel = "MODE", description = "Another mode for directories.")
+        @Option(names = "--directories", paramLabel = "MODE", description = "A separate mode for directories.")
         private String directories;
 
         Chmod(Terminal terminal) {

@@ -14,10 +14,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code nokv authority}: who owns which subtree, and the way out when an owner is lost. */
-@Command(name = "authority", description = "Lists the subtrees of a mount that only their owners may change.", footer = {
-        "", "Example: nokv authority --revoke /runs/42"})
+@Command(name = "authority", description = {
+        "Lists or revokes subtree authorities.",
+        "A subtree authority gives one owner exclusive write access to a directory tree."}, footer = {
+                "", "Example: nokv authority --revoke /runs/42"})
 public final class AuthorityCommand extends NamespaceCommand.InMount {
-    @Option(names = "--revoke", paramLabel = "PATH", description = "First ends the authority of this directory, whoever has it: its owner is fenced, and others may change it again.")
+    @Option(names = "--revoke", paramLabel = "PATH", description = "First revokes the authority on this directory, which fences its owner and lets others "
+            + "write again. For administrators only.")
     private String revoked;
 
     AuthorityCommand(Terminal terminal) {

@@ -20,11 +20,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code nokv mount}: the life of namespace trees. */
-@Command(name = "mount", description = "Registers, retires, purges and lists mounts: the namespace trees of a database.", footer = {
-        "",
-        "Example: nokv mount register datasets"}, subcommands = {
-                MountCommand.Register.class, MountCommand.Retire.class, MountCommand.Purge.class,
-                MountCommand.ListMounts.class})
+@Command(name = "mount", description = {
+        "Registers, retires, purges and lists mounts.",
+        "A mount is an independent directory tree in the database."}, footer = {
+                "",
+                "Example: nokv mount register datasets"}, subcommands = {
+                        MountCommand.Register.class, MountCommand.Retire.class, MountCommand.Purge.class,
+                        MountCommand.ListMounts.class})
 public final class MountCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -47,10 +49,12 @@ public final class MountCommand implements Runnable {
         return table;
     }
 
-    @Command(name = "register", description = "Makes a mount with an empty root directory. One that exists stays as it is.", footer = {
-            "", "Example: nokv mount register datasets"})
+    @Command(name = "register", description = {
+            "Creates a mount with an empty root directory.",
+            "If the mount already exists, nothing changes."}, footer = {
+                    "", "Example: nokv mount register datasets"})
     static final class Register extends NamespaceCommand {
-        @Parameters(paramLabel = "MOUNT", description = "Its name.")
+        @Parameters(paramLabel = "MOUNT", description = "The name of the mount.")
         private String name;
 
         Register(Terminal terminal) {
@@ -68,13 +72,15 @@ public final class MountCommand implements Runnable {
         }
     }
 
-    @Command(name = "retire", description = "Ends a mount for good: reads go on, every change is refused, the name is not used again. Asks first when the input is a terminal.", footer = {
-            "", "Example: nokv mount retire datasets"})
+    @Command(name = "retire", description = {
+            "Makes a mount permanently read-only.",
+            "Its name cannot be reused. Asks for confirmation if standard input is a terminal."}, footer = {
+                    "", "Example: nokv mount retire datasets"})
     static final class Retire extends NamespaceCommand {
-        @Parameters(paramLabel = "MOUNT", description = "Its name.")
+        @Parameters(paramLabel = "MOUNT", description = "The name of the mount.")
         private String name;
 
-        @Option(names = "--yes", description = "Does not ask.")
+        @Option(names = "--yes", description = "Skips the confirmation.")
         private boolean yes;
 
         private final Terminal terminal;
@@ -94,13 +100,16 @@ public final class MountCommand implements Runnable {
         }
     }
 
-    @Command(name = "purge", description = "Has the server remove all entries of a retired mount, in the background and for good; snapshots keep theirs. Asks first when the input is a terminal.", footer = {
-            "", "Example: nokv mount purge datasets"})
+    @Command(name = "purge", description = {
+            "Permanently deletes all entries of a retired mount.",
+            "The server deletes them in the background. Snapshots keep their entries. Asks for "
+                    + "confirmation if standard input is a terminal."}, footer = {
+                            "", "Example: nokv mount purge datasets"})
     static final class Purge extends NamespaceCommand {
-        @Parameters(paramLabel = "MOUNT", description = "Its name.")
+        @Parameters(paramLabel = "MOUNT", description = "The name of the mount.")
         private String name;
 
-        @Option(names = "--yes", description = "Does not ask.")
+        @Option(names = "--yes", description = "Skips the confirmation.")
         private boolean yes;
 
         private final Terminal terminal;
@@ -120,7 +129,7 @@ public final class MountCommand implements Runnable {
         }
     }
 
-    @Command(name = "list", description = "Lists all mounts, retired ones included.", footer = {"",
+    @Command(name = "list", description = "Lists all mounts, including retired ones.", footer = {"",
             "Example: nokv mount list --json"})
     static final class ListMounts extends NamespaceCommand {
         ListMounts(Terminal terminal) {

@@ -24,11 +24,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code nokv quota}: limits and usage of directories. */
-@Command(name = "quota", description = "Sets and shows limits on bytes and inodes of a directory and everything below it, or of an owner.", footer = {
-        "",
-        "Example: nokv quota set /home/ada --bytes 10G"}, subcommands = {
-                QuotaCommand.Set.class, QuotaCommand.Get.class, QuotaCommand.ListQuotas.class,
-                QuotaCommand.Check.class})
+@Command(name = "quota", description = {
+        "Sets, shows and checks quotas.",
+        "A quota limits the bytes and inodes of a directory tree, a user or a group."}, footer = {
+                "",
+                "Example: nokv quota set /home/ada --bytes 10G"}, subcommands = {
+                        QuotaCommand.Set.class, QuotaCommand.Get.class, QuotaCommand.ListQuotas.class,
+                        QuotaCommand.Check.class})
 public final class QuotaCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -43,13 +45,13 @@ public final class QuotaCommand implements Runnable {
 
     /** A directory, or all that somebody owns in the mount. */
     private static final class Scope {
-        @Parameters(paramLabel = "PATH", arity = "0..1", description = "The directory in the mount; / is the whole mount.")
+        @Parameters(paramLabel = "PATH", arity = "0..1", description = "The directory. Use / for the whole mount.")
         private String path;
 
-        @Option(names = "--uid", paramLabel = "N", description = "What this user owns in the mount, instead of a directory.")
+        @Option(names = "--uid", paramLabel = "N", description = "Selects the inodes that this user owns in the mount, instead of a directory.")
         private Long uid;
 
-        @Option(names = "--gid", paramLabel = "N", description = "What this group owns in the mount, instead of a directory.")
+        @Option(names = "--gid", paramLabel = "N", description = "Selects the inodes that this group owns in the mount, instead of a directory.")
         private Long gid;
 
         long find(Namespace namespace, String mount) {
@@ -84,17 +86,19 @@ public final class QuotaCommand implements Runnable {
     }
 
     @Command(name = "set", description = {
-            "Sets the limits of a directory or an owner; a limit of 0, or one that is not given, means none.",
-            "Usage already above a limit stays; growth is refused."}, footer = {"",
-                    "Example: nokv quota set /home/ada --bytes 10G --inodes 100000"})
+            "Sets the quota of a directory, user or group.",
+            "A limit that is 0 or omitted means unlimited. If the usage already exceeds a limit, the "
+                    + "entries are kept and further growth is rejected."}, footer = {"",
+                            "Example: nokv quota set /home/ada --bytes 10G --inodes 100000"})
     static final class Set extends NamespaceCommand.InMount {
         @Mixin
         private final Scope scope = new Scope();
 
-        @Option(names = "--bytes", paramLabel = "N", converter = ByteSize.class, description = "Limit on the sum of sizes, such as 10G or 500M (powers of 1024).")
+        @Option(names = "--bytes", paramLabel = "N", converter = ByteSize.class, description = "The maximum total size, such as 10G or 500M. G is a power of 1024, and GB is a power of "
+                + "1000.")
         private long bytes;
 
-        @Option(names = "--inodes", paramLabel = "N", description = "Limit on the number of inodes.")
+        @Option(names = "--inodes", paramLabel = "N", description = "The maximum number of inodes.")
         private long inodes;
 
         Set(Terminal terminal) {
@@ -110,7 +114,7 @@ public final class QuotaCommand implements Runnable {
         }
     }
 
-    @Command(name = "get", description = "Shows limits and exact usage of a directory with a quota, or of a whole mount.", footer = {
+    @Command(name = "get", description = "Shows the limits and exact usage of a quota or of a whole mount.", footer = {
             "", "Example: nokv quota get /"})
     static final class Get extends NamespaceCommand.InMount {
         @Mixin
@@ -140,10 +144,11 @@ public final class QuotaCommand implements Runnable {
     }
 
     @Command(name = "check", description = {
-            "Counts all files of a mount, while others change it, and shows where the usage that is kept says something else.",
-            "Ends with 1 when it does and is not repaired."}, footer = {"", "Example: nokv quota check --repair"})
+            "Compares the recorded usage of a mount with a recount.",
+            "Writes can continue during the check. Exits with 1 if there are differences and they "
+                    + "were not repaired."}, footer = {"", "Example: nokv quota check --repair"})
     static final class Check extends NamespaceCommand.InMount {
-        @Option(names = "--repair", description = "Corrects what is kept.")
+        @Option(names = "--repair", description = "Corrects the recorded usage.")
         private boolean repair;
 
         private UsageReport report;

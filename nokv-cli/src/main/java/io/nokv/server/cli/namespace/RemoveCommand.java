@@ -14,13 +14,16 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code nokv rm}: removes an entry, or a whole tree into the trash. */
-@Command(name = "rm", description = "Removes a file or an empty directory; with -r anything with all that is below, in one step: it can be brought back from the trash.", footer = {
-        "", "Example: nokv rm -r /datasets/old"})
+@Command(name = "rm", description = {
+        "Removes a file or directory.",
+        "Without -r, a directory must be empty. With -r, the entry and everything below it move "
+                + "to the trash in one step; nokv trash restore brings them back."}, footer = {
+                        "", "Example: nokv rm -r /datasets/old"})
 public final class RemoveCommand extends NamespaceCommand.InMount {
-    @Option(names = {"-r", "--recursive"}, description = "Moves the entry with everything below to the trash.")
+    @Option(names = {"-r", "--recursive"}, description = "Moves the entry and everything below it to the trash.")
     private boolean recursive;
 
-    @Parameters(paramLabel = "PATH", description = "What to remove.")
+    @Parameters(paramLabel = "PATH", description = "The entry to remove.")
     private String path;
 
     RemoveCommand(Terminal terminal) {

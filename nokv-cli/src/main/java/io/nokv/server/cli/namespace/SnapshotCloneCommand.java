@@ -10,16 +10,19 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code nokv snapshot clone}: a tree as it was, beside what there is. */
-@Command(name = "clone", description = "Copies a directory with everything below, as it was, to a new path: as new inodes.", footer = {
-        "", "Example: nokv snapshot clone /datasets/imagenet run-42 /datasets/imagenet-42"})
+@Command(name = "clone", description = {
+        "Copies an earlier version of a directory tree to a new path.",
+        "The copy consists of new inodes."}, footer = {
+                "", "Example: nokv snapshot clone /datasets/imagenet run-42 /datasets/imagenet-42"})
 final class SnapshotCloneCommand extends NamespaceCommand.InMount {
-    @Parameters(index = "0", paramLabel = "PATH", description = "The directory in the mount, as it was called then.")
+    @Parameters(index = "0", paramLabel = "PATH", description = "The directory to copy, by the path that it had at that version.")
     private String path;
 
-    @Parameters(index = "1", paramLabel = "VERSION", description = "Label of a snapshot that covers the directory, a version as listed, or a time such as 2026-01-31T08:30:00Z.")
+    @Parameters(index = "1", paramLabel = "VERSION", description = "The label of a snapshot that covers the directory, a version number, or a time such as "
+            + "2026-01-31T08:30:00Z.")
     private String version;
 
-    @Parameters(index = "2", paramLabel = "TO", description = "The new path.")
+    @Parameters(index = "2", paramLabel = "TO", description = "The path of the copy.")
     private String to;
 
     SnapshotCloneCommand(Terminal terminal) {

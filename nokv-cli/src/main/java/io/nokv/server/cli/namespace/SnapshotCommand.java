@@ -23,11 +23,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code nokv snapshot}: published versions of subtrees. */
-@Command(name = "snapshot", description = "Publishes versions of subtrees whose reads never change, lists and compares them, restores and copies what they have, and retires them.", footer = {
-        "",
-        "Example: nokv snapshot create /datasets/imagenet --label run-42"}, subcommands = {
-                SnapshotCommand.Create.class, SnapshotCommand.ListSnapshots.class, SnapshotDiffCommand.class,
-                SnapshotRestoreCommand.class, SnapshotCloneCommand.class, SnapshotCommand.Retire.class})
+@Command(name = "snapshot", description = {
+        "Creates, lists, compares, restores, clones and retires snapshots.",
+        "A snapshot is a read-only version of a directory tree."}, footer = {
+                "",
+                "Example: nokv snapshot create /datasets/imagenet --label run-42"}, subcommands = {
+                        SnapshotCommand.Create.class, SnapshotCommand.ListSnapshots.class, SnapshotDiffCommand.class,
+                        SnapshotRestoreCommand.class, SnapshotCloneCommand.class, SnapshotCommand.Retire.class})
 public final class SnapshotCommand implements Runnable {
     @Spec
     private CommandSpec spec;
@@ -50,16 +52,18 @@ public final class SnapshotCommand implements Runnable {
         return table;
     }
 
-    @Command(name = "create", description = "Publishes the present version of a directory and everything below; it can be read until retired.", footer = {
-            "", "Example: nokv snapshot create /datasets/imagenet --label run-42"})
+    @Command(name = "create", description = {
+            "Creates a snapshot of a directory tree.",
+            "The snapshot can be read until it is retired."}, footer = {
+                    "", "Example: nokv snapshot create /datasets/imagenet --label run-42"})
     static final class Create extends NamespaceCommand.InMount {
-        @Parameters(paramLabel = "PATH", description = "The directory in the mount.")
+        @Parameters(paramLabel = "PATH", description = "The directory.")
         private String path;
 
-        @Option(names = "--label", paramLabel = "TEXT", description = "For people; default: empty.")
+        @Option(names = "--label", paramLabel = "TEXT", description = "A label by which you can refer to the snapshot. Default: none.")
         private String label = "";
 
-        @Option(names = "--ttl", paramLabel = "TIME", converter = Millis.class, description = "Retires the snapshot after this time, such as 12h or 30d; default: never.")
+        @Option(names = "--ttl", paramLabel = "TIME", converter = Millis.class, description = "Retires the snapshot after this time, such as 12h or 30d. Default: never.")
         private long ttlMillis;
 
         Create(Terminal terminal) {
@@ -86,13 +90,13 @@ public final class SnapshotCommand implements Runnable {
         }
     }
 
-    @Command(name = "retire", description = "Gives a snapshot up, so that what only it holds can be collected.", footer = {
+    @Command(name = "retire", description = "Retires a snapshot, so that its old versions can be garbage-collected.", footer = {
             "", "Example: nokv snapshot retire 16777216 120943872903217152"})
     static final class Retire extends NamespaceCommand.InMount {
-        @Parameters(index = "0", paramLabel = "ROOT_INODE", description = "As listed.")
+        @Parameters(index = "0", paramLabel = "ROOT_INODE", description = "The snapshot's root inode, as shown by nokv snapshot list.")
         private long rootInode;
 
-        @Parameters(index = "1", paramLabel = "READ_VERSION", description = "As listed.")
+        @Parameters(index = "1", paramLabel = "READ_VERSION", description = "The snapshot's read version, as shown by nokv snapshot list.")
         private long readVersion;
 
         Retire(Terminal terminal) {

@@ -19,16 +19,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code nokv snapshot diff}: what a directory's tree was and is, by path. */
-@Command(name = "diff", description = "Lists what differs below a directory between two versions.", footer = {"",
+@Command(name = "diff", description = "Lists the differences in a directory tree between two versions.", footer = {"",
         "Example: nokv snapshot diff /datasets/imagenet run-42"})
 final class SnapshotDiffCommand extends NamespaceCommand.InMount {
-    @Parameters(index = "0", paramLabel = "PATH", description = "The directory in the mount.")
+    @Parameters(index = "0", paramLabel = "PATH", description = "The directory.")
     private String path;
 
-    @Parameters(index = "1", paramLabel = "FROM", description = "Label of a snapshot that covers the directory, a version as listed, or a time such as 2026-01-31T08:30:00Z.")
+    @Parameters(index = "1", paramLabel = "FROM", description = "The label of a snapshot that covers the directory, a version number, or a time such as "
+            + "2026-01-31T08:30:00Z.")
     private String from;
 
-    @Parameters(index = "2", paramLabel = "TO", arity = "0..1", description = "The same; default: the present version.")
+    @Parameters(index = "2", paramLabel = "TO", arity = "0..1", description = "The version to compare with, in the same forms as FROM. Default: the latest version.")
     private String to;
 
     SnapshotDiffCommand(Terminal terminal) {

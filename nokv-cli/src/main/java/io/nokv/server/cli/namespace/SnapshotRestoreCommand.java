@@ -12,21 +12,25 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code nokv snapshot restore}: a tree as it was. */
-@Command(name = "restore", description = "Sets a directory with everything below back to what it was; only what differs is written.", footer = {
-        "", "Example: nokv snapshot restore /datasets/imagenet run-42"})
+@Command(name = "restore", description = {
+        "Reverts a directory tree to an earlier version.",
+        "Only the differences are written."}, footer = {
+                "", "Example: nokv snapshot restore /datasets/imagenet run-42"})
 final class SnapshotRestoreCommand extends NamespaceCommand.InMount {
     /** As people type it. */
     private enum MissingFiles {
         refuse, skip, recreate
     }
 
-    @Parameters(index = "0", paramLabel = "PATH", description = "The directory in the mount.")
+    @Parameters(index = "0", paramLabel = "PATH", description = "The directory.")
     private String path;
 
-    @Parameters(index = "1", paramLabel = "VERSION", description = "Label of a snapshot that covers the directory, a version as listed, or a time such as 2026-01-31T08:30:00Z.")
+    @Parameters(index = "1", paramLabel = "VERSION", description = "The label of a snapshot that covers the directory, a version number, or a time such as "
+            + "2026-01-31T08:30:00Z.")
     private String version;
 
-    @Option(names = "--missing-files", paramLabel = "HOW", description = "Files whose inodes are gone: refuse (restores nothing), skip, or recreate as new inodes; default: refuse.")
+    @Option(names = "--missing-files", paramLabel = "HOW", description = "How to handle files whose inodes have been deleted: refuse restores nothing, skip omits "
+            + "them, and recreate creates new inodes. Default: refuse.")
     private MissingFiles missing = MissingFiles.refuse;
 
     SnapshotRestoreCommand(Terminal terminal) {

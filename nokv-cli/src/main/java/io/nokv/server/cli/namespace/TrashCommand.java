@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** {@code nokv trash}: what {@code nokv rm -r} removed. */
-@Command(name = "trash", description = "Lists what was removed with everything below, brings it back, or removes it for good.", footer = {
+@Command(name = "trash", description = "Lists, restores and permanently deletes entries in the trash.", footer = {
         "", "Example: nokv trash list"}, subcommands = {TrashCommand.ListTrash.class, TrashCommand.Restore.class,
                 TrashCommand.Empty.class})
 public final class TrashCommand implements Runnable {
@@ -115,7 +115,7 @@ public final class TrashCommand implements Runnable {
         return table;
     }
 
-    @Command(name = "list", description = "Lists what can be brought back.", footer = {"",
+    @Command(name = "list", description = "Lists the entries that can be restored.", footer = {"",
             "Example: nokv trash list --json"})
     static final class ListTrash extends NamespaceCommand.InMount {
         ListTrash(Terminal terminal) {
@@ -128,13 +128,13 @@ public final class TrashCommand implements Runnable {
         }
     }
 
-    @Command(name = "restore", description = "Brings something back to where it was, or elsewhere.", footer = {"",
+    @Command(name = "restore", description = "Restores an entry to its original path or to a new one.", footer = {"",
             "Example: nokv trash restore 20260101T120000.000Z-33554432 --to /datasets/found"})
     static final class Restore extends NamespaceCommand.InMount {
-        @Parameters(paramLabel = "NAME", description = "As listed.")
+        @Parameters(paramLabel = "NAME", description = "The entry's name, as shown by nokv trash list.")
         private String name;
 
-        @Option(names = "--to", paramLabel = "PATH", description = "A new path; default: where it was.")
+        @Option(names = "--to", paramLabel = "PATH", description = "The path to restore it to. Default: its original path.")
         private String to;
 
         Restore(Terminal terminal) {
@@ -195,10 +195,10 @@ public final class TrashCommand implements Runnable {
         }
     }
 
-    @Command(name = "empty", description = "Removes for good what is in the trash, or one thing of it.", footer = {"",
+    @Command(name = "empty", description = "Permanently deletes one entry or all entries in the trash.", footer = {"",
             "Example: nokv trash empty"})
     static final class Empty extends NamespaceCommand.InMount {
-        @Parameters(paramLabel = "NAME", arity = "0..1", description = "As listed; default: everything.")
+        @Parameters(paramLabel = "NAME", arity = "0..1", description = "The entry's name, as shown by nokv trash list. Default: all entries.")
         private String name;
 
         Empty(Terminal terminal) {

@@ -19,22 +19,23 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv mcp}. */
 @Command(name = "mcp", description = {
-        "Lets an assistant ask about the database, over the Model Context Protocol on standard input and output. It can read and change nothing.",
-        "A client of the protocol starts this; it ends with its input."}, footer = {"",
-                "Example: nokv mcp jdbc:nokv://127.0.0.1:8765/default --timeout 10"})
+        "Gives an AI assistant read-only access to the database.",
+        "Serves the Model Context Protocol (MCP) on standard input and output. The MCP client "
+                + "starts this command, which exits when its input is closed."}, footer = {"",
+                        "Example: nokv mcp jdbc:nokv://127.0.0.1:8765/default --timeout 10"})
 public final class McpCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Parameters(arity = "0..1", paramLabel = "URL", description = "As for nokv sql; default: the data directory, which no server may have open.")
+    @Parameters(arity = "0..1", paramLabel = "URL", description = "A JDBC URL, as for nokv sql. Default: the data directory, which must not be in use.")
     private String url;
 
-    @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "30", description = "Of a query; default: 30.")
+    @Option(names = "--timeout", paramLabel = "SECONDS", defaultValue = "30", description = "The time limit of a query, in seconds. Default: 30.")
     private int seconds;
 
-    @Option(names = "--max-rows", paramLabel = "N", defaultValue = "1000", description = "Of an answer; default: 1000.")
+    @Option(names = "--max-rows", paramLabel = "N", defaultValue = "1000", description = "The maximum number of rows in a result. Default: 1000.")
     private int rows;
 
-    @Option(names = "--max-bytes", paramLabel = "SIZE", defaultValue = "64K", converter = ByteSize.class, description = "Of the rows of an answer; default: 64K.")
+    @Option(names = "--max-bytes", paramLabel = "SIZE", defaultValue = "64K", converter = ByteSize.class, description = "The maximum size of the rows in a result. Default: 64K.")
     private long bytes;
 
     @Mixin

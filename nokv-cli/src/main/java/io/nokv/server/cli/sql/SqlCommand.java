@@ -21,10 +21,12 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv sql}. */
 @Command(name = "sql", description = {
-        "The SQL shell (sqlline). Without a URL on the database of the data directory, which is made when it "
-                + "does not exist.",
-        "With -e or -f, or when the input is no terminal, runs the statements and ends: with 1 at the first that fails."
-                + " Results go to the output, the numbers of changed rows to the error stream."}, footer = {
+        "Opens the SQL shell, or runs a SQL script.",
+        "The shell is sqlline. Without a URL, it opens the data directory, and creates it if "
+                + "necessary.",
+        "With -e or -f, or if standard input is not a terminal, it runs the statements and exits. "
+                + "The first statement that fails ends the script with exit code 1. Results go to standard "
+                + "output, and counts of affected rows go to standard error."}, footer = {
                         "", "Example: nokv sql -e \"SELECT type, count(*) FROM entries GROUP BY type\"",
                         "         nokv sql jdbc:nokv://127.0.0.1:8765/default -f report.sql --format csv"})
 public final class SqlCommand implements Callable<Integer> {
@@ -33,27 +35,31 @@ public final class SqlCommand implements Callable<Integer> {
 
     private final Terminal terminal;
 
-    @Parameters(arity = "0..1", paramLabel = "URL", description = "jdbc:nokv://HOST:PORT/MOUNT, jdbc:nokv:file:DIR;mount=M or jdbc:nokv:mem:NAME.")
+    @Parameters(arity = "0..1", paramLabel = "URL", description = "The database: jdbc:nokv://HOST:PORT/MOUNT, jdbc:nokv:file:DIR;mount=M or "
+            + "jdbc:nokv:mem:NAME. Default: the data directory.")
     private String url;
 
-    @Option(names = {"-e", "--execute"}, paramLabel = "SQL", description = "Runs this; may be given several times.")
+    @Option(names = {"-e", "--execute"}, paramLabel = "SQL", description = "Runs these statements. Can be repeated.")
     private List<String> statements = List.of();
 
     @Option(names = {"-f",
-            "--file"}, paramLabel = "FILE", description = "Runs the statements of a file in UTF-8, or in UTF-16 with a byte-order mark.")
+            "--file"}, paramLabel = "FILE", description = "Runs the statements in this file, after those of -e. The file must be UTF-8, or UTF-16 "
+                    + "with a byte-order mark.")
     private Path file;
 
-    @Option(names = "--format", paramLabel = "FORMAT", description = "How results look: table (default), vertical, csv, tsv, json or xmlattr; safe-csv or safe-tsv for spreadsheets; parquet for one result.")
+    @Option(names = "--format", paramLabel = "FORMAT", description = "The output format: table (default), vertical, csv, tsv, json or xmlattr. Use safe-csv or "
+            + "safe-tsv for spreadsheets, and parquet for a script with a single result.")
     private String format;
 
     @Option(names = {"-o",
-            "--output"}, paramLabel = "FILE", description = "Writes the results of a script to this file; as Parquet if it ends in .parquet.")
+            "--output"}, paramLabel = "FILE", description = "Writes the results of a script to this file, which is created only if the script "
+                    + "succeeds. A name that ends in .parquet selects Parquet.")
     private String output;
 
-    @Option(names = {"-q", "--quiet"}, description = "Does not tell how many rows a change affected.")
+    @Option(names = {"-q", "--quiet"}, description = "Does not print the counts of affected rows.")
     private boolean quiet;
 
-    @Option(names = "--mount", paramLabel = "MOUNT", description = "Default: the mount of the configuration.")
+    @Option(names = "--mount", paramLabel = "MOUNT", description = "The mount to use. Default: the configured mount, or \"default\".")
     private String mount;
 
     @Mixin

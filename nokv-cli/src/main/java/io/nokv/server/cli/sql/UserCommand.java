@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
 
 /** {@code nokv user}: who may use a database, and for what. */
 @Command(name = "user", description = {
-        "Makes users, sets their passwords and says which mounts they may see and change.",
-        "Before the first user exists, everybody who reaches the database may do everything."}, footer = {"",
+        "Manages users, roles and their privileges.",
+        "Until the first user is created, every client has full access to the database."}, footer = {"",
                 "Example: nokv user create ada --superuser"}, subcommands = {UserCommand.Create.class,
                         UserCommand.Password.class, UserCommand.Drop.class, UserCommand.Grant.class,
                         UserCommand.Revoke.class, UserCommand.ListUsers.class})
@@ -52,7 +52,8 @@ public final class UserCommand implements Runnable {
     abstract static class InSql implements Callable<Integer> {
         final Terminal terminal;
 
-        @Option(names = "--url", paramLabel = "URL", description = "A server, jdbc:nokv://HOST:PORT?user=NAME&passwordFile=FILE, instead of a data directory.")
+        @Option(names = "--url", paramLabel = "URL", description = "Connects to a server instead of opening a data directory: "
+                + "jdbc:nokv://HOST:PORT?user=NAME&passwordFile=FILE.")
         private String url;
 
         @Mixin
@@ -145,16 +146,19 @@ public final class UserCommand implements Runnable {
     }
 
     @Command(name = "create", description = {
-            "Makes a user. Its password is the first line of the input; a person is asked for it."}, footer = {"",
-                    "Example: nokv user create ada --superuser < password-file"})
+            "Creates a user or role.",
+            "Reads the password from the first line of standard input, or prompts for it on a "
+                    + "terminal."}, footer = {"",
+                            "Example: nokv user create ada --superuser < password-file"})
     static final class Create extends InSql {
-        @Parameters(paramLabel = "NAME", description = "Of the user.")
+        @Parameters(paramLabel = "NAME", description = "The name: 1 to 63 characters from A-Z a-z 0-9 _ . @ -.")
         private String name;
 
-        @Option(names = "--superuser", description = "An administrator, who may do everything.")
+        @Option(names = "--superuser", description = "Creates an administrator, who has all privileges.")
         private boolean superuser;
 
-        @Option(names = "--no-login", description = "A role: it has no password and is there for its members.")
+        @Option(names = "--no-login", description = "Creates a role, which has no password and cannot log in. Its members inherit its "
+                + "privileges.")
         private boolean noLogin;
 
         Create(Terminal terminal) {
@@ -168,10 +172,13 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    @Command(name = "password", description = "Gives a user another password, in the same way as create.", footer = {"",
-            "Example: nokv user password ada"})
+    @Command(name = "password", description = {
+            "Changes a user's password.",
+            "Reads the password from the first line of standard input, or prompts for it on a "
+                    + "terminal."}, footer = {"",
+                            "Example: nokv user password ada"})
     static final class Password extends InSql {
-        @Parameters(paramLabel = "NAME", description = "Of the user.")
+        @Parameters(paramLabel = "NAME", description = "The name of the user.")
         private String name;
 
         Password(Terminal terminal) {
@@ -184,9 +191,9 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    @Command(name = "drop", description = "Removes a user.", footer = {"", "Example: nokv user drop ada"})
+    @Command(name = "drop", description = "Deletes a user.", footer = {"", "Example: nokv user drop ada"})
     static final class Drop extends InSql {
-        @Parameters(paramLabel = "NAME", description = "Of the user.")
+        @Parameters(paramLabel = "NAME", description = "The name of the user.")
         private String name;
 
         Drop(Terminal terminal) {
@@ -199,23 +206,24 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    @Command(name = "grant", description = "Lets a user see and change a mount, or one directory of it; or whatever a role may.", footer = {
+    @Command(name = "grant", description = "Grants a user access to a mount or directory, or membership in a role.", footer = {
             "",
             "Example: nokv user grant ada --mount datasets --read-only"})
     static final class Grant extends InSql {
-        @Parameters(paramLabel = "NAME", description = "Of the user.")
+        @Parameters(paramLabel = "NAME", description = "The name of the user.")
         private String name;
 
-        @Option(names = "--mount", paramLabel = "MOUNT", description = "Default: the mount of the configuration, else \"default\".")
+        @Option(names = "--mount", paramLabel = "MOUNT", description = "The mount to use. Default: the configured mount, or \"default\".")
         private String mount;
 
-        @Option(names = "--path", paramLabel = "PATH", description = "Only this directory of the mount with all below, wherever it is moved to.")
+        @Option(names = "--path", paramLabel = "PATH", description = "Grants access only to this directory tree. The grant follows the directory if it is "
+                + "moved.")
         private String path;
 
-        @Option(names = "--read-only", description = "The user may see it and not change it.")
+        @Option(names = "--read-only", description = "Grants read access only. Default: read and write access.")
         private boolean readOnly;
 
-        @Option(names = "--role", paramLabel = "ROLE", description = "Makes the user a member of this role.")
+        @Option(names = "--role", paramLabel = "ROLE", description = "Makes the user a member of this role, instead of granting access to a mount.")
         private String role;
 
         Grant(Terminal terminal) {
@@ -229,20 +237,20 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    @Command(name = "revoke", description = "Hides a mount from a user, or one directory that was granted; or takes a role.", footer = {
+    @Command(name = "revoke", description = "Revokes a user's access to a mount or directory, or membership in a role.", footer = {
             "",
             "Example: nokv user revoke ada --mount datasets"})
     static final class Revoke extends InSql {
-        @Parameters(paramLabel = "NAME", description = "Of the user.")
+        @Parameters(paramLabel = "NAME", description = "The name of the user.")
         private String name;
 
-        @Option(names = "--mount", paramLabel = "MOUNT", description = "Default: the mount of the configuration, else \"default\".")
+        @Option(names = "--mount", paramLabel = "MOUNT", description = "The mount to use. Default: the configured mount, or \"default\".")
         private String mount;
 
-        @Option(names = "--path", paramLabel = "PATH", description = "Only this directory of the mount.")
+        @Option(names = "--path", paramLabel = "PATH", description = "Revokes only the grant on this directory.")
         private String path;
 
-        @Option(names = "--role", paramLabel = "ROLE", description = "The user is no member of this role any more.")
+        @Option(names = "--role", paramLabel = "ROLE", description = "Removes the user from this role.")
         private String role;
 
         Revoke(Terminal terminal) {
@@ -257,10 +265,10 @@ public final class UserCommand implements Runnable {
         }
     }
 
-    @Command(name = "list", description = "Lists the users and roles with what was granted to them.", footer = {"",
+    @Command(name = "list", description = "Lists the users and roles with their privileges.", footer = {"",
             "Example: nokv user list --json"})
     static final class ListUsers extends InSql {
-        @Option(names = "--json", description = "Prints JSON instead of columns.")
+        @Option(names = "--json", description = "Prints JSON instead of a table.")
         private boolean json;
 
         ListUsers(Terminal terminal) {

@@ -22,13 +22,13 @@ import picocli.CommandLine.Spec;
 
 /** {@code --config}, {@code --data} and {@code --help}: for every command that works on a database. */
 public class ConfigArguments {
-    @Option(names = "--config", paramLabel = "FILE", description = "JSON configuration; default: nokv.json in the working directory, if it exists.")
+    @Option(names = "--config", paramLabel = "FILE", description = "The JSON configuration file. Default: nokv.json in the working directory, if it exists.")
     private Path configFile;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "The data directory; default: nokv-data.")
+    @Option(names = "--data", paramLabel = "DIR", description = "The data directory. Default: the configured one, or nokv-data.")
     private Path data;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this text.")
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this help.")
     private boolean help;
 
     @Spec(Spec.Target.MIXEE)

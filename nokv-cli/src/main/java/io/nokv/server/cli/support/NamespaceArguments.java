@@ -17,7 +17,7 @@ public final class NamespaceArguments extends ConfigArguments {
     private static final int FIRST_ATTEMPTS = 6;
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    @Option(names = "--addr", paramLabel = "HOST:PORT", description = "The gRPC address of a running server, instead of a data directory.")
+    @Option(names = "--addr", paramLabel = "HOST:PORT", description = "Connects to the server at this gRPC address instead of opening a data directory.")
     private String address;
 
     @Mixin

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 public abstract class NamespaceCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Option(names = "--json", description = "Prints JSON instead of columns.")
+    @Option(names = "--json", description = "Prints JSON instead of a table.")
     private boolean json;
 
     @Mixin
@@ -54,7 +54,7 @@ public abstract class NamespaceCommand implements Callable<Integer> {
 
     /** One that concerns a mount. */
     public abstract static class InMount extends NamespaceCommand {
-        @Option(names = "--mount", paramLabel = "MOUNT", description = "Default: the mount of the configuration, else \"default\".")
+        @Option(names = "--mount", paramLabel = "MOUNT", description = "The mount to use. Default: the configured mount, or \"default\".")
         private String mount;
 
         public InMount(Terminal terminal) {

@@ -13,16 +13,19 @@ import picocli.CommandLine.TypeConversionException;
 
 /** How a command connects to a server and as whom. */
 public final class ServerArguments {
-    @Option(names = "--sslmode", paramLabel = "MODE", converter = ModeConverter.class, description = "disable, require, verify-ca or verify-full; default: verify-full with --sslrootcert or \"tls\" in the configuration, else disable.")
+    @Option(names = "--sslmode", paramLabel = "MODE", converter = ModeConverter.class, description = "The TLS mode: disable, require, verify-ca or verify-full. Default: verify-full if "
+            + "--sslrootcert is given or the configuration has a tls section, otherwise disable.")
     private ClientTls.Mode mode;
 
-    @Option(names = "--sslrootcert", paramLabel = "FILE", description = "The authorities that the server's certificate may be from; default: those of the configuration, else those that Java trusts.")
+    @Option(names = "--sslrootcert", paramLabel = "FILE", description = "The CA certificates that verify the server's certificate. Default: those in the "
+            + "configuration, or else Java's trust store.")
     private Path root;
 
-    @Option(names = "--user", paramLabel = "NAME", description = "Who connects, for servers with users.")
+    @Option(names = "--user", paramLabel = "NAME", description = "The user to connect as, if the server has users.")
     private String user;
 
-    @Option(names = "--password-file", paramLabel = "FILE", description = "A file with the password of the user in its first line; default: the variable NOKV_PASSWORD.")
+    @Option(names = "--password-file", paramLabel = "FILE", description = "A file with the user's password on its first line. Default: the password in the "
+            + "environment variable NOKV_PASSWORD.")
     private Path passwordFile;
 
     /** Null without. */

@@ -6,49 +6,58 @@ import picocli.CommandLine.Option;
 
 /** What the command line of a server says of its configuration. */
 public final class ServerOptions {
-    @Option(names = "--listen", paramLabel = "ADDRESS", description = "Default: 127.0.0.1.")
+    @Option(names = "--listen", paramLabel = "ADDRESS", description = "The address to listen on. Default: 127.0.0.1.")
     private String listen;
 
-    @Option(names = "--jdbc-port", paramLabel = "PORT", description = "Default: 8765; 0: any free one.")
+    @Option(names = "--jdbc-port", paramLabel = "PORT", description = "The JDBC port, or 0 for any free port. Default: 8765.")
     private Integer jdbcPort;
 
-    @Option(names = "--postgres-port", paramLabel = "PORT", description = "Default: 8432, or any free one when that is taken; 0: any free one.")
+    @Option(names = "--postgres-port", paramLabel = "PORT", description = "The PostgreSQL protocol port, or 0 for any free port. Default: 8432, or any free port if "
+            + "8432 is in use.")
     private Integer postgresPort;
 
-    @Option(names = "--grpc-port", paramLabel = "PORT", description = "Default: 8090; 0: any free one.")
+    @Option(names = "--grpc-port", paramLabel = "PORT", description = "The gRPC port, or 0 for any free port. Default: 8090.")
     private Integer grpcPort;
 
-    @Option(names = "--http-port", paramLabel = "PORT", description = "Default: 9101; 0: any free one.")
+    @Option(names = "--http-port", paramLabel = "PORT", description = "The HTTP port, or 0 for any free port. Default: 9101.")
     private Integer httpPort;
 
-    @Option(names = "--memory", paramLabel = "SIZE", description = "What the process may take, such as 2G; default: a heap of a quarter of the machine's memory.")
+    @Option(names = "--memory", paramLabel = "SIZE", description = "The total memory limit of the process, such as 2G. Default: the heap can use a quarter "
+            + "of the machine's memory.")
     private String memory;
 
-    @Option(names = "--insecure", description = "Lets others than this machine connect without TLS and without users.")
+    @Option(names = "--insecure", description = "Allows connections from other machines without TLS and without users.")
     private boolean insecure;
 
-    @Option(names = "--store", paramLabel = "URL", description = "Keeps the namespace in a PostgreSQL database, postgresql://USER@HOST:PORT/DATABASE, instead of the data directory. The password is in the variable NOKV_STORE_PASSWORD or in a file. Further servers on the same database stand by, unless all have --store-active.")
+    @Option(names = "--store", paramLabel = "URL", description = "Stores the namespace in a PostgreSQL database instead of the data directory: "
+            + "postgresql://USER@HOST:PORT/DATABASE. Give the password in NOKV_STORE_PASSWORD or with "
+            + "--store-password-file.")
     private String store;
 
-    @Option(names = "--store-password-file", paramLabel = "FILE", description = "With --store: a file with the password in its first line.")
+    @Option(names = "--store-password-file", paramLabel = "FILE", description = "With --store: a file with the PostgreSQL password on its first line.")
     private String storePasswordFile;
 
-    @Option(names = "--store-active", description = "With --store: serves at the same time as the other servers that have this option.")
+    @Option(names = "--store-active", description = "With --store: serves clients at the same time as the other servers that have this "
+            + "option. Without it, one server is active and the others are standbys.")
     private boolean storeActive;
 
-    @Option(names = "--store-peer-address", paramLabel = "HOST:PORT", description = "With --store-active: where the other active servers reach this one; default: the listen address and any free port.")
+    @Option(names = "--store-peer-address", paramLabel = "HOST:PORT", description = "With --store-active: the address at which the other active servers reach this one. "
+            + "Default: the listen address and any free port.")
     private String storePeerAddress;
 
-    @Option(names = "--join", paramLabel = "HOST:PORT", split = ",", description = "Takes part in the cluster of these nodes, with an empty data directory: gets all rows, then votes. A directory that has joined goes on by itself.")
+    @Option(names = "--join", paramLabel = "HOST:PORT", split = ",", description = "Joins the cluster of these nodes, separated by commas. The data directory must be empty "
+            + "at first; later starts do not need this option.")
     private List<String> join;
 
-    @Option(names = "--gateway", description = "With --join: it answers clients and stores nothing. Any number of gateways may come and go.")
+    @Option(names = "--gateway", description = "With --join: runs a gateway, which serves clients and stores no data. Gateways can be "
+            + "started and stopped at any time.")
     private boolean gateway;
 
-    @Option(names = "--spare", description = "With --join: it gets all rows and does not vote before it takes the place of a lost node.")
+    @Option(names = "--spare", description = "With --join: runs a spare node, which does not vote until it replaces a lost node.")
     private boolean spare;
 
-    @Option(names = "--cluster-address", paramLabel = "HOST:PORT", description = "Where the other nodes of a cluster reach this one; default: the listen address and port 7300. Without --join it begins a cluster of one, with the database that the data directory has.")
+    @Option(names = "--cluster-address", paramLabel = "HOST:PORT", description = "The address at which the other nodes reach this one. Without --join, it starts a "
+            + "one-node cluster from the existing database. Default: the listen address and port 7300.")
     private String clusterAddress;
 
     /** Lays these over what file and environment say. */

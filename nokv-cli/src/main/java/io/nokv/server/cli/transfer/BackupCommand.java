@@ -31,31 +31,35 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv backup}. */
 @Command(name = "backup", description = {
-        "Adds a backup of the whole database, at one version, to a directory or a file: of a running server with --addr, while others write, or of a "
-                + "data directory that nobody has open.",
-        "A further backup in the same place copies only what is new, and so does the same command after a break. Each one can be "
-                + "restored by itself, with nokv restore."}, footer = {"",
+        "Backs up the whole database.",
+        "Adds a consistent backup to a directory or file. With --addr, it backs up a running "
+                + "server or cluster without blocking writes. Otherwise it reads a data directory that is "
+                + "not in use.",
+        "Later backups to the same destination copy only new data, and an interrupted backup "
+                + "resumes when you repeat the command. nokv restore can restore any of the backups."}, footer = {"",
                         "Example: nokv backup /backup/nokv --addr 127.0.0.1:8090 --keep 7",
                         "         nokv backup /backup/nokv --verify"})
 public final class BackupCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "DIR|FILE", description = "The directory with the backups, or one file named *.tar; made when it does not exist.")
+    @Parameters(paramLabel = "DIR|FILE", description = "The backup directory, or a single file whose name ends in .tar. It is created if "
+            + "necessary.")
     private Path directory;
 
-    @Option(names = "--keep", paramLabel = "N", description = "Then removes all backups but the newest N.")
+    @Option(names = "--keep", paramLabel = "N", description = "After the backup, deletes all but the newest N backups. Not available for a .tar file.")
     private Integer keep;
 
-    @Option(names = "--rate", paramLabel = "BYTES", converter = ByteSize.class, description = "Copies at most so many bytes a second: 50M; default: as fast as it goes.")
+    @Option(names = "--rate", paramLabel = "BYTES", converter = ByteSize.class, description = "The maximum number of bytes to copy per second, such as 50M. Default: unlimited.")
     private Long rate;
 
-    @Option(names = "--list", description = "Lists the backups there instead.")
+    @Option(names = "--list", description = "Lists the existing backups instead of creating one.")
     private boolean list;
 
-    @Option(names = "--verify", description = "Reads every byte of the backups there instead, and ends with 1 when one is damaged or none is complete.")
+    @Option(names = "--verify", description = "Verifies every byte of the existing backups instead of creating one. Exits with 1 if a "
+            + "backup is damaged or none is complete.")
     private boolean verify;
 
-    @Option(names = "--json", description = "Prints JSON.")
+    @Option(names = "--json", description = "Prints JSON instead of text.")
     private boolean json;
 
     @Mixin

@@ -29,9 +29,10 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv export}. */
 @Command(name = "export", description = {
-        "Writes the namespace as JSON Lines or Parquet: one row for each name, with all attributes, extended attributes, "
-                + "link targets and quotas of directories. Everything is of one version, also while others write.",
-        "nokv load reads it, and so do DuckDB, pandas and Spark."}, footer = {"",
+        "Exports the namespace as JSON Lines or Parquet.",
+        "Writes one row per name, with its attributes, extended attributes, symlink target and "
+                + "directory quota. The export reads one consistent version, and does not block writes.",
+        "nokv load, DuckDB, pandas and Spark can read the result."}, footer = {"",
                 "Example: nokv export names.jsonl.gz --addr 127.0.0.1:8090",
                 "         nokv export names.parquet --mount sets",
                 "         nokv export - --mount sets --path /imagenet | head"})
@@ -44,19 +45,22 @@ public final class ExportCommand implements Callable<Integer> {
 
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "FILE", description = "JSON Lines are compressed when the name ends in .gz; -: standard output.")
+    @Parameters(paramLabel = "FILE", description = "The output file, or - for standard output. JSON Lines output is compressed if the name "
+            + "ends in .gz.")
     private String file;
 
-    @Option(names = "--format", paramLabel = "FORMAT", description = "jsonl or parquet; default: parquet if FILE ends in .parquet, else jsonl.")
+    @Option(names = "--format", paramLabel = "FORMAT", description = "The output format, jsonl or parquet. Default: parquet if FILE ends in .parquet, "
+            + "otherwise jsonl.")
     private Format format;
 
-    @Option(names = "--mount", paramLabel = "MOUNT", description = "Only this mount; default: all.")
+    @Option(names = "--mount", paramLabel = "MOUNT", description = "Exports only this mount. Default: all mounts.")
     private String mount;
 
-    @Option(names = "--path", paramLabel = "P", description = "Only this directory of the mount, which becomes / in the file.")
+    @Option(names = "--path", paramLabel = "P", description = "Exports only this directory, which becomes / in the output.")
     private String path;
 
-    @Option(names = "--at", paramLabel = "VERSION", description = "The read_version of a snapshot, for an export that takes longer than history is kept; default: the present one.")
+    @Option(names = "--at", paramLabel = "VERSION", description = "Exports this version, such as the read_version of a snapshot. Use a snapshot if the "
+            + "export takes longer than the retention period. Default: the latest version.")
     private long version;
 
     @Mixin

@@ -31,35 +31,38 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv import}. */
 @Command(name = "import", description = {
-        "Loads the metadata of a directory tree: every name with type, mode, owner, size, times, device "
-                + "number, link target and hard links. No file content is read. "
-                + "From an S3 bucket it loads the key, size, time, ETag and storage class of each object.",
-        "The same command again brings the namespace up to date, also after a crash in the middle. What the source "
-                + "does not have stays in the namespace unless --delete is given. Ends with 1 when something could not be "
-                + "read."}, footer = {"",
+        "Imports the metadata of a directory tree or an S3 bucket.",
+        "From a directory, it imports every name with its type, mode, owner, size, times, device "
+                + "number, symlink target and hard links. From a bucket, it imports each object's key, "
+                + "size, time, ETag and storage class. It reads no file contents.",
+        "Run the command again to update the namespace or to resume after a crash. Entries that "
+                + "are not in the source are kept unless you pass --delete. Exits with 1 if part of the "
+                + "source could not be read."}, footer = {"",
                         "Example: nokv import /usr --mount usr",
                         "         nokv import /data/sets --path /datasets --delete --addr 127.0.0.1:8090",
                         "         nokv import s3://photos/2026 --path /photos"})
 public final class ImportCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "SRC", description = "The directory to import, or s3://BUCKET/PREFIX.")
+    @Parameters(paramLabel = "SRC", description = "The source directory, or s3://BUCKET/PREFIX.")
     private String source;
 
-    @Option(names = "--mount", paramLabel = "MOUNT", description = "Registered when it does not exist; default: the mount of the configuration, else \"default\".")
+    @Option(names = "--mount", paramLabel = "MOUNT", description = "The target mount, which is created if necessary. Default: the configured mount, or "
+            + "\"default\".")
     private String mount;
 
-    @Option(names = "--path", paramLabel = "P", description = "The directory of the mount that takes the entries; default: /.")
+    @Option(names = "--path", paramLabel = "P", description = "The target directory in the mount. Default: /.")
     private String path = "/";
 
-    @Option(names = {"-x", "--one-file-system"}, description = "Leaves out what lies on other file systems.")
+    @Option(names = {"-x", "--one-file-system"}, description = "Skips entries on other file systems.")
     private boolean oneFileSystem;
 
-    @Option(names = "--exclude", paramLabel = "DIR", description = "Leaves out this directory of the source; may be given several times.")
+    @Option(names = "--exclude", paramLabel = "DIR", description = "Skips this directory of the source. Can be repeated.")
     private List<String> excluded = List.of();
 
     @Option(names = {"-X",
-            "--xattrs"}, description = "Brings extended attributes along, and deletes those that the source does not have.")
+            "--xattrs"}, description = "Also imports extended attributes, including POSIX ACLs, and deletes those that are not "
+                    + "in the source.")
     private boolean xattrs;
 
     @Mixin

@@ -13,82 +13,88 @@ import picocli.CommandLine.Option;
 final class ListArguments {
     private final Map<String, String> values = new HashMap<>();
 
-    @Option(names = "--format", paramLabel = "FORMAT", description = "csv, tsv, jsonl, parquet, list, find, s3-inventory or hdfs; default: detected.")
+    @Option(names = "--format", paramLabel = "FORMAT", description = "The input format: csv, tsv, jsonl, parquet, list, find, s3-inventory or hdfs. Default: "
+            + "detected.")
     void format(String value) {
         values.put("format", value);
     }
 
-    @Option(names = "--columns", paramLabel = "NAMES", description = "Names the columns by position, such as path,size,-,label; - skips a column.")
+    @Option(names = "--columns", paramLabel = "NAMES", description = "Names the columns by position, such as path,size,-,label. A - skips a column.")
     void columns(String value) {
         values.put("columns", value);
     }
 
-    @Option(names = "--map", paramLabel = "FIELD=COLUMN", description = "Takes a field or an attribute from a column, such as size=Bytes or user.kind=type; may be repeated.")
+    @Option(names = "--map", paramLabel = "FIELD=COLUMN", description = "Reads a field or extended attribute from a column, such as size=Bytes or user.kind=type. "
+            + "Can be repeated.")
     void map(List<String> pairs) {
         values.put("map", String.join(",", pairs));
     }
 
-    @Option(names = "--ignore", paramLabel = "COLUMNS", description = "Skips these columns; may be repeated.")
+    @Option(names = "--ignore", paramLabel = "COLUMNS", description = "Skips these columns. Can be repeated.")
     void ignore(List<String> columns) {
         values.put("ignore", String.join(",", columns));
     }
 
-    @Option(names = "--header", negatable = true, description = "Whether the first row is a header; default: detected.")
+    @Option(names = "--header", negatable = true, description = "Treats the first row as a header; --no-header treats it as data. Default: detected.")
     void header(boolean value) {
         values.put("header", Boolean.toString(value));
     }
 
-    @Option(names = "--delimiter", paramLabel = "CHAR", description = "The separator of columns; default: detected among comma, tab, semicolon and |.")
+    @Option(names = "--delimiter", paramLabel = "CHAR", description = "The column separator. Default: detected among comma, tab, semicolon and vertical bar.")
     void delimiter(String value) {
         values.put("delimiter", value);
     }
 
-    @Option(names = "--quote", paramLabel = "CHAR", description = "The quote character, or '' for none; default: \".")
+    @Option(names = "--quote", paramLabel = "CHAR", description = "The quote character, or '' for none. Default: the double quote.")
     void quote(String value) {
         values.put("quote", value);
     }
 
-    @Option(names = "--null", paramLabel = "TEXT", description = "Text that stands for no value, such as n/a.")
+    @Option(names = "--null", paramLabel = "TEXT", description = "The text that represents a missing value, such as n/a.")
     void nullText(String value) {
         values.put("null", value);
     }
 
-    @Option(names = "--encoding", paramLabel = "NAME", description = "Such as windows-1252, or bytes to keep names as they are; default: UTF-8 or UTF-16.")
+    @Option(names = "--encoding", paramLabel = "NAME", description = "The character encoding, such as windows-1252, or bytes to load names unchanged. Default: "
+            + "UTF-8 or UTF-16.")
     void encoding(String value) {
         values.put("encoding", value);
     }
 
-    @Option(names = "--printf", paramLabel = "FORMAT", description = "The argument of find's -printf that wrote the file.")
+    @Option(names = "--printf", paramLabel = "FORMAT", description = "The format of the find -printf command that wrote the file.")
     void printf(String value) {
         values.put("printf", value);
     }
 
-    @Option(names = "--strip-prefix", paramLabel = "PREFIX", description = "Removes this directory, such as s3://bucket/, from the start of each path.")
+    @Option(names = "--strip-prefix", paramLabel = "PREFIX", description = "Removes this directory prefix, such as s3://bucket/, from each path.")
     void stripPrefix(String value) {
         values.put("strip_prefix", value);
     }
 
-    @Option(names = "--spaces", paramLabel = "ACTION", description = "trim or keep spaces around unquoted values; default: a path with such spaces is rejected.")
+    @Option(names = "--spaces", paramLabel = "ACTION", description = "Whether to trim or keep spaces around unquoted values. Default: a path with such spaces "
+            + "is rejected, and other values are trimmed.")
     void spaces(String value) {
         values.put("spaces", value);
     }
 
-    @Option(names = "--escaped", negatable = true, description = "Whether \\xNN stands for a byte, as in SQL results; default: only in JSON Lines and in NoKV's Parquet.")
+    @Option(names = "--escaped", negatable = true, description = "Reads \\xNN as a byte, as in SQL results; --no-escaped reads it literally. Default: on "
+            + "only for JSON Lines and for Parquet files that NoKV wrote.")
     void escaped(boolean value) {
         values.put("escaped", Boolean.toString(value));
     }
 
-    @Option(names = "--time-zone", paramLabel = "ZONE", description = "The zone of times that have none; default: UTC.")
+    @Option(names = "--time-zone", paramLabel = "ZONE", description = "The time zone of timestamps that have none. Default: UTC.")
     void timeZone(String value) {
         values.put("time_zone", value);
     }
 
-    @Option(names = "--date-order", paramLabel = "ORDER", description = "dmy or mdy, for dates such as 01/02/2026.")
+    @Option(names = "--date-order", paramLabel = "ORDER", description = "The field order of dates such as 01/02/2026: dmy or mdy.")
     void dateOrder(String value) {
         values.put("date_order", value);
     }
 
-    @Option(names = "--time-unit", paramLabel = "UNIT", description = "s, ms, us or ns, for times that are numbers; default: detected for times after 1980.")
+    @Option(names = "--time-unit", paramLabel = "UNIT", description = "The unit of numeric timestamps: s, ms, us or ns. Default: detected, for times after "
+            + "1980.")
     void timeUnit(String value) {
         values.put("time_unit", value);
     }

@@ -28,10 +28,12 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv load}. */
 @Command(name = "load", description = {
-        "Loads a list of paths in any order and creates missing parents. It reads CSV, TSV, Parquet, JSON Lines, a plain list, the output of "
-                + "find -printf and hdfs oiv, an S3 Inventory, and the files of nokv export. Further columns become extended attributes.",
-        "The whole list is checked before the first write. Without --sync the target must be a new directory or a mount without entries. "
-                + "The same command resumes an interrupted load."}, footer = {"",
+        "Loads a list of paths or an export into the namespace.",
+        "Reads CSV, TSV, Parquet, JSON Lines, plain lists, S3 Inventories, and the output of find "
+                + "-printf, hdfs oiv and nokv export. Paths can be in any order, and missing parent "
+                + "directories are created. Additional columns become extended attributes.",
+        "The whole list is validated before the first write. Without --sync, the target must be a "
+                + "new directory or an empty mount. To resume an interrupted load, repeat the command."}, footer = {"",
                         "Example: nokv load files.csv --path /sets/v1 --addr 127.0.0.1:8090",
                         "         nokv load s3://inventories/photos/daily/2026-12-20T01-00Z/manifest.json --sync --delete",
                         "         nokv load names.jsonl.gz --data new-data"})
@@ -41,19 +43,21 @@ public final class LoadCommand implements Callable<Integer> {
     /** The number of entries to write; 0 while the input is being read. */
     private volatile long total;
 
-    @Parameters(paramLabel = "FILE", arity = "1..*", description = "Plain, gzip or zstd; a folder of part files; an s3:// address; -: standard input.")
+    @Parameters(paramLabel = "FILE", arity = "1..*", description = "One or more input files, which can be compressed with gzip or zstd. Also accepts a "
+            + "directory of part files, an s3:// address, or - for standard input.")
     private List<String> files;
 
-    @Option(names = "--mount", paramLabel = "MOUNT", description = "Takes the names of a file with one mount; default: the mounts that the file names, else that of the configuration.")
+    @Option(names = "--mount", paramLabel = "MOUNT", description = "The target mount, if the input has only one mount. Default: the mounts named in the "
+            + "input, or else the configured mount.")
     private String mount;
 
-    @Option(names = "--path", paramLabel = "P", description = "The directory for the names of a file with one mount; default: /.")
+    @Option(names = "--path", paramLabel = "P", description = "The target directory, if the input has only one mount. Default: /.")
     private String path = "/";
 
-    @Option(names = "--sync", description = "Accepts a target with entries, and updates those that differ from the list.")
+    @Option(names = "--sync", description = "Allows a target that is not empty, and updates the entries that differ from the list.")
     private boolean sync;
 
-    @Option(names = "--partial", description = "Accepts an empty file, or an export without its last line, such as a filtered one.")
+    @Option(names = "--partial", description = "Accepts an empty file, or an export that lacks its last line, such as a filtered export.")
     private boolean partial;
 
     @Mixin

@@ -23,33 +23,36 @@ import picocli.CommandLine.Parameters;
 
 /** {@code nokv restore}. */
 @Command(name = "restore", description = {
-        "Makes a data directory of a backup: the whole database as it was, for a server to be started on.",
-        "With --mount or --path it brings one mount or one directory back into a database that exists or is served, under a name that is free.",
-        "Every byte of the backup is checked first; of a damaged one nothing is restored."}, footer = {"",
+        "Restores a database, mount or directory from a backup.",
+        "By default, it restores the whole database into a new data directory. With --mount or "
+                + "--path, it restores one mount or directory into an existing database or a running "
+                + "server, under an unused name.",
+        "The whole backup is verified first. If it is damaged, nothing is restored."}, footer = {"",
                 "Example: nokv restore /backup/nokv --data /var/lib/nokv",
                 "         nokv restore /backup/nokv --path /datasets/a --to /datasets/a-of-monday --addr 127.0.0.1:8090"})
 public final class RestoreCommand implements Callable<Integer> {
     private final Terminal terminal;
 
-    @Parameters(paramLabel = "DIR|FILE", description = "The directory with the backups, or their file.")
+    @Parameters(paramLabel = "DIR|FILE", description = "The backup directory or file.")
     private Path directory;
 
-    @Option(names = "--backup", paramLabel = "NAME", description = "Which one, as nokv backup --list names it; default: the newest.")
+    @Option(names = "--backup", paramLabel = "NAME", description = "The backup to restore, as shown by nokv backup --list. Default: the newest.")
     private String name;
 
-    @Option(names = "--mount", paramLabel = "MOUNT", description = "Only this mount of the backup; with --path the default is that of the configuration.")
+    @Option(names = "--mount", paramLabel = "MOUNT", description = "Restores only this mount. With --path, the default is the configured mount.")
     private String mount;
 
-    @Option(names = "--path", paramLabel = "P", description = "Only this directory of the mount, with all below.")
+    @Option(names = "--path", paramLabel = "P", description = "Restores only this directory tree.")
     private String path;
 
-    @Option(names = "--to-mount", paramLabel = "MOUNT", description = "Takes what --mount or --path names; made when it does not exist; default: the same.")
+    @Option(names = "--to-mount", paramLabel = "MOUNT", description = "The target mount, which is created if necessary. Default: the mount of the same name.")
     private String toMount;
 
-    @Option(names = "--to", paramLabel = "P", description = "The directory that it becomes, which does not exist yet; default: the same path.")
+    @Option(names = "--to", paramLabel = "P", description = "The target directory, which must not exist yet. Default: the original path.")
     private String to;
 
-    @Option(names = "--as-node", description = "Restores only the share of the node that \"cluster.node\" and \"cluster.members\" configure. Run it for each member.")
+    @Option(names = "--as-node", description = "Restores only the replicas of the node that cluster.node and cluster.members configure. "
+            + "Run the command on each node.")
     private boolean asNode;
 
     @Mixin

@@ -12,16 +12,18 @@ import picocli.CommandLine.Option;
 
 /** The options for reading {@code s3://} addresses, and the connection that they describe. */
 final class S3Arguments implements AutoCloseable {
-    @Option(names = "--endpoint", paramLabel = "URL", description = "The address of an S3 service other than AWS; default: the variable AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL.")
+    @Option(names = "--endpoint", paramLabel = "URL", description = "The address of an S3 service other than AWS. Default: the environment variable "
+            + "AWS_ENDPOINT_URL_S3 or AWS_ENDPOINT_URL.")
     private @Nullable String endpoint;
 
-    @Option(names = "--region", paramLabel = "REGION", description = "The S3 region; default: the variable AWS_REGION, else us-east-1.")
+    @Option(names = "--region", paramLabel = "REGION", description = "The S3 region. Default: the environment variable AWS_REGION, or else us-east-1.")
     private @Nullable String region;
 
-    @Option(names = "--credentials-file", paramLabel = "FILE", description = "S3 credentials in the format of ~/.aws/credentials; default: those that the AWS SDK finds.")
+    @Option(names = "--credentials-file", paramLabel = "FILE", description = "A file with S3 credentials, in the format of ~/.aws/credentials. Default: the "
+            + "credentials that the AWS SDK finds.")
     private @Nullable Path credentialsFile;
 
-    @Option(names = "--profile", paramLabel = "NAME", description = "The AWS profile with the credentials.")
+    @Option(names = "--profile", paramLabel = "NAME", description = "The AWS profile to read the credentials from.")
     private @Nullable String profile;
 
     @Option(names = "--no-sign-request", description = "Reads a public bucket without credentials.")

@@ -11,26 +11,29 @@ import picocli.CommandLine.Option;
 
 /** The options that {@code nokv load} and {@code nokv import} share. */
 final class WriteArguments {
-    @Option(names = "--delete", description = "Deletes from the directory of the mount what the source does not have, whoever made it.")
+    @Option(names = "--delete", description = "Deletes every entry in the target directory that is not in the source, including entries "
+            + "that other clients created.")
     boolean delete;
 
-    @Option(names = {"-n", "--dry-run"}, description = "Changes nothing and prints what would be done.")
+    @Option(names = {"-n", "--dry-run"}, description = "Prints what would change, without changing anything.")
     boolean dryRun;
 
-    @Option(names = "--batch", paramLabel = "N", description = "Steps per transaction, 1 to 5000; default: 1000.")
+    @Option(names = "--batch", paramLabel = "N", description = "The number of steps per transaction, 1 to 5000. Default: 1000.")
     int batch = 1_000;
 
-    @Option(names = "--in-flight", paramLabel = "N", description = "Transactions at once, 1 to 64; default: 4.")
+    @Option(names = "--in-flight", paramLabel = "N", description = "The number of concurrent transactions, 1 to 64. Default: 4.")
     int inFlight = 4;
 
-    @Option(names = "--json", description = "Prints what was done as JSON.")
+    @Option(names = "--json", description = "Prints the summary as JSON.")
     boolean json;
 
-    @Option(names = "--rejects", paramLabel = "FILE", description = "Writes the rows or keys that cannot be loaded to this CSV file, loads the others, and ends with 0.")
+    @Option(names = "--rejects", paramLabel = "FILE", description = "Writes the rows or keys that cannot be loaded to this CSV file. The command then loads "
+            + "the rest and exits with 0.")
     @Nullable
     Path rejects;
 
-    @Option(names = "--temp-dir", paramLabel = "DIR", description = "The directory in which a large list is sorted; default: that of the system.")
+    @Option(names = "--temp-dir", paramLabel = "DIR", description = "The directory for the temporary files that sort a large list. Default: the system's "
+            + "temporary directory.")
     private @Nullable Path temporary;
 
     LoadOptions options(boolean sync) {

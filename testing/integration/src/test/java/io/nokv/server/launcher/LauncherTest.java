@@ -48,7 +48,7 @@ class LauncherTest {
     void withoutAnyJavaItSaysSo() throws Exception {
         Ended ended = run(tree.resolve("nokv"), Map.of(), "stats");
         assertEquals(4, ended.code, ended.err);
-        assertTrue(ended.err.startsWith("nokv: needs a JDK 25 or newer and found none."), ended.err);
+        assertTrue(ended.err.startsWith("nokv: JDK 25 or newer is required, but none was found."), ended.err);
         assertTrue(ended.err.contains("point JAVA_HOME at it"), ended.err);
         assertEquals(2, ended.err.lines().count(), "noise beside the sentence: " + ended.err);
         assertEquals("", ended.out);
@@ -68,7 +68,7 @@ class LauncherTest {
         for (String command : List.of("stats", "build", "test", "format")) {
             Ended ended = run(tree.resolve("nokv"), Map.of("JAVA_HOME", jdk.toString()), command);
             assertEquals(4, ended.code, command + ": " + ended.err);
-            assertTrue(ended.err.startsWith("nokv: needs Apache Maven"), ended.err);
+            assertTrue(ended.err.startsWith("nokv: Apache Maven 3.8 or newer is required"), ended.err);
             assertEquals(2, ended.err.lines().count(), "noise beside the sentence: " + ended.err);
         }
         Ended wrong = run(tree.resolve("nokv"), Map.of("JAVA_HOME", jdk.toString(), "MAVEN", "/no/such/mvn"), "build");
@@ -81,7 +81,7 @@ class LauncherTest {
         Path jdk = jdk("jdk-25", "25.0.1");
         Ended ended = run(tree.resolve("nokv"), Map.of("JAVA_HOME", jdk.toString(), "NOKV_BUILD", "off"), "stats");
         assertEquals(5, ended.code, ended.err);
-        assertEquals("nokv: not built, and NOKV_BUILD=off forbids building.\n", ended.err);
+        assertEquals("nokv: a build is needed, but NOKV_BUILD=off disables building.\n", ended.err);
         assertFalse(Files.exists(tree.resolve(".nokv-build")), "it began to build");
     }
 
@@ -283,8 +283,8 @@ class LauncherTest {
         Files.delete(installed.resolve("lib/all.jar"));
         Ended ended = run(installed.resolve("bin/nokv"), Map.of("JAVA_HOME", jdk("jdk-25", "25.0.1").toString()),
                 "stats");
-        assertEquals(new Ended(1, "", "nokv: " + installed + " is not complete: a file that lib/class-path names is "
-                + "missing. Install it again.\n"), ended);
+        assertEquals(new Ended(1, "", "nokv: the installation in " + installed + " is incomplete: a file listed in "
+                + "lib/class-path is missing. Reinstall NoKV.\n"), ended);
     }
 
     private Path aPackage() throws IOException {

@@ -135,7 +135,7 @@ class MonitoringTest {
                 assertTrue(text.contains("# HELP " + words[2] + " "), words[2] + " has no help");
                 assertTrue(
                         type.equals("untyped") || !words[2].startsWith("nokv_") || manual.contains("`" + words[2] + "`")
-                                || text.contains("# HELP " + words[2] + " A number of /debug/vars."),
+                                || text.contains("# HELP " + words[2] + " Internal statistic from /debug/vars."),
                         words[2] + " is not in the manual");
                 assertTrue(!type.equals("counter") || words[2].endsWith("_total"), line);
             } else if (!line.startsWith("#")) {
