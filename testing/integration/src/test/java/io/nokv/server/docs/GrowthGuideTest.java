@@ -89,8 +89,8 @@ class GrowthGuideTest {
     private static boolean isSpread(String status) {
         String header = status.lines().findFirst().orElse("");
         List<Integer> replicas = status.lines()
-                .filter(line -> line.matches(" *\\d+  .*") && header.contains("replicas"))
-                .map(line -> cell(line, header, "replicas")).toList();
+                .filter(line -> line.matches(" *\\d+  .*") && header.contains("regions"))
+                .map(line -> cell(line, header, "regions")).toList();
         int all = replicas.stream().mapToInt(Integer::intValue).sum();
         return replicas.size() == HOSTS && all % REPLICAS == 0 && status.contains("1 more of its nodes may fail")
                 && replicas.stream().allMatch(count -> count >= 2 && count < all / REPLICAS);

@@ -106,6 +106,11 @@ public final class ServerProcess implements AutoCloseable {
         return server;
     }
 
+    /** Returns the line that the server printed when it became ready. */
+    public String readyLine() {
+        return ready;
+    }
+
     /** "host:port" of "jdbc", "grpc" or "http". */
     public String address(String door) {
         for (String word : ready.split(" ")) {
