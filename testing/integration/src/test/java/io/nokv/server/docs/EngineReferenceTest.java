@@ -15,7 +15,7 @@ class EngineReferenceTest {
 
     @Test
     void statisticsAreAllExplained() {
-        List<String> explained = page.table("field", "tells").stream()
+        List<String> explained = page.table("Field", "Content").stream()
                 .flatMap(row -> Page.code(row.getFirst()).stream()).filter(name -> !name.contains(".")).sorted()
                 .toList();
         assertEquals(Arrays.stream(EngineStats.class.getRecordComponents()).map(RecordComponent::getName).sorted()
@@ -24,6 +24,6 @@ class EngineReferenceTest {
 
     @Test
     void optionsHaveTheDefaultsOfThePage() throws ReflectiveOperationException {
-        Defaults.check(page.table("option", "default", "raise it when", "lower it when"), EngineOptions.defaults());
+        Defaults.check(page.table("Option", "Default", "Meaning", "Advice"), EngineOptions.defaults());
     }
 }

@@ -33,7 +33,7 @@ class PagesTest {
     void theArchitecturePageHasTheModulesOfTheBuild() throws IOException {
         assertEquals(modules(),
                 new TreeSet<>(
-                        Page.of("docs/internals/architecture.md").map(0, 1, "module", "owns", "may use").keySet()));
+                        Page.of("docs/internals/architecture.md").map(0, 1, "Module", "Content", "May depend on").keySet()));
     }
 
     @Test
@@ -89,7 +89,7 @@ class PagesTest {
     @Test
     void theGlossaryTranslatesNamesThatExist() throws IOException {
         Set<String> missing = new TreeSet<>();
-        Page.of("docs/internals/glossary.md").table("in the code", "the usual word")
+        Page.of("docs/internals/glossary.md").table("In the code", "Standard term")
                 .forEach(row -> missing.addAll(Page.code(row.getFirst())));
         assertFalse(missing.isEmpty());
         missing.removeAll(classes());

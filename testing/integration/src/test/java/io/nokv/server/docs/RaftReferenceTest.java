@@ -18,7 +18,7 @@ class RaftReferenceTest {
         List<List<String>> defined = AdminProto.getDescriptor().findServiceByName("RaftAdmin").getMethods().stream()
                 .map(call -> List.of(call.getName(), call.getInputType().getName(), call.getOutputType().getName()))
                 .toList();
-        assertEquals(defined, page.table("RPC", "request", "response", "what it does").stream()
+        assertEquals(defined, page.table("RPC", "Request", "Response", "Effect").stream()
                 .map(row -> row.subList(0, 3).stream().map(Page::plain).toList()).toList());
     }
 
@@ -26,12 +26,12 @@ class RaftReferenceTest {
     void everyReasonIsListedWithItsStatus() {
         List<List<String>> defined = Arrays.stream(AdminReason.values())
                 .map(reason -> List.of(reason.name(), reason.code().name())).toList();
-        assertEquals(defined, page.table("reason", "gRPC status", "when").stream()
+        assertEquals(defined, page.table("Reason", "gRPC status", "Cause").stream()
                 .map(row -> row.subList(0, 2).stream().map(Page::plain).toList()).toList());
     }
 
     @Test
     void optionsHaveTheDefaultsOfThePage() throws ReflectiveOperationException {
-        Defaults.check(page.table("option", "default", "meaning"), RaftStoreOptions.defaults());
+        Defaults.check(page.table("Option", "Default", "Meaning"), RaftStoreOptions.defaults());
     }
 }
