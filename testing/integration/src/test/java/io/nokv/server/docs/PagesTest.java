@@ -33,7 +33,8 @@ class PagesTest {
     void theArchitecturePageHasTheModulesOfTheBuild() throws IOException {
         assertEquals(modules(),
                 new TreeSet<>(
-                        Page.of("docs/internals/architecture.md").map(0, 1, "Module", "Content", "May depend on").keySet()));
+                        Page.of("docs/internals/architecture.md").map(0, 1, "Module", "Content", "May depend on")
+                                .keySet()));
     }
 
     @Test
