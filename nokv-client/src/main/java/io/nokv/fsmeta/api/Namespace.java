@@ -2,6 +2,7 @@ package io.nokv.fsmeta.api;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -65,6 +66,20 @@ public interface Namespace extends AutoCloseable {
      */
     Entry lookupPath(String mount, byte[] path, boolean followLast, long version);
 
+    /** Resolves a path, and returns its entry with the read version. NOT_FOUND, NOT_A_DIRECTORY, TOO_MANY_SYMLINKS, PATH_TOO_LONG. */
+    default Stat stat(String mount, EntryPath path, long version) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace does not support reads by path");
+    }
+
+    /** Resolves a path, and reads further parts of its entry at the same version. */
+    default Stat stat(String mount, EntryPath path, Set<Stat.Part> parts, long version) {
+        Stat found = stat(mount, path, version);
+        long inode = found.entry().inode();
+        return new Stat(found.entry(),
+                parts.contains(Stat.Part.XATTRS) ? listXattrs(mount, inode, found.version()) : List.of(),
+                found.version());
+    }
+
     Attributes getAttr(String mount, long inode, long version);
 
     /**
@@ -121,6 +136,31 @@ public interface Namespace extends AutoCloseable {
      */
     DiskUsage du(String mount, long directory, long version);
 
+    /** Resolves a path and lists its names at one version. Further pages should pass the version of the first. */
+    default NamePage readDir(String mount, EntryPath directory, FileName after, int limit, long version) {
+        Stat found = stat(mount, directory.forListing(), version);
+        return readDir(mount, found.entry().inode(), after, limit, found.version());
+    }
+
+    /** Resolves a path and lists its entries at one version. */
+    default DirPage readDirPlus(String mount, EntryPath directory, FileName after, int limit, long version) {
+        Stat found = stat(mount, directory.forListing(), version);
+        return readDirPlus(mount, found.entry().inode(), after, limit, found.version());
+    }
+
+    /** Resolves a path and lists its tree at one version. */
+    default TreePage listSubtree(String mount, EntryPath directory, TreeRange range, List<XattrName> xattrs, int limit,
+            long version) {
+        Stat found = stat(mount, directory.forListing(), version);
+        return listSubtree(mount, found.entry().inode(), range, xattrs, limit, found.version());
+    }
+
+    /** Resolves a path and sums its tree at one version. */
+    default DiskUsage du(String mount, EntryPath directory, long version) {
+        Stat found = stat(mount, directory.forListing(), version);
+        return du(mount, found.entry().inode(), found.version());
+    }
+
     /**
      * What differs below a directory, itself included, between two versions, in the order of inode numbers. A later {@code from} than
      * {@code to} tells the way back. Costs what has happened since the earlier of the two as long as watches could begin there, and
@@ -137,6 +177,11 @@ public interface Namespace extends AutoCloseable {
      * mutation of the same directory is REQUEST_ID_REUSED.
      */
     MutationResult apply(Mutation mutation, RequestId id);
+
+    /** Applies one change with its paths and conditions. It is a transaction of one step. CONDITION_FAILED. */
+    default MutationResult apply(Change change, RequestId id) {
+        return transact(List.of(change), id).getFirst();
+    }
 
     /** As {@link #apply} of a rename, but NOT_A_DIRECTORY when the source is something else at the moment of the change. */
     MutationResult renameSubtree(Mutation.Rename rename, RequestId id);

@@ -12,7 +12,7 @@ public final class NamespaceCall {
     public static String mountOf(Object[] arguments) {
         return switch (arguments == null ? null : arguments[0]) {
             case String mount -> mount;
-            case Mutation mutation -> mutation.mount();
+            case Operation step -> step.mount();
             case List<?> steps when !steps.isEmpty() -> ((Operation) steps.getFirst()).mount();
             case null, default -> null;
         };

@@ -35,6 +35,11 @@ public interface NamespaceView extends AutoCloseable {
         throw new NamespaceException(Reason.UNSUPPORTED, "this view cannot filter paths");
     }
 
+    /** Resolves a path that may be relative, as if the entries that {@code filter} rejects did not exist. */
+    default Entry lookupPath(String mount, EntryPath path, PathFilter filter) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this view cannot filter paths");
+    }
+
     Attributes getAttr(String mount, long inode);
 
     /** Null where absent. */

@@ -6,4 +6,10 @@ public sealed interface Query extends Operation {
 
     /** The result's entry has the attributes; its parent and name are those of one link, or null for an orphan. */
     record GetAttr(String mount, long inode) implements Query {}
+
+    /** Resolves a path. If the transaction changes anything, the path still leads to this inode when it commits. */
+    record LookupPath(String mount, EntryPath path) implements Query {}
+
+    /** Fails the transaction with CONDITION_FAILED unless the condition holds. The result has the entry, if it exists. */
+    record Require(String mount, Condition condition) implements Query {}
 }

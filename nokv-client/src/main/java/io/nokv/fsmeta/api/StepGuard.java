@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.api;
 
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The check of a user's rights inside one transaction. Not thread-safe. */
 public interface StepGuard {
@@ -11,4 +12,8 @@ public interface StepGuard {
      * @param step a mutation or query whose references to earlier steps are resolved
      */
     MutationResult run(NamespaceView view, Operation step, Supplier<MutationResult> action);
+
+    /** Returns the guard of the paths in a mount of the transaction {@code view}, or null if the user sees the whole mount. */
+    @Nullable
+    PathGuard paths(NamespaceView view, String mount);
 }

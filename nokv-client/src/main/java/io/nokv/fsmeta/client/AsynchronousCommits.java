@@ -34,6 +34,7 @@ public final class AsynchronousCommits implements InvocationHandler {
 
     /** What sees all that has its place in the order of changes. */
     private static final Set<String> ORDERED = Set.of("apply", "renameSubtree", "transact", "lookup", "lookupPath",
+            "stat",
             "getAttr",
             "lookupInode", "getXattr", "listXattrs", "batchListXattrs", "batchLookup", "batchGetAttr", "readDir",
             "readDirPlus",

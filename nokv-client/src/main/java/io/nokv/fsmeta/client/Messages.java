@@ -3,17 +3,20 @@ package io.nokv.fsmeta.client;
 import com.google.protobuf.ByteString;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.BatchReadDirResponse;
 import io.nokv.proto.fsmeta.v1.EntryInfo;
 import io.nokv.proto.fsmeta.v1.GetAttrRequest;
+import io.nokv.proto.fsmeta.v1.ListPathRequest;
 import io.nokv.proto.fsmeta.v1.ListXattrsRequest;
 import io.nokv.proto.fsmeta.v1.ListXattrsResponse;
 import io.nokv.proto.fsmeta.v1.LookupPathRequest;
@@ -52,6 +55,10 @@ final class Messages {
             long version) {
         return ReadDirRequest.newBuilder().setMount(mount).setDirectory(directory)
                 .setAfter(WireValues.name(after)).setLimit(limit).setVersion(version).build();
+    }
+
+    static ListPathRequest.Builder listPath(EntryPath directory) {
+        return ListPathRequest.newBuilder().setPath(WirePaths.path(directory));
     }
 
     static WatchSubtreeRequest.Builder watch(String mount, long directory, long cursor) {

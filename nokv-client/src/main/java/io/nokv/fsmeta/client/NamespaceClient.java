@@ -2,6 +2,7 @@ package io.nokv.fsmeta.client;
 
 import io.grpc.ClientInterceptor;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
@@ -9,6 +10,7 @@ import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LockResult;
@@ -26,6 +28,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
@@ -41,6 +44,7 @@ import io.nokv.fsmeta.grpc.wire.WireChecks;
 import io.nokv.fsmeta.grpc.wire.WireDifferences;
 import io.nokv.fsmeta.grpc.wire.WireIndexes;
 import io.nokv.fsmeta.grpc.wire.WireLocks;
+import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireTrees;
 import io.nokv.fsmeta.grpc.wire.WireUsage;
@@ -64,6 +68,7 @@ import io.nokv.proto.fsmeta.v1.GetXattrRequest;
 import io.nokv.proto.fsmeta.v1.ListAuthoritiesRequest;
 import io.nokv.proto.fsmeta.v1.ListIndexesRequest;
 import io.nokv.proto.fsmeta.v1.ListMountsRequest;
+import io.nokv.proto.fsmeta.v1.ListPathResponse;
 import io.nokv.proto.fsmeta.v1.ListQuotasRequest;
 import io.nokv.proto.fsmeta.v1.ListSessionsRequest;
 import io.nokv.proto.fsmeta.v1.ListSnapshotsRequest;
@@ -80,6 +85,7 @@ import io.nokv.proto.fsmeta.v1.SnapshotDiffRequest;
 import io.nokv.proto.fsmeta.v1.SnapshotSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.SyncRequest;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -178,6 +184,16 @@ public final class NamespaceClient implements Namespace {
     }
 
     @Override
+    public Stat stat(String mount, EntryPath path, long version) {
+        return stat(mount, path, Set.of(), version);
+    }
+
+    @Override
+    public Stat stat(String mount, EntryPath path, Set<Stat.Part> parts, long version) {
+        return WirePaths.stat(call(Rpc.STAT, WirePaths.stat(mount, path, parts, version)));
+    }
+
+    @Override
     public Attributes getAttr(String mount, long inode, long version) {
         return WireValues.attributes(call(Rpc.GET_ATTR, Messages.getAttr(mount, inode, version)).getInode());
     }
@@ -254,6 +270,32 @@ public final class NamespaceClient implements Namespace {
                 r -> Messages.dirPage(directory, r));
     }
 
+    @Override
+    public NamePage readDir(String mount, EntryPath directory, FileName after, int limit, long version) {
+        return Messages.namePage(call(Rpc.LIST_PATH, Messages.listPath(directory)
+                .setReadDir(Messages.readDir(mount, 0, after, limit, version)).build()).getReadDir());
+    }
+
+    @Override
+    public DirPage readDirPlus(String mount, EntryPath directory, FileName after, int limit, long version) {
+        ListPathResponse response = call(Rpc.LIST_PATH,
+                Messages.listPath(directory).setReadDirPlus(Messages.readDir(mount, 0, after, limit, version)).build());
+        return Messages.dirPage(response.getDirectory(), response.getReadDirPlus());
+    }
+
+    @Override
+    public TreePage listSubtree(String mount, EntryPath directory, TreeRange range, List<XattrName> xattrs, int limit,
+            long version) {
+        return WireTrees.page(call(Rpc.LIST_PATH, Messages.listPath(directory)
+                .setListSubtree(WireTrees.list(mount, 0, range, xattrs, limit, version)).build()).getListSubtree());
+    }
+
+    @Override
+    public DiskUsage du(String mount, EntryPath directory, long version) {
+        return WireValues.usage(call(Rpc.LIST_PATH, Messages.listPath(directory)
+                .setDu(DuRequest.newBuilder().setMount(mount).setVersion(version)).build()).getDu());
+    }
+
     // ---- changes ----------------------------------------------------------------------------------------------
 
     @Override
@@ -263,6 +305,20 @@ public final class NamespaceClient implements Namespace {
 
     public CompletableFuture<MutationResult> applyAsync(Mutation mutation, RequestId id) {
         return MutationCall.of(mutation, connection.id(id)).sendAsync(connection);
+    }
+
+    @Override
+    public MutationResult apply(Change change, RequestId id) {
+        // Only a step can carry may_fail.
+        return change.mayFail()
+                ? transact(List.of(change), id).getFirst()
+                : WireValues.result(call(Rpc.APPLY, WirePaths.apply(change, connection.id(id))));
+    }
+
+    public CompletableFuture<MutationResult> applyAsync(Change change, RequestId id) {
+        return change.mayFail()
+                ? transactAsync(List.of(change), id).thenApply(List::getFirst)
+                : connection.callAsync(Rpc.APPLY, WirePaths.apply(change, connection.id(id)), WireValues::result);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -31,6 +32,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
@@ -199,6 +201,12 @@ final class GuardedNamespace implements LocalNamespace {
     public Entry lookupPath(String mount, byte[] path, boolean followLast, long version) {
         return read(mount, version, () -> all.lookupPath(mount, path, followLast, version),
                 part -> part.lookupPath(path, followLast, (_, _) -> true));
+    }
+
+    @Override
+    public Stat stat(String mount, EntryPath path, long version) {
+        return read(mount, version, () -> all.stat(mount, path, version),
+                part -> new Stat(part.lookupPath(path, (_, _) -> true), part.version()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
@@ -113,6 +114,14 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         return part == null
                 ? all.lookupPath(mount, path, followLast, filter)
                 : reached(part, part.lookupPath(path, followLast, filter));
+    }
+
+    @Override
+    public Entry lookupPath(String mount, EntryPath path, PathFilter filter) {
+        SubtreeView part = part(mount);
+        return part == null
+                ? all.lookupPath(mount, path, filter)
+                : reached(part, part.lookupPath(path, filter));
     }
 
     @Override

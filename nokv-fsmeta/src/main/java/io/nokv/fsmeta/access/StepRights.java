@@ -1,7 +1,10 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
@@ -12,17 +15,20 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.PathGuard;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StepGuard;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,12 +59,28 @@ final class StepRights implements StepGuard {
         return shown(view, step, result);
     }
 
+    @Override
+    public @Nullable PathGuard paths(NamespaceView view, String mount) {
+        SubtreeView part = seen(view, mount);
+        return part == null ? null : new GuardedPaths(part, part(changeable, view, mount, rights.changeable(mount)));
+    }
+
+    private static List<Long> startsOf(Stream<@Nullable EntryPath> paths) {
+        return paths.filter(Objects::nonNull).map(EntryPath::start).toList();
+    }
+
     /** Returns the inodes that a step names. The last one is its result or the directory of its result. */
     static List<Long> inodesOf(Operation step) {
         return switch (step) {
             case MayFail alone -> inodesOf(alone.mutation());
             case Query.Lookup query -> List.of(query.parent());
             case Query.GetAttr query -> List.of(query.inode());
+            case Query.LookupPath query -> List.of(query.path().start());
+            case Query.Require query -> startsOf(Stream.of(query.condition()).map(Condition::path));
+            case Change change -> Stream.concat(
+                    startsOf(Stream.concat(change.conditions().stream().map(Condition::path),
+                            Stream.of(change.path(), change.toPath()))).stream(),
+                    inodesOf(change.mutation()).stream()).toList();
             case Mutation.Create create -> List.of(create.parent());
             case Mutation.SetAttr set -> List.of(set.inode());
             case Mutation.SetXattr set -> List.of(set.inode());
@@ -82,6 +104,8 @@ final class StepRights implements StepGuard {
         String mount = step.mount();
         switch (step) {
             case MayFail alone -> require(view, alone.mutation(), resolve);
+            case Change _,Query.LookupPath _,Query.Require _ -> throw new NamespaceException(Reason.UNSUPPORTED,
+                    "paths and conditions can be checked only inside their transaction");
             case Query.Lookup query -> {
                 SubtreeView part = seen(view, mount);
                 if (part != null) {
@@ -209,7 +233,8 @@ final class StepRights implements StepGuard {
                 }
                 yield entry;
             }
-            case Mutation.Unlink _,Mutation.RemoveDir _,Mutation.RemoveSubtree _,MayFail _ -> entry;
+            case Mutation.Unlink _,Mutation.RemoveDir _,Mutation.RemoveSubtree _,MayFail _,Change _,Query.LookupPath _,Query.Require _ ->
+                entry;
         };
     }
 

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
@@ -37,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -187,16 +189,21 @@ final class SubtreeView {
             require(parent);
             return;
         }
+        requireSearch(parent);
         boolean searches = searches(parent);
-        if (has(parent) && !searches) {
-            throw new NamespaceException(Reason.PERMISSION_DENIED, "user " + Integer.toUnsignedString(modes.who().uid())
-                    + " may not search inode " + parent + " of mount " + mount);
-        }
         // Without a name that exists, a directory that is only reachable cannot be told from a missing one. The trash has no entry.
         if (!searches || (!has(parent) || parent == Namespace.ROOT_INODE)
                 && all.batchLookup(mount, List.of(new EntryKey(parent, name))).getFirst() == null) {
             require(parent);
             throw noEntry(mount, parent, name);
+        }
+    }
+
+    /** Fails with PERMISSION_DENIED if a directory is visible and its mode forbids lookups in it. */
+    void requireSearch(long directory) {
+        if (modes != null && has(directory) && !searches(directory)) {
+            throw new NamespaceException(Reason.PERMISSION_DENIED, "user " + Integer.toUnsignedString(modes.who().uid())
+                    + " may not search inode " + directory + " of mount " + mount);
         }
     }
 
@@ -207,23 +214,40 @@ final class SubtreeView {
 
     /** Resolves a path through visible entries and the directories above the granted ones. The latter are no result themselves. */
     Entry lookupPath(byte[] path, boolean followLast, PathFilter filter) {
+        return endOf(path, () -> all.lookupPath(mount, path, followLast,
+                (parent, inode) -> mayPass(parent, inode) && filter.accepts(parent, inode)));
+    }
+
+    Entry lookupPath(EntryPath path, PathFilter filter) {
+        if (path.start() != 0) {
+            require(path.start());
+        }
+        Supplier<Entry> walk = () -> all.lookupPath(mount, path,
+                (parent, inode) -> mayPass(parent, inode) && filter.accepts(parent, inode));
+        return path.bytes().length == 0 ? withVisibleName(walk.get()) : endOf(path.bytes(), walk);
+    }
+
+    private Entry endOf(byte[] path, Supplier<Entry> walk) {
         Entry found = null;
         try {
-            found = all.lookupPath(mount, path, followLast,
-                    (parent, inode) -> mayPass(parent, inode) && filter.accepts(parent, inode));
+            found = walk.get();
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
                 throw e;
             }
         }
-        if (found == null || !granted.contains(found.inode()) && !searches(found.parent()) && !has(found.inode())) {
+        if (found == null || !mayEndAt(found)) {
             throw new NamespaceException(Reason.NOT_FOUND, "the path leads to nothing: " + NameEscapes.escape(path)
                     + " in mount " + mount);
         }
         return found;
     }
 
-    private boolean mayPass(long parent, long inode) {
+    boolean mayEndAt(Entry entry) {
+        return granted.contains(entry.inode()) || searches(entry.parent()) || has(entry.inode());
+    }
+
+    boolean mayPass(long parent, long inode) {
         if (inode == Namespace.TRASH_INODE) {
             return modes == null || ancestors().contains(inode);
         }

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
@@ -126,6 +127,11 @@ class ExecutorView implements NamespaceView {
     @Override
     public final Entry lookupPath(String mount, byte[] path, boolean followLast, PathFilter filter) {
         return call(() -> PathWalk.lookup(reads(mount), sources.hints(), path, followLast, filter));
+    }
+
+    @Override
+    public final Entry lookupPath(String mount, EntryPath path, PathFilter filter) {
+        return call(() -> PathWalk.lookup(reads(mount), sources.hints(), path, filter));
     }
 
     @Override

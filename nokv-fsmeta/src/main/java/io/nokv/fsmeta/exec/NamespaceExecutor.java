@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -33,6 +34,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
@@ -265,6 +267,11 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public Entry lookupPath(String mount, byte[] path, boolean followLast, long version) {
         return read(mount, version, reads -> PathWalk.lookup(reads, parts.viewSources.hints(), path, followLast));
+    }
+
+    @Override
+    public Stat stat(String mount, EntryPath path, long version) {
+        return read(mount, version, reads -> PathWalk.stat(reads, parts.viewSources.hints(), path));
     }
 
     @Override

@@ -95,7 +95,7 @@ final class NamespaceParts {
         viewSources = new ViewSources(mounts, quotas, snapshots, trash, new PathHints(runner.isDistributed()),
                 new AncestorCache(runner), changeSets.liveSessions);
         transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,
-                asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null));
+                asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), viewSources.hints());
         reclaimer = new Reclaimer(runner, ports, options, attempts, mounts, led, leases, changeSets, this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
     }

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -28,6 +29,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
@@ -60,6 +62,7 @@ public final class ForwardingNamespace implements LocalNamespace {
     private final Users users;
     private final Leaders leaders;
     private final Entropy entropy;
+    private final PathHomes pathHomes = new PathHomes();
 
     /**
      * @param executor waits until the node's executor is open
@@ -85,16 +88,24 @@ public final class ForwardingNamespace implements LocalNamespace {
 
     @Override
     public List<MutationResult> transact(List<? extends Operation> steps, RequestId id) {
-        return steps.isEmpty() || steps.size() > NamespaceLimits.MAX_STEPS
-                ? executor.get().transact(steps, id)
-                : atHome(steps.getFirst(), id, (there, sent) -> there.transact(steps, sent));
+        if (steps.isEmpty() || steps.size() > NamespaceLimits.MAX_STEPS) {
+            return executor.get().transact(steps, id);
+        }
+        Operation first = steps.getFirst();
+        List<MutationResult> results = atHome(first, id, (there, sent) -> there.transact(steps, sent));
+        EntryPath path = PathHomes.pathOf(first);
+        if (path != null) {
+            pathHomes.learn(executor.get().cachedMountNumber(first.mount()), path, results.getFirst());
+        }
+        return results;
     }
 
     private <T> T atHome(Operation first, @Nullable RequestId id,
             BiFunction<Namespace, @Nullable RequestId, T> change) {
         // The first change of a mount runs here. It caches the mount's number, or fails with the executor's own error.
         long mount = first.mount() == null ? 0 : executor.get().cachedMountNumber(first.mount());
-        byte[] home = mount == 0 ? null : HomeKeys.of(mount, first);
+        EntryPath path = PathHomes.pathOf(first);
+        byte[] home = mount == 0 ? null : path == null ? HomeKeys.of(mount, first) : pathHomes.home(mount, path);
         if (home == null || leaders.isLocal(home)) {
             return change.apply(executor.get(), id);
         }
@@ -180,6 +191,11 @@ public final class ForwardingNamespace implements LocalNamespace {
     @Override
     public Entry lookupPath(String mount, byte[] path, boolean followLast, long version) {
         return executor.get().lookupPath(mount, path, followLast, version);
+    }
+
+    @Override
+    public Stat stat(String mount, EntryPath path, long version) {
+        return executor.get().stat(mount, path, version);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.forward;
 
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Operation;
@@ -14,8 +15,12 @@ public final class HomeKeys {
 
     /** Returns a key of the directory that gains a name, or otherwise of the directory or inode that the step names. */
     public static byte[] of(long mount, Operation step) {
+        return of(mount, inode(step));
+    }
+
+    static byte[] of(long mount, long inode) {
         // A reference to an earlier step is negative. The executor rejects it in a first step.
-        return Keys.kindPrefix(mount, Inodes.group(Math.max(0, inode(step))), RowKind.DIRECTORY);
+        return Keys.kindPrefix(mount, Inodes.group(Math.max(0, inode)), RowKind.DIRECTORY);
     }
 
     private static long inode(Operation step) {
@@ -34,6 +39,8 @@ public final class HomeKeys {
             case Query.Lookup l -> l.parent();
             case Query.GetAttr g -> g.inode();
             case MayFail m -> inode(m.mutation());
+            case Change c -> inode(c.mutation());
+            case Query.LookupPath _,Query.Require _ -> 0;
         };
     }
 }

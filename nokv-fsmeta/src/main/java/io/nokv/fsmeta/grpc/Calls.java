@@ -16,7 +16,9 @@ import io.nokv.fsmeta.grpc.wire.WireResponseLimit;
 import io.nokv.proto.fsmeta.v1.BatchGetAttrRequest;
 import io.nokv.proto.fsmeta.v1.BatchLookupRequest;
 import io.nokv.proto.fsmeta.v1.BatchReadDirRequest;
+import io.nokv.proto.fsmeta.v1.DuRequest;
 import io.nokv.proto.fsmeta.v1.FindByXattrRequest;
+import io.nokv.proto.fsmeta.v1.ListPathRequest;
 import io.nokv.proto.fsmeta.v1.ListSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.ListXattrsRequest;
 import io.nokv.proto.fsmeta.v1.LookupPathRequest;
@@ -87,8 +89,9 @@ final class Calls {
          */
         boolean takesLong(Q request) {
             int weight = rpc == Rpc.TRANSACT ? CHANGES_LIKE_READS : 1;
-            int most = request instanceof ReadDirRequest ? MAX_PAGE_AMONG_OTHERS : MAX_ITEMS_AMONG_OTHERS;
-            return rpc == Rpc.DU || items(request) * weight > most;
+            Object listing = request instanceof ListPathRequest byPath ? PathCalls.listing(byPath) : request;
+            int most = listing instanceof ReadDirRequest ? MAX_PAGE_AMONG_OTHERS : MAX_ITEMS_AMONG_OTHERS;
+            return listing instanceof DuRequest || items(request) * weight > most;
         }
 
         private static int items(Object request) {
@@ -101,6 +104,7 @@ final class Calls {
                 case BatchLookupRequest r -> r.getNamesCount();
                 case BatchGetAttrRequest r -> r.getInodesCount();
                 case TransactRequest r -> r.getStepsCount();
+                case ListPathRequest r -> items(PathCalls.listing(r));
                 default -> 1;
             };
         }
@@ -202,6 +206,10 @@ final class Calls {
         bind(Rpc.RENAME_SUBTREE, changes::renameSubtree);
         bind(Rpc.TRANSACT, changes::transact);
         bind(Rpc.SYNC, changes::sync);
+        PathCalls paths = new PathCalls(namespace, reads);
+        bind(Rpc.APPLY, paths::apply);
+        bind(Rpc.STAT, paths::stat);
+        bind(Rpc.LIST_PATH, paths::list);
         AdminCalls admin = new AdminCalls(namespace);
         bind(Rpc.REGISTER_MOUNT, admin::registerMount);
         bind(Rpc.RETIRE_MOUNT, admin::retireMount);

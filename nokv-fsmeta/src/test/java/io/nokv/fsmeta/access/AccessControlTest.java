@@ -3,14 +3,16 @@ package io.nokv.fsmeta.access;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
-import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredViews;
@@ -52,6 +54,12 @@ class AccessControlTest {
     }
 
     private static Object argument(Class<?> type) {
+        if (type == EntryPath.class) {
+            return EntryPath.of("/a");
+        }
+        if (type == Change.class) {
+            return Change.of(CHANGE);
+        }
         if (type == long.class) {
             return 0L;
         }

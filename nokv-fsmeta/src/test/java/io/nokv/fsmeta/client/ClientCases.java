@@ -9,10 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mutation;
@@ -30,17 +33,23 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.grpc.Gate;
 import io.nokv.fsmeta.grpc.Served;
+import io.nokv.testing.Tier;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -126,6 +135,62 @@ public abstract class ClientCases {
             case Attributes a -> a.toString().replaceAll("\\[B@[0-9a-f]+", "") + Arrays.toString(a.target());
             default -> value.toString();
         };
+    }
+
+    @Test
+    void sixteenClientsIncrementACounterAndLoseNoUpdate() throws Exception {
+        int each = Tier.size(2, 50);
+        EntryPath path = EntryPath.of("/shared/counter");
+        direct().apply(Change.create(mount, path, NewInode.file(0644)).creatingParents(NewInode.directory(0755)), null);
+        List<Callable<Void>> increments = new ArrayList<>();
+        for (int i = 0; i < 16; i++) {
+            NamespaceClient client = client(i % 2 == 0);
+            increments.add(() -> {
+                for (int done = 0; done < each;) {
+                    Attributes read = client.stat(mount, path, 0).entry().attributes();
+                    Mutation next = new Mutation.SetAttr(mount, 0, null, null, null, read.size() + 1, null, null, null);
+                    Object result = outcome(() -> client.apply(Change.of(next).at(path).ifUnchanged(read), null));
+                    if (result instanceof Reason reason) {
+                        assertEquals(Reason.CONDITION_FAILED, reason);
+                    } else {
+                        done++;
+                    }
+                }
+                return null;
+            });
+        }
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Future<Void> finished : threads.invokeAll(increments)) {
+                finished.get();
+            }
+        }
+        assertEquals(16L * each, direct().stat(mount, path, 0).entry().attributes().size());
+    }
+
+    @Test
+    void pathsAndConditionsCrossTheNetwork() {
+        for (boolean pipelined : new boolean[]{true, false}) {
+            NamespaceClient client = client(pipelined);
+            EntryPath top = EntryPath.of("/" + pipelined);
+            EntryPath from = EntryPath.of(top + "/a/f");
+            EntryPath to = EntryPath.of(top + "/b/g");
+            Entry made = client.transact(List.of(new Query.Require(mount, Condition.absent().of(top)),
+                    Change.create(mount, from, NewInode.file(0644)).creatingParents(NewInode.directory(0755)),
+                    Change.unlink(mount, to).allowingFailure(), new Query.LookupPath(mount, from)), null).getLast()
+                    .entry();
+            Change rename = Change.rename(mount, from, to, Mutation.RenameMode.REPLACE).ifUnchanged(made.attributes())
+                    .when(Condition.absent().ofDestination()).creatingParents(NewInode.directory(0700));
+            RequestId id = new RequestId(number, pipelined ? 1 : 2);
+            MutationResult renamed = client.apply(rename, id);
+            assertEquals(text(renamed), text(client.apply(rename, id)));
+            assertEquals(Reason.CONDITION_FAILED, outcome(() -> client.apply(rename, null)));
+            assertEquals(text(renamed.entry()), text(client.stat(mount, to, 0).entry()));
+            assertEquals(text(List.of(renamed.entry())),
+                    text(client.readDirPlus(mount, to.parent(), null, 9, 0).entries()));
+            assertEquals(1, client.readDir(mount, from.parent(), null, 9, made.attributes().version()).items().size());
+            assertEquals(2, client.listSubtree(mount, top, TreeRange.ALL, List.of(), 9, 0).items().size());
+            assertEquals(new DiskUsage(1, 3, 0), client.du(mount, top, 0));
+        }
     }
 
     @Test

@@ -49,7 +49,8 @@ class ConcurrentModelTest {
             "HAND_OVER done", "RELEASE done", "SEIZE done", "SnapshotDiff done", "CloneSubtree done",
             "RestoreSubtree done", "RestoreSubtree alone done", "Expiry of a session", "TreeAttributes done",
             "TreeAttributes alone done", "Cookie done", "PurgeMount done",
-            "SetXattr INVALID_ARGUMENT");
+            "SetXattr INVALID_ARGUMENT", "ByPath done", "ByPath PERMISSION_DENIED", "Conditional done",
+            "Conditional CONDITION_FAILED", "Stat done");
 
     @ParameterizedTest
     @EnumSource(TestStore.class)
@@ -198,7 +199,7 @@ class ConcurrentModelTest {
             jobs.purge();
             return;
         }
-        switch (client.dice(42)) {
+        switch (client.dice(52)) {
             case 0, 1, 2 -> changes.transaction();
             case 3 -> changes.publish();
             case 4 -> changes.trash();
@@ -210,6 +211,7 @@ class ConcurrentModelTest {
             case 13 -> (client.oneIn(3) ? (Runnable) () -> services.restore(false) : (Runnable) services::copy).run();
             case 14, 15, 16, 17, 18, 19, 20, 21 -> new ModelReads(client).one();
             case 22 -> jobs.writeBeside();
+            case 42, 43, 44, 45, 46, 47, 48, 49, 50, 51 -> new ModelPaths(client).one();
             case 23 -> (client.oneIn(2) ? (Runnable) jobs::cookie : (Runnable) () -> jobs.changeGroup(false)).run();
             default -> changes.one();
         }

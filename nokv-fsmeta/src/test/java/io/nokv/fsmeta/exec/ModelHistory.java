@@ -114,6 +114,12 @@ final class ModelHistory {
         }
     }
 
+    /** Returns the version of an inode in the store at {@code at}, or 0 if it does not exist then. */
+    long versionOf(long inode, long at) {
+        Attributes found = namespace.batchGetAttr(MOUNT, List.of(inode), at).getFirst();
+        return found == null ? 0 : found.version();
+    }
+
     /** Known for versions that the check has passed. */
     ModelState at(long version) {
         return states.floorEntry(version).getValue();

@@ -14,13 +14,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.LockResult;
@@ -42,6 +45,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
@@ -97,6 +101,9 @@ class EveryRpcTest {
      */
     private record Scenario(String rpc, RecordingNamespace.Call expected, Object answer, Object value,
             Question question) {}
+
+    /** The results for an RPC that makes two calls of the namespace. The scenario names the last. */
+    private interface Answers extends Function<RecordingNamespace.Call, Object> {}
 
     private static Scenario scenario(Rpc<?, ?> rpc, RecordingNamespace.Call expected, Object answer,
             Function<NamespaceClient, Object> question) {
@@ -182,6 +189,18 @@ class EveryRpcTest {
                         new MutationResult(0, null, null, false,
                                 new MutationResult.Refusal(Reason.NOT_FOUND, "no y"))),
                 client -> client.transact(steps, ID)));
+        EntryPath path = EntryPath.below(ROOT, new byte[]{'a', '/', -1}).with(EntryPath.Symlinks.NONE);
+        Change byPath = Change.rename(MOUNT, path, EntryPath.of("/b/c"), Mutation.RenameMode.REPLACE)
+                .creatingParents(NewInode.directory(0700)).when(Condition.version(5),
+                        Condition.absent().ofDestination(), Condition.inode(7).of(path), Condition.exists());
+        all.add(new Scenario("Apply", call("transact", List.of(byPath), ID), List.of(made), made,
+                (client, _, _) -> client.apply(byPath, ID)));
+        Stat stat = new Stat(entry(ROOT, "f", ROOT + 9), 12);
+        all.add(scenario(Rpc.STAT, call("stat", MOUNT, path, 12L), stat, client -> client.stat(MOUNT, path, 12)));
+        DiskUsage usage = new DiskUsage(1, 2, 3);
+        all.add(new Scenario("ListPath", call("du", MOUNT, ROOT + 9, 12L),
+                (Answers) asked -> asked.method().equals("stat") ? stat : usage, usage,
+                (client, _, _) -> client.du(MOUNT, path, 0)));
         all.add(scenario(Rpc.LOOKUP, call("lookup", MOUNT, ROOT, name("f"), 12L), entry(ROOT, "f", ROOT + 9),
                 client -> client.lookup(MOUNT, ROOT, name("f"), 12)));
         all.add(scenario(Rpc.LOOKUP_PATH, call("lookupPath", MOUNT, "/a/\u00ff", true, 0L),
@@ -417,13 +436,16 @@ class EveryRpcTest {
                     : scenario.rpc().equals("SnapshotDiff")
                             ? new Listed((List<?>) scenario.answer())
                             : scenario.answer());
+            if (scenario.answer() instanceof Answers answers) {
+                namespace.answer(answers);
+            }
             try (Served served = new Served(namespace)) {
                 Object got = scenario.question().ask(served.client(pipelined), served, pipelined);
                 assertEquals(scenario.value(), got);
             }
             List<RecordingNamespace.Call> asked = List.copyOf(namespace.calls);
-            assertEquals(1, asked.size(), asked::toString);
-            assertEquals(withoutArrays(scenario.expected().toString()), withoutArrays(asked.getFirst().toString()));
+            assertEquals(scenario.answer() instanceof Answers ? 2 : 1, asked.size(), asked::toString);
+            assertEquals(withoutArrays(scenario.expected().toString()), withoutArrays(asked.getLast().toString()));
         });
     }
 

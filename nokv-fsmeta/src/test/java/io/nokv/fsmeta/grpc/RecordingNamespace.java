@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LockResult;
@@ -24,6 +25,7 @@ import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
@@ -128,6 +130,11 @@ public final class RecordingNamespace implements Namespace {
     public Entry lookupPath(String mount, byte[] path, boolean followLast, long version) {
         return call("lookupPath", mount, new String(path, java.nio.charset.StandardCharsets.ISO_8859_1), followLast,
                 version);
+    }
+
+    @Override
+    public Stat stat(String mount, EntryPath path, long version) {
+        return call("stat", mount, path, version);
     }
 
     @Override

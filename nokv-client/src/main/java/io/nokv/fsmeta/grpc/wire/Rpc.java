@@ -155,6 +155,16 @@ public final class Rpc<Q, R> {
             Kind.CHANGE, MAX_STEPS, CallCase.TRANSACT, PipelineCall.Builder::setTransact, PipelineCall::getTransact,
             ReplyCase.TRANSACT, PipelineReply.Builder::setTransact, PipelineReply::getTransact);
 
+    public static final Rpc<ApplyRequest, MutationResponse> APPLY = change(FSMetadataGrpc.getApplyMethod(),
+            CallCase.APPLY, PipelineCall.Builder::setApply, PipelineCall::getApply);
+    public static final Rpc<StatRequest, StatResponse> STAT = new Rpc<>(FSMetadataGrpc.getStatMethod(), Kind.READ, 1,
+            CallCase.STAT, PipelineCall.Builder::setStat, PipelineCall::getStat, ReplyCase.STAT,
+            PipelineReply.Builder::setStat, PipelineReply::getStat);
+    public static final Rpc<ListPathRequest, ListPathResponse> LIST_PATH = new Rpc<>(FSMetadataGrpc.getListPathMethod(),
+            Kind.READ, Namespace.MAX_PAGE, CallCase.LIST_PATH, PipelineCall.Builder::setListPath,
+            PipelineCall::getListPath, ReplyCase.LIST_PATH, PipelineReply.Builder::setListPath,
+            PipelineReply::getListPath);
+
     public static final Rpc<SyncRequest, SyncResponse> SYNC = new Rpc<>(FSMetadataGrpc.getSyncMethod(), Kind.IDEMPOTENT,
             1,
             CallCase.SYNC, PipelineCall.Builder::setSync, PipelineCall::getSync, ReplyCase.SYNC,
@@ -303,7 +313,8 @@ public final class Rpc<Q, R> {
     public static final List<Rpc<?, ?>> ALL = List.of(CREATE, SYMLINK, LOOKUP, LOOKUP_PATH, LOOKUP_INODE, GET_ATTR,
             SET_ATTR,
             GET_XATTR, LIST_XATTRS, SET_XATTR, REMOVE_XATTR,
-            READ_DIR, READ_DIR_PLUS, LINK, UNLINK, REMOVE_DIR, REMOVE_SUBTREE, RENAME, RENAME_SUBTREE, TRANSACT, SYNC,
+            READ_DIR, READ_DIR_PLUS, LINK, UNLINK, REMOVE_DIR, REMOVE_SUBTREE, RENAME, RENAME_SUBTREE, TRANSACT, APPLY,
+            STAT, LIST_PATH, SYNC,
             BATCH_LOOKUP,
             BATCH_GET_ATTR, BATCH_READ_DIR, LIST_SUBTREE, DU, GET_READ_VERSION, REGISTER_MOUNT, RETIRE_MOUNT, GET_MOUNT,
             LIST_MOUNTS,

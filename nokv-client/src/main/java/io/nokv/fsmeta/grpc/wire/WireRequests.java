@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.grpc.wire;
 
 import com.google.protobuf.ByteString;
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MayFail;
@@ -34,6 +35,7 @@ import io.nokv.proto.fsmeta.v1.UnlinkRequest;
 import io.nokv.proto.fsmeta.v1.XattrMode;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Changes and steps as messages, and back. A message that is no request of ours is refused by name. */
 public final class WireRequests {
@@ -200,6 +202,9 @@ public final class WireRequests {
             case Mutation.Rename m -> out.setRename(rename(m, null)).build();
             case Mutation.SetXattr m -> out.setSetXattr(setXattr(m, null)).build();
             case Mutation.RemoveXattr m -> out.setRemoveXattr(removeXattr(m, null)).build();
+            case Change c -> out.setApply(WirePaths.apply(c, null)).setMayFail(c.mayFail()).build();
+            case Query.LookupPath q -> out.setStat(WirePaths.stat(q.mount(), q.path(), Set.of(), 0)).build();
+            case Query.Require q -> out.setRequire(WirePaths.require(q)).build();
             case MayFail m -> step(m.mutation()).toBuilder().setMayFail(true).build();
             case Query.Lookup q -> out.setLookup(LookupRequest.newBuilder().setMount(q.mount()).setParent(q.parent())
                     .setName(WireValues.name(q.name()))).build();
@@ -208,7 +213,7 @@ public final class WireRequests {
         };
     }
 
-    private static NewInodeSpec spec(NewInode n) {
+    static NewInodeSpec spec(NewInode n) {
         NewInodeSpec.Builder out = NewInodeSpec.newBuilder().setType(WireValues.type(n.type())).setMode(n.mode())
                 .setUid(n.uid()).setGid(n.gid()).setSize(n.size()).setRdev(n.rdev())
                 .setInheritGroup(n.inheritsGroup());
@@ -229,10 +234,13 @@ public final class WireRequests {
     }
 
     public static Mutation.Create symlink(SymlinkRequest q) {
+        return new Mutation.Create(mount(q.getMount()), q.getParent(), name(q.getName()), newInode(q));
+    }
+
+    static NewInode newInode(SymlinkRequest q) {
         byte[] target = q.getTarget().toByteArray();
-        return new Mutation.Create(mount(q.getMount()), q.getParent(), name(q.getName()), new NewInode(FileType.SYMLINK,
-                0777, q.getUid(), q.getGid(), target.length, 0, q.hasTimes() ? times(q.getTimes()) : null, target,
-                q.getInheritGroup()));
+        return new NewInode(FileType.SYMLINK, 0777, q.getUid(), q.getGid(), target.length, 0,
+                q.hasTimes() ? times(q.getTimes()) : null, target, q.getInheritGroup());
     }
 
     public static Mutation.SetAttr setAttr(SetAttrRequest q) {
@@ -296,6 +304,10 @@ public final class WireRequests {
     }
 
     public static Mutation.Rename rename(RenameRequest q) {
+        return rename(q, WireRequests::name);
+    }
+
+    static Mutation.Rename rename(RenameRequest q, Function<ByteString, FileName> names) {
         RenameMode mode = switch (q.getMode()) {
             case RENAME_MODE_REPLACE -> RenameMode.REPLACE;
             case RENAME_MODE_NO_REPLACE -> RenameMode.NO_REPLACE;
@@ -304,8 +316,8 @@ public final class WireRequests {
             case UNRECOGNIZED -> throw invalid("rename mode " + q.getModeValue() + " is unknown");
         };
         String mount = mount(q.getMount());
-        return new Mutation.Rename(mount, q.getFromParent(), name(q.getFromName()),
-                q.getToMount().isEmpty() ? mount : q.getToMount(), q.getToParent(), name(q.getToName()), mode);
+        return new Mutation.Rename(mount, q.getFromParent(), names.apply(q.getFromName()),
+                q.getToMount().isEmpty() ? mount : q.getToMount(), q.getToParent(), names.apply(q.getToName()), mode);
     }
 
     /** @param index of the step, for messages */
@@ -314,13 +326,16 @@ public final class WireRequests {
         if (!step.getMayFail()) {
             return operation;
         }
+        if (operation instanceof Change change) {
+            return change.allowingFailure();
+        }
         if (operation instanceof Mutation mutation) {
             return new MayFail(mutation);
         }
         throw invalid("step " + index + " is a read; only a change may fail");
     }
 
-    private static Operation ofStep(TransactStep step, int index) {
+    static Operation ofStep(TransactStep step, int index) {
         return switch (step.getStepCase()) {
             case CREATE -> create(checkNoId(step.getCreate(), step.getCreate().hasRequestId(), index));
             case SET_ATTR -> setAttr(checkNoId(step.getSetAttr(), step.getSetAttr().hasRequestId(), index));
@@ -346,6 +361,12 @@ public final class WireRequests {
                 checkNoVersion(q.getVersion(), index);
                 yield new Query.GetAttr(mount(q.getMount()), q.getInode());
             }
+            case APPLY -> WirePaths.change(checkNoId(step.getApply(), step.getApply().hasRequestId(), index), index);
+            case REQUIRE -> WirePaths.require(step.getRequire());
+            case STAT -> {
+                checkNoVersion(step.getStat().getVersion(), index);
+                yield WirePaths.lookup(step.getStat(), index);
+            }
             case STEP_NOT_SET -> throw invalid("step " + index + " is empty or of a kind unknown to this server");
         };
     }
@@ -363,7 +384,7 @@ public final class WireRequests {
         return mount;
     }
 
-    private static NewInode newInode(NewInodeSpec n) {
+    static NewInode newInode(NewInodeSpec n) {
         FileType type = FileType.ofCode(n.getTypeValue());
         if (type == null) {
             throw invalid(n.getTypeValue() == 0
@@ -379,7 +400,7 @@ public final class WireRequests {
         return new NewInode.Times(t.getAtimeNs(), t.getMtimeNs(), t.getCtimeNs());
     }
 
-    private static <T> T checkNoId(T request, boolean hasId, int index) {
+    static <T> T checkNoId(T request, boolean hasId, int index) {
         if (hasId) {
             throw invalid("step " + index + " has a request id; only the transaction as a whole has one");
         }

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
@@ -31,8 +32,12 @@ public final class BatchPrefetch {
         }
         Map<String, List<Mutation>> byMount = new LinkedHashMap<>();
         for (Operation step : steps) {
-            if ((step instanceof MayFail optional ? optional.mutation() : step) instanceof Mutation mutation
-                    && mutation.mount() != null) {
+            Operation plain = switch (step) {
+                case MayFail optional -> optional.mutation();
+                case Change change when change.path() == null && change.toPath() == null -> change.mutation();
+                default -> step;
+            };
+            if (plain instanceof Mutation mutation && mutation.mount() != null) {
                 byMount.computeIfAbsent(mutation.mount(), _ -> new ArrayList<>()).add(mutation);
             }
         }

@@ -46,6 +46,9 @@ public final class ChangeSet {
     private boolean trial;
     private boolean mayBeToldEarly;
     private boolean committed;
+    /** Null until a path is resolved. */
+    private PathDependencies paths;
+    private boolean checksPathRows;
     /** Null for nobody. */
     private LongConsumer whenCommitted;
 
@@ -263,6 +266,18 @@ public final class ChangeSet {
         return retried;
     }
 
+    public PathDependencies paths() {
+        if (paths == null) {
+            paths = new PathDependencies();
+        }
+        return paths;
+    }
+
+    /** Makes the commit verify paths by their rows instead of their topics. */
+    public void checkPathRows() {
+        checksPathRows = true;
+    }
+
     /** Locks of the file will be given up. */
     void unlocked(LockWaits.File file) {
         unlocked.add(file);
@@ -273,6 +288,9 @@ public final class ChangeSet {
         if (mayBeToldEarly || !events.isEmpty()) {
             byte[] annotation = FeedEvents.encode(events);
             txn.annotate(annotation, Math.max(1, FeedEvents.count(annotation)));
+        }
+        if (paths != null) {
+            paths.prepareCommit(txn, shared.runner, !checksPathRows);
         }
         // In one order for all, so that no two commits wait for each other.
         List<MountChanges> changed = new ArrayList<>(mounts.values());

@@ -16,6 +16,7 @@ import java.util.function.Predicate;
 
 /** The factory of {@link ChangeSet}s. It holds the state that all changes of a namespace share. Thread-safe. */
 public final class ChangeSets {
+    final TxnRunner runner;
     final Ports ports;
     public final ExecutorOptions options;
     public final ExecutorCounters counters;
@@ -37,6 +38,7 @@ public final class ChangeSets {
             MountSettings settings,
             Mounts mounts, InodeNumbers numbers, UsageCommits usage, Quotas quotas, TrashKnowledge trash,
             LockWaits lockWaits, LedMounts led, Predicate<NamespaceReads> isRestoring) {
+        this.runner = runner;
         this.ports = ports;
         this.options = options;
         this.counters = counters;

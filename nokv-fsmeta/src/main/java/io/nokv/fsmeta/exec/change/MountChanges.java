@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.Mounts;
@@ -119,6 +120,17 @@ public final class MountChanges {
     void accessChanged(long inode, InodeRecord.Located at, InodeBody body) {
         if (body.isDirectory()) {
             txn.put(Keys.inode(mount, inode), InodeRecord.Located.of(at.parent(), at.name(), body).encode());
+            pathsChanged(inode, body.type());
+        }
+    }
+
+    /** Announces that an inode loses a name or gets other permissions, if paths can lead through it. See {@link PathDependencies}. */
+    void pathsChanged(long inode, FileType type) {
+        // Only the transaction that creates a directory writes its S row whole.
+        boolean isPassable = type == FileType.SYMLINK
+                || (type == FileType.DIRECTORY && txn.written(Keys.directory(mount, inode)) == null);
+        if (isPassable && !changes.isReclaiming()) {
+            txn.announce(Topic.ofPathComponent(mount, inode));
         }
     }
 

@@ -22,6 +22,7 @@ final class Removal {
 
     /** Takes one name from a non-directory; true when the inode went with it. */
     static boolean ofName(MountChanges m, Effects effects, Found dentry) {
+        m.pathsChanged(dentry.inode(), dentry.record().type());
         return switch (dentry.record()) {
             case DentryRecord.Embedded e -> {
                 ofInode(m, effects.discharge(dentry.parent(), e.body().size()), e.inode(), e.body());

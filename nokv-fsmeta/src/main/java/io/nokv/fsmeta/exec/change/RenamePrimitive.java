@@ -133,6 +133,7 @@ final class RenamePrimitive {
     private static void move(MountChanges m, Effects effects, Found moved, long toParent, FileName toName,
             boolean mustBeAbsent) {
         long inode = moved.inode();
+        m.pathsChanged(inode, moved.record().type());
         effects.entries(moved.parent(), -1, moved.isDirectory()).entries(toParent, 1, moved.isDirectory());
         DentryRecord dentry = switch (moved.record()) {
             case DentryRecord.Embedded e -> {

@@ -55,6 +55,9 @@ final class SetAttrPrimitive {
                     }
                     effects.owned(whole.body(), after);
                 }
+                if (s.mode() != null || s.uid() != null || s.gid() != null) {
+                    m.pathsChanged(s.inode(), after.type());
+                }
                 Removal.changedAtOtherNames(m, s.inode(), 0, null);
                 directory(m, effects, s, whole.body());
             }

@@ -145,6 +145,9 @@ public final class XattrPrimitive {
             case InodeRecord.Whole whole -> {
                 m.txn.put(Keys.inode(m.mount, inode),
                         new InodeRecord.Whole(touched(m, whole.body(), has), whole.links(), whole.home()).encode());
+                if (PosixAcl.isAcl(name)) {
+                    m.pathsChanged(inode, whole.body().type());
+                }
                 Removal.changedAtOtherNames(m, inode, 0, null);
                 yield whole.body().isDirectory();
             }

@@ -61,7 +61,7 @@ public class NamespaceReads {
     public record FoundInode(InodeRecord record, long version) {}
 
     /** What {@link Inodes#TRASH} is called in the root, unless the root has an entry of that name. */
-    static final FileName TRASH_NAME = FileName.of(".trash");
+    public static final FileName TRASH_NAME = FileName.of(".trash");
 
     /** No directory. */
     public static final LongPredicate NONE = _ -> false;

@@ -3,8 +3,10 @@ package io.nokv.fsmeta.exec.read;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
-import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.Txn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,13 +30,13 @@ public final class PathHints {
     }
 
     /** Returns reads that have fetched the rows that a walk of {@code components} will probably need. */
-    NamespaceReads prefetch(NamespaceReads reads, Iterable<byte[]> components) {
-        if (!enabled) {
+    NamespaceReads prefetch(NamespaceReads reads, long start, Iterable<byte[]> components) {
+        if (!enabled || !Inodes.mayBeDirectory(start)) {
             return reads;
         }
         Identity who = CallContext.current().identity();
         List<byte[]> keys = new ArrayList<>();
-        Long directory = Namespace.ROOT_INODE;
+        Long directory = start;
         for (byte[] component : components) {
             if (directory == null) {
                 break;
@@ -48,6 +50,12 @@ public final class PathHints {
         }
         if (directory != null) {
             keys.add(Keys.directory(reads.mount, directory));
+        }
+        RemoteReads remote = reads.view instanceof Txn ? reads.remote() : null;
+        if (remote != null) {
+            // The rest of the transaction reads these rows too.
+            remote.prefetch(keys);
+            return reads;
         }
         return keys.size() < 2
                 ? reads

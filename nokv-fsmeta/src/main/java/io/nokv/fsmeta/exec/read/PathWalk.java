@@ -2,6 +2,8 @@ package io.nokv.fsmeta.exec.read;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.EntryPath.Symlinks;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Namespace;
@@ -9,32 +11,93 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.NamespaceView.PathFilter;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves a path, component by component, one dentry read each. Empty components are skipped; a path that ends in a
- * slash must name a directory. "." and ".." mean what POSIX says in the targets of symlinks; in the path of a caller they
- * are not names and are refused.
+ * The resolution of a path, with one dentry read per component. Empty components are skipped, and a trailing slash requires a directory. "." and ".."
+ * have their POSIX meaning in the targets of symlinks; in the caller's path they are rejected.
  */
 public final class PathWalk {
+    /** A receiver of everything that the outcome of a walk depends on. As a filter, it hides entries. */
+    public interface Observer extends PathFilter {
+        /** Returns whether the filter applies the search permissions of the call's identity, so that the walk need not. */
+        default boolean checksPermissions() {
+            return false;
+        }
+
+        /** Reports a directory in which a name is looked up. */
+        default void searched(long directory) {}
+
+        /** Reports a directory that the walk enters, or a symlink that it follows. */
+        default void passed(Found entry) {}
+
+        /** Reports any other row. */
+        default void read(byte[] key) {}
+    }
+
+    /** The outcome of a walk. */
+    public sealed interface End {}
+
+    /** The path exists. {@code entry} is null if the walk has not found the inode by its name. */
+    public record Reached(long inode, @Nullable Found entry) implements End {}
+
+    /**
+     * A directory lacks the next component.
+     *
+     * @param rest that component and those after it; empty if it comes from the target of a symlink
+     */
+    public record Missing(long directory, FileName name, List<FileName> rest) implements End {}
+
+    /** An entry that should be a directory has another type. */
+    public record Blocked(Found entry) implements End {}
+
     private NamespaceReads reads;
     private final PathHints hints;
+    private final long start;
     private final byte[] path;
+    private final Symlinks follow;
     private final Deque<byte[]> rest = new ArrayDeque<>();
+    /** The number of components at the end of {@link #rest} that come from the caller. */
+    private int ofCaller;
     private int symlinks;
 
-    private PathWalk(NamespaceReads reads, PathHints hints, byte[] path) {
+    private PathWalk(NamespaceReads reads, PathHints hints, long start, byte[] path, Symlinks follow) {
         this.hints = hints;
         this.reads = reads;
+        this.start = start;
         this.path = path;
+        this.follow = follow;
+    }
+
+    /** Prepares a walk, which can {@link #run} once. */
+    public static PathWalk of(NamespaceReads reads, PathHints hints, EntryPath path) {
+        if (path.start() < 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "start " + path.start() + " of a path refers to a step, which is valid only in a transaction");
+        }
+        PathWalk walk = new PathWalk(reads, hints, path.start() == 0 ? Namespace.ROOT_INODE : path.start(),
+                path.bytes(), path.symlinks());
+        walk.push(path.bytes());
+        return walk;
+    }
+
+    public static Stat stat(NamespaceReads reads, PathHints hints, EntryPath path) {
+        return new Stat(lookup(reads, hints, path, (_, _) -> true), reads.view.version());
+    }
+
+    public static Entry lookup(NamespaceReads reads, PathHints hints, EntryPath path, PathFilter filter) {
+        return of(reads, hints, path).lookup(filter);
     }
 
     public static Entry lookup(NamespaceReads reads, PathHints hints, byte[] path, boolean followLast) {
@@ -43,7 +106,8 @@ public final class PathWalk {
 
     public static Entry lookup(NamespaceReads reads, PathHints hints, byte[] path, boolean followLast,
             PathFilter filter) {
-        PathWalk walk = new PathWalk(reads, hints, path);
+        PathWalk walk = new PathWalk(reads, hints, Namespace.ROOT_INODE, path,
+                followLast ? Symlinks.ALL : Symlinks.PARENTS);
         if (path.length > NamespaceLimits.MAX_PATH_BYTES) {
             throw walk.refuse(Reason.PATH_TOO_LONG,
                     "path of " + path.length + " bytes, the limit is " + NamespaceLimits.MAX_PATH_BYTES);
@@ -55,8 +119,32 @@ public final class PathWalk {
         for (byte[] component : walk.rest) {
             FileName.of(component);
         }
-        walk.reads = hints.prefetch(reads, walk.rest);
-        return walk.run(followLast, path.length > 1 && path[path.length - 1] == '/', filter);
+        return walk.lookup(filter);
+    }
+
+    private Entry lookup(PathFilter filter) {
+        End end = run(filter::accepts);
+        if (end instanceof Reached reached) {
+            return entry(reached);
+        }
+        throw failure(end);
+    }
+
+    public Entry entry(Reached reached) {
+        return reached.entry() == null ? reads.entryOf(reached.inode()) : reads.entry(reached.entry());
+    }
+
+    /** Returns the error for a walk that has not reached its end. */
+    public NamespaceException failure(End end) {
+        return switch (end) {
+            case Missing missing when missing.directory() == start && start != Namespace.ROOT_INODE
+                    && reads.directory(start) == null ->
+                reads.notADirectory(start);
+            case Missing missing ->
+                refuse(Reason.NOT_FOUND, "there is no entry " + missing.name().escaped() + " on the path");
+            case Blocked(Found entry) -> refuse(Reason.NOT_A_DIRECTORY, entry.name().escaped() + " is not a directory");
+            case Reached _ -> throw new IllegalArgumentException("the walk has succeeded");
+        };
     }
 
     private NamespaceException refuse(Reason reason, String why) {
@@ -84,67 +172,84 @@ public final class PathWalk {
         }
     }
 
-    private Entry run(boolean followLast, boolean endsInSlash, PathFilter filter) {
-        long directory = Namespace.ROOT_INODE;
+    /** @throws NamespaceException PERMISSION_DENIED, TOO_MANY_SYMLINKS or PATH_TOO_LONG */
+    public End run(Observer observer) {
+        reads = hints.prefetch(reads, start, rest);
+        ofCaller = rest.size();
+        boolean endsInSlash = path.length > 0 && path[path.length - 1] == '/';
+        long directory = start;
         Found last = null;
         while (!rest.isEmpty()) {
+            boolean isOfCaller = rest.size() == ofCaller;
             byte[] component = rest.removeFirst();
+            ofCaller = Math.min(ofCaller, rest.size());
             if (component.length == 1 && component[0] == '.') {
                 continue;
             }
+            if (!observer.checksPermissions()) {
+                Permissions.ofCall(reads, directory, Permissions.SEARCH);
+            }
+            observer.searched(directory);
             if (component.length == 2 && component[0] == '.' && component[1] == '.') {
                 last = null;
-                Permissions.ofCall(reads, directory, Permissions.SEARCH);
                 long parent = reads.parentOf(directory);
+                if (parent != 0) {
+                    observer.read(Keys.inode(reads.mount, directory));
+                }
                 directory = parent == 0 ? Namespace.ROOT_INODE : parent;
                 continue;
             }
-            Permissions.ofCall(reads, directory, Permissions.SEARCH);
-            Found found = reads.dentry(directory, FileName.of(component));
-            if (found != null && !filter.accepts(directory, found.inode())) {
+            FileName name = FileName.of(component);
+            Found found = reads.dentry(directory, name);
+            if (found != null && !observer.accepts(directory, found.inode())) {
                 found = null;
             }
-            if (found == null && reads.isTrash(directory, FileName.of(component))
-                    && filter.accepts(directory, Inodes.TRASH)) {
+            if (found == null && reads.isTrash(directory, name) && observer.accepts(directory, Inodes.TRASH)) {
+                observer.read(Keys.dentry(reads.mount, directory, name));
                 directory = Inodes.TRASH;
                 last = null;
                 continue;
             }
             if (found == null) {
-                throw refuse(Reason.NOT_FOUND,
-                        "there is no entry " + FileName.of(component).escaped() + " on the path");
+                return new Missing(directory, name, isOfCaller ? remainder(name) : List.of());
             }
-            boolean isLast = rest.isEmpty();
-            if (found.record().type() == FileType.SYMLINK && (!isLast || followLast || endsInSlash)) {
-                if (++symlinks > NamespaceLimits.MAX_SYMLINKS) {
-                    throw refuse(Reason.TOO_MANY_SYMLINKS,
-                            "more than " + NamespaceLimits.MAX_SYMLINKS + " symlinks on the path");
-                }
-                byte[] target = target(found);
-                if (target[0] == '/') {
-                    directory = Namespace.ROOT_INODE;
-                }
+            boolean needsDirectory = !rest.isEmpty() || endsInSlash;
+            if (found.record().type() == FileType.SYMLINK && follow != Symlinks.NONE
+                    && (needsDirectory || follow == Symlinks.ALL)) {
+                observer.passed(found);
+                directory = pushTarget(found) ? Namespace.ROOT_INODE : directory;
                 last = null;
-                push(target);
                 continue;
             }
-            if (!found.isDirectory() && (!isLast || endsInSlash)) {
-                throw refuse(Reason.NOT_A_DIRECTORY, found.name().escaped() + " is not a directory");
-            }
             if (found.isDirectory()) {
+                observer.passed(found);
                 directory = found.inode();
                 hints.found(reads.mount, found);
+            } else if (needsDirectory) {
+                return new Blocked(found);
             }
             last = found;
         }
-        return last == null ? reads.entryOf(directory) : reads.entry(last);
+        return new Reached(last == null ? directory : last.inode(), last);
     }
 
-    private byte[] target(Found symlink) {
-        return switch (symlink.record()) {
+    private List<FileName> remainder(FileName first) {
+        List<FileName> names = new ArrayList<>(List.of(first));
+        rest.forEach(component -> names.add(FileName.of(component)));
+        return names;
+    }
+
+    /** Continues with the target of a symlink, and returns whether that is absolute. */
+    private boolean pushTarget(Found symlink) {
+        if (++symlinks > NamespaceLimits.MAX_SYMLINKS) {
+            throw refuse(Reason.TOO_MANY_SYMLINKS,
+                    "more than " + NamespaceLimits.MAX_SYMLINKS + " symlinks on the path");
+        }
+        byte[] target = switch (symlink.record()) {
             case DentryRecord.Embedded e -> e.body().target();
-            case DentryRecord.Remote r ->
-                ((InodeRecord.Whole) reads.requireWhole(r.inode()).record()).body().target();
+            case DentryRecord.Remote r -> ((InodeRecord.Whole) reads.requireWhole(r.inode()).record()).body().target();
         };
+        push(target);
+        return target[0] == '/';
     }
 }

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.PathGuard;
 import io.nokv.fsmeta.api.StepGuard;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.txn.View;
@@ -31,9 +32,19 @@ final class GuardedSteps {
         if (guard == null) {
             return action.get();
         }
+        return guard.run(view(), step, action);
+    }
+
+    /** Returns the guard of the paths in a mount, or null if nothing there is hidden. */
+    @Nullable
+    PathGuard paths(String mount) {
+        return guard == null ? null : guard.paths(view(), mount);
+    }
+
+    private NamespaceView view() {
         if (view == null) {
             view = views.apply(changes.txn);
         }
-        return guard.run(view, step, action);
+        return view;
     }
 }

@@ -1,9 +1,12 @@
 package io.nokv.fsmeta.exec.request;
 
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Principals;
@@ -12,10 +15,14 @@ import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.Txn;
+import java.util.Arrays;
 import java.util.List;
 
 /** The answers of one request with an id, kept among the rows of the directory that its first step names. */
 final class RememberedAnswers {
+    /** The answers to requests by absolute path are spread over the first groups of the mount, so that their regions can split. */
+    private static final int PATH_GROUPS = 64;
+
     private final Txn txn;
     private final long mount;
     private final long group;
@@ -37,12 +44,26 @@ final class RememberedAnswers {
         this.digest = digest;
     }
 
+    /**
+     * A retry must find the answer even if an ancestor has been renamed meanwhile. So the group of an absolute path depends only on its text.
+     */
     private static long groupOf(Operation first) {
-        long inode = inodeOf(first);
+        EntryPath path = switch (first) {
+            case Change change -> change.path();
+            case Query.LookupPath lookup -> lookup.path();
+            case Query.Require require -> require.condition().path();
+            default -> null;
+        };
+        if (path != null && path.start() == 0) {
+            byte[] parent = path.parent().bytes();
+            return Inodes.group(Namespace.ROOT_INODE)
+                    + (parent.length == 1 ? 0 : Math.floorMod(Arrays.hashCode(parent), PATH_GROUPS));
+        }
+        long inode = path != null ? path.start() : inodeOf(first);
         return inode > 0 ? Inodes.group(inode) : Keys.MOUNT_GROUP;
     }
 
-    private static long inodeOf(Operation first) {
+    static long inodeOf(Operation first) {
         return switch (first) {
             case Mutation.Create c -> c.parent();
             case Mutation.SetAttr s -> s.inode();
@@ -58,6 +79,8 @@ final class RememberedAnswers {
             case Query.Lookup l -> l.parent();
             case Query.GetAttr g -> g.inode();
             case MayFail m -> inodeOf(m.mutation());
+            case Change c -> c.mutation() instanceof Mutation.Link l ? l.inode() : inodeOf(c.mutation());
+            case Query.LookupPath _,Query.Require _ -> 0;
         };
     }
 

@@ -1,6 +1,9 @@
 package io.nokv.fsmeta.exec.request;
 
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
@@ -81,7 +84,29 @@ final class RequestDigest {
             case MayFail m -> write(out.u8('?'), m.mutation());
             case Query.Lookup l -> name(out.u8('l').u64(l.parent()), l.name());
             case Query.GetAttr g -> out.u8('g').u64(g.inode());
+            case Change c -> {
+                write(out.u8('P').u8(c.mayFail() ? 1 : 0), c.mutation());
+                path(out.u8('/'), c.path());
+                path(out, c.toPath());
+                newInode(out, c.parents());
+                out.u8('/').u32(c.conditions().size());
+                c.conditions().forEach(condition -> condition(out, condition));
+            }
+            case Query.LookupPath l -> path(out.u8('p'), l.path());
+            case Query.Require r -> condition(out.u8('r'), r.condition());
         }
+    }
+
+    private static void path(ByteWriter out, EntryPath path) {
+        out.u8(path == null ? 255 : path.symlinks().ordinal());
+        if (path != null) {
+            out.u64(path.start()).bytes(path.bytes());
+        }
+    }
+
+    private static void condition(ByteWriter out, Condition condition) {
+        path(out.u8(condition.kind().ordinal()).u64(condition.value()).u8(condition.isOfDestination() ? 1 : 0),
+                condition.path());
     }
 
     private static void newInode(ByteWriter out, NewInode n) {

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.request;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.MayFail;
@@ -23,6 +24,7 @@ import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.EntryScan;
 import io.nokv.fsmeta.exec.read.MountScan;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.read.PathHints;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Attempts.Done;
@@ -57,10 +59,11 @@ public final class Transactions {
     private final AsynchronousChanges asynchronous;
     private final ChangeSets changeSets;
     private final Function<View, NamespaceView> views;
+    private final PathHints hints;
 
     public Transactions(TxnRunner runner, ExecutorOptions options, long asyncLeader, ExecutorCounters counters,
             Attempts attempts, Mounts mounts, EarlierAnswers earlierAnswers, AsynchronousChanges asynchronous,
-            ChangeSets changeSets, Function<View, NamespaceView> views) {
+            ChangeSets changeSets, Function<View, NamespaceView> views, PathHints hints) {
         this.runner = runner;
         this.options = options;
         this.asyncLeader = asyncLeader;
@@ -71,6 +74,7 @@ public final class Transactions {
         this.asynchronous = asynchronous;
         this.changeSets = changeSets;
         this.views = views;
+        this.hints = hints;
     }
 
     public List<MutationResult> run(List<? extends Operation> steps, RequestId id) {
@@ -155,12 +159,16 @@ public final class Transactions {
      */
     private <T> Done<T> run(Function<ChangeSet, T> body, Predicate<T> known,
             ObjLongConsumer<T> early) {
+        boolean wasOutdated = false;
         for (int attempt = 1;; attempt++) {
             Txn txn = CallContext.current().asyncLeader() == asyncLeader
                     ? runner.beginOrdered()
                     : runner.begin();
             ChangeSet changes = changeSets.begin(txn);
             changes.retriedOnConflict();
+            if (wasOutdated) {
+                changes.checkPathRows();
+            }
             if (early != null) {
                 changes.mayBeToldEarly();
             }
@@ -196,6 +204,7 @@ public final class Transactions {
                     changes.ended();
                 }
             }
+            wasOutdated |= outcome instanceof CommitOutcome.Outdated;
             attempts.next(attempt, outcome);
         }
     }
@@ -231,10 +240,20 @@ public final class Transactions {
             List<MutationResult> before) {
         try {
 
+            if (step instanceof Change change && change.mayFail()) {
+                return attempt(changes, guarded, change, before);
+            }
             Operation resolved = StepReferences.resolve(step, before);
             return switch (resolved) {
                 case Mutation mutation -> guarded.run(mutation, () -> changes.applyOfClient(mutation, subtree));
                 case MayFail m -> attempt(changes, guarded, m.mutation(), before);
+                case Change change -> {
+                    Mutation mutation = prepare(changes, guarded, change);
+                    yield guarded.run(mutation, () -> changes.applyOfClient(mutation, false));
+                }
+                case Query.LookupPath l -> read(new PathResolver(changes, guarded, hints, l.mount()).entry(l.path()));
+                case Query.Require r ->
+                    read(new PathSteps(new PathResolver(changes, guarded, hints, r.mount())).require(r));
                 case Query.Lookup l -> lookup(changes, guarded, l);
                 case Query.GetAttr g ->
                     guarded.run(g, () -> read(mounts.reads(changes.txn, g.mount()).entryOf(g.inode())));
@@ -255,12 +274,20 @@ public final class Transactions {
         });
     }
 
-    /** A refusal left the transaction as it was. */
-    private MutationResult attempt(ChangeSet changes, GuardedSteps guarded, Mutation mutation,
+    private Mutation prepare(ChangeSet changes, GuardedSteps guarded, Change change) {
+        return new PathSteps(new PathResolver(changes, guarded, hints, change.mount())).prepare(change);
+    }
+
+    /** Runs a mutation or a {@link Change} that may fail. A rejection leaves the transaction as it was. */
+    private MutationResult attempt(ChangeSet changes, GuardedSteps guarded, Operation step,
             List<MutationResult> before) {
-        Operation resolved = mutation;
+        ChangeSet.Mark mark = step instanceof Change ? changes.mark() : null;
+        Operation resolved = step;
         try {
-            Mutation change = (Mutation) StepReferences.resolve(mutation, before);
+            resolved = StepReferences.resolve(step, before);
+            Mutation change = resolved instanceof Change byPath
+                    ? prepare(changes, guarded, byPath)
+                    : (Mutation) resolved;
             resolved = change;
             return guarded.run(change, () -> changes.applyOfClient(change, false));
         } catch (NamespaceException e) {
@@ -268,6 +295,9 @@ public final class Transactions {
                 throw e;
             }
             counters.refusals.increment();
+            if (mark != null) {
+                changes.rollbackTo(mark);
+            }
             if (e.reason() == Reason.NOT_EMPTY) {
                 switch (resolved) {
                     case Mutation.RemoveDir r -> keepEntry(changes, r.mount(), r.parent(), r.name());

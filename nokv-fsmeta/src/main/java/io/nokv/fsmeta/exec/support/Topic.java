@@ -35,6 +35,9 @@ public enum Topic {
     /** Sessions are spread over this many topics, so that the end of one disturbs few others. Their codes follow this number. */
     private static final int SESSION_SHARES = 64;
 
+    /** Directories and symlinks are spread over 2 to the power of this many topics. Their codes follow that number. */
+    private static final int PATH_SHARE_BITS = 7;
+
     private final int code;
     private final boolean startsWork;
 
@@ -51,6 +54,12 @@ public enum Topic {
     /** Returns the store's number for the topic that the end of a session announces. */
     public static long ofSession(long mount, long session) {
         return (mount << CODE_BITS) | (SESSION_SHARES + (session >>> 1) % SESSION_SHARES);
+    }
+
+    /** Returns the store's number for the topic that is announced when paths through a directory or symlink may get another outcome. */
+    public static long ofPathComponent(long mount, long inode) {
+        return (mount << CODE_BITS) | (1 << PATH_SHARE_BITS)
+                | ((inode * 0x9E3779B97F4A7C15L) >>> (Long.SIZE - PATH_SHARE_BITS));
     }
 
     public void announce(Txn txn, long mount) {

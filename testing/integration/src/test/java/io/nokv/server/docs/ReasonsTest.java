@@ -2,6 +2,9 @@ package io.nokv.server.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -196,6 +199,11 @@ class ReasonsTest {
                 }
                 for (String path : List.of("/", "/f", "/f/x", "/none/x", "/s", "/s/x", "f", "/..", "/\0",
                         "/" + "a".repeat(256), "/a".repeat(NamespaceLimits.MAX_PATH_BYTES))) {
+                    note("Stat", () -> namespace.stat(mount, EntryPath.of(path), version));
+                    note("ListPath", () -> namespace.readDirPlus(mount, EntryPath.of(path), null, 1, version));
+                    note("Apply", () -> namespace.apply(Change.unlink(mount, EntryPath.of(path + "/none")), null));
+                    note("Apply", () -> namespace
+                            .apply(Change.unlink(mount, EntryPath.of("/none")).when(Condition.exists()), null));
                     note("LookupPath", () -> namespace.lookupPath(mount, path.getBytes(StandardCharsets.UTF_8), true,
                             version));
                 }

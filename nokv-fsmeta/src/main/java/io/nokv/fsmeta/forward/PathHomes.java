@@ -1,0 +1,58 @@
+package io.nokv.fsmeta.forward;
+
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.api.Query;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cache of the directories in which recent changes by path ended. It only chooses the node that runs a change, and that node resolves the path
+ * itself, so a stale value costs round trips but no correctness. Thread-safe.
+ */
+final class PathHomes {
+    private static final int MAX_BYTES = 8 << 20;
+    private static final int ENTRY_BYTES = 150;
+
+    private record Key(long mount, EntryPath parent) {}
+
+    private final Map<Key, Long> directories = new ConcurrentHashMap<>();
+    private final AtomicLong bytes = new AtomicLong();
+
+    /** Returns the path that determines the home of a step, or null if an inode does. */
+    static @Nullable EntryPath pathOf(Operation step) {
+        return switch (step) {
+            case Change change when change.mutation() instanceof Mutation.Rename
+                    || change.mutation() instanceof Mutation.Link ->
+                change.toPath();
+            case Change change -> change.path();
+            case Query.LookupPath lookup -> lookup.path();
+            case Query.Require require -> require.condition().path();
+            default -> null;
+        };
+    }
+
+    /** Returns the probable home of a change of {@code path}, or null if there is none yet. */
+    byte @Nullable [] home(long mount, EntryPath path) {
+        EntryPath parent = path.parent();
+        Long directory = parent.bytes().length == 0
+                ? Long.valueOf(parent.start())
+                : directories.get(new Key(mount, parent));
+        return directory == null ? null : HomeKeys.of(mount, directory);
+    }
+
+    void learn(long mount, EntryPath path, MutationResult result) {
+        Key key = new Key(mount, path.parent());
+        if (result.entry() != null && key.parent().bytes().length > 0
+                && directories.put(key, result.entry().parent()) == null
+                && bytes.addAndGet((long) ENTRY_BYTES + key.parent().bytes().length) > MAX_BYTES) {
+            bytes.set(0);
+            directories.clear();
+        }
+    }
+}
