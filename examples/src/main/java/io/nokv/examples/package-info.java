@@ -11,6 +11,7 @@
  * <li>{@link io.nokv.examples.UploadGateway}: a gateway publishes an upload atomically over gRPC
  * <li>{@link io.nokv.examples.fuse.Fuse}: a file system whose names and attributes are here, mounted with the kernel
  * <li>{@link io.nokv.examples.s3.S3Gateway}: buckets and objects for clients of S3
+ * <li>{@link io.nokv.examples.avatica.AvaticaServer}: the stock Avatica server authenticates JDBC clients
  * <li>{@link io.nokv.examples.EmbeddedEngine}: a Java service keeps its data in the storage engine, alone and in its own
  * process
  * <li>{@link io.nokv.examples.ReplicatedCounter}: a service replicates a state of its own with Raft
