@@ -273,7 +273,7 @@ own_command() {
       ;;
     docs-images)
       [ $# -eq 1 ] || die 2 "docs-images takes no arguments."
-      own_command test BenchmarkChartsTest -Dnokv.rewrite=true
+      own_command test BenchmarkChartsTest 'ConsoleScreenshotsTest#screenshots' -Dnokv.rewrite=true
       ;;
     package)
       shift

@@ -92,7 +92,8 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
                 listenAt == null ? listen : listenAt,
                 jdbcPort == null ? jdbc : jdbc.withPort(jdbcPort),
                 postgres, grpcPort == null ? grpc : grpc.withPort(grpcPort),
-                httpPort == null ? http : new HttpSection(httpPort, http.mountNames()), cluster, tls, adminPasswordFile,
+                httpPort == null ? http : new HttpSection(httpPort, http.mountNames(), http.dataPages()), cluster, tls,
+                adminPasswordFile,
                 insecure, log, users);
     }
 
@@ -259,13 +260,23 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
     /**
      * @param port 0 lets the system choose
      * @param mountNames whether metrics call mounts by their names instead of their numbers
+     * @param dataPages who may use the console's pages Files, SQL, Trash and Sessions: "off", "local" or "all"
      */
-    public record HttpSection(Integer port, Boolean mountNames) {
+    public record HttpSection(Integer port, Boolean mountNames, String dataPages) {
         static final Bounds PORT = Bounds.port("http.port", 9101);
 
         public HttpSection {
             port = PORT.of(port);
             mountNames = mountNames != null && mountNames;
+            dataPages = dataPages == null ? "local" : dataPages;
+            if (!List.of("off", "local", "all").contains(dataPages)) {
+                throw new ConfigException(
+                        "field \"http.dataPages\" is \"" + dataPages + "\" and must be off, local or all");
+            }
+        }
+
+        public HttpSection(Integer port, Boolean mountNames) {
+            this(port, mountNames, null);
         }
     }
 

@@ -3,6 +3,8 @@ package io.nokv.server.console;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -14,6 +16,7 @@ import io.nokv.server.http.PageRequest;
 import io.nokv.server.http.Pages;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,12 @@ public final class Console implements Pages, AutoCloseable {
     private static final String SAME_PAGE = "X-NoKV-Console";
     private static final JsonMapper JSON = JsonMapper.builder()
             .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE).build();
+    /** Writes 64-bit integers as strings, because JavaScript rounds numbers to 53 bits. */
+    private static final JsonMapper EXACT_JSON = JsonMapper.builder()
+            .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+            .addModule(new SimpleModule().addSerializer(Long.class, ToStringSerializer.instance)
+                    .addSerializer(long.class, ToStringSerializer.instance))
+            .build();
 
     /** The page loads what this server has, and a text that became a script would not run. */
     private static final Map<String, String> HEADERS = Map.of("Content-Security-Policy",
@@ -41,7 +50,8 @@ public final class Console implements Pages, AutoCloseable {
             "text/css; charset=utf-8", "js", "text/javascript; charset=utf-8", "svg", "image/svg+xml");
     private static final Map<String, HttpAnswer> FILES = files("index.html", "console.css", "icon.svg", "console.js",
             "page.js", "text.js", "chart.js", "treemap.js", "overview.js", "space.js",
-            "statements.js", "hot.js", "past.js", "nodes.js");
+            "statements.js", "hot.js", "past.js", "nodes.js", "controls.js", "files.js", "details.js", "diff.js",
+            "sql.js", "results.js", "csv.js", "trash.js", "sessions.js");
 
     /** Sums of large trees at a time: people who look must not slow clients down. */
     private static final int SUMS = 2;
@@ -52,7 +62,8 @@ public final class Console implements Pages, AutoCloseable {
         /** For everything but what {@code /metrics} tells anybody. */
         ConsoleClients known() {
             if (clients == null) {
-                throw new NamespaceException(Reason.OVERLOADED, "this server does not know its users yet");
+                throw new NamespaceException(Reason.OVERLOADED,
+                        "the server has not loaded its users yet; try again shortly");
             }
             return clients;
         }
@@ -73,6 +84,7 @@ public final class Console implements Pages, AutoCloseable {
 
     private final ConsoleHost host;
     private final History history = new History();
+    private final DataPages dataPages = new DataPages();
     private final Semaphore sums = new Semaphore(SUMS, true);
 
     private Console(ConsoleHost host) {
@@ -113,7 +125,7 @@ public final class Console implements Pages, AutoCloseable {
             Visitor visitor = letIn(request.caller());
             return path.startsWith(API)
                     ? signed(api(path.substring(API.length()), request, visitor), Principals.name(visitor.user))
-                    : FILES.getOrDefault(path, HttpAnswer.text(404, "there is no such page"));
+                    : FILES.getOrDefault(path, HttpAnswer.text(404, "page not found"));
         } catch (NamespaceException e) {
             return HttpAnswer.text(status(e.reason()), e.getMessage());
         }
@@ -128,12 +140,14 @@ public final class Console implements Pages, AutoCloseable {
 
     private Visitor letIn(Caller caller) {
         if (host.config().tls().requireClientCertificate() && caller.certified() == null) {
-            throw new NamespaceException(Reason.NOT_PERMITTED, "this server wants a certificate of its authority");
+            throw new NamespaceException(Reason.NOT_PERMITTED,
+                    "the server requires a client certificate signed by its certificate authority");
         }
         ConsoleClients clients = host.clients().stream().findFirst().orElse(null);
         if (clients != null && !caller.confidential() && !clients.access().isOpen()) {
             // Asking for a password would have it sent.
-            throw new NamespaceException(Reason.NOT_PERMITTED, "a password is taken over TLS only");
+            throw new NamespaceException(Reason.NOT_PERMITTED,
+                    "passwords are accepted only over TLS; enable TLS or use an SSH tunnel");
         }
         return new Visitor(clients, clients == null ? "" : clients.logins().user(caller));
     }
@@ -141,7 +155,7 @@ public final class Console implements Pages, AutoCloseable {
     private static int status(Reason reason) {
         return switch (reason) {
             case NOT_AUTHENTICATED -> 401;
-            case NOT_PERMITTED -> 403;
+            case NOT_PERMITTED, PERMISSION_DENIED -> 403;
             case NOT_FOUND, MOUNT_NOT_FOUND, NOT_A_DIRECTORY -> 404;
             case OVERLOADED, IO_ERROR -> 503;
             case INTERNAL, CORRUPTION -> 500;
@@ -152,15 +166,23 @@ public final class Console implements Pages, AutoCloseable {
     private HttpAnswer api(String name, PageRequest request, Visitor visitor) {
         String site = request.header().apply("Sec-Fetch-Site");
         if (site != null && !site.equals("same-origin") && !site.equals("none")) {
-            throw new NamespaceException(Reason.NOT_PERMITTED, "the page of another site asks");
+            throw new NamespaceException(Reason.NOT_PERMITTED, "cross-site requests are not allowed");
         }
-        if (name.equals("cancel")) {
-            return cancel(request, visitor);
+        String method = name.equals("cancel") || DataPages.POSTS.contains(name) ? "POST" : "GET";
+        if (!request.method().equals(method)) {
+            return new HttpAnswer(405, HttpAnswer.TEXT,
+                    ("this resource accepts only " + method + "\n").getBytes(StandardCharsets.UTF_8),
+                    Map.of("Allow", method));
         }
-        if (!request.method().equals("GET")) {
-            return HttpAnswer.text(405, "only GET");
+        // A page of another site can send this header only after a preflight request, which never succeeds.
+        if (method.equals("POST") && request.header().apply(SAME_PAGE) == null) {
+            throw new NamespaceException(Reason.NOT_PERMITTED, "a POST request needs the header " + SAME_PAGE);
+        }
+        if (DataPages.READS.contains(name) || DataPages.POSTS.contains(name)) {
+            return json(EXACT_JSON, dataPages.respond(name, request, host.config(), visitor.known(), visitor.user));
         }
         return switch (name) {
+            case "cancel" -> cancel(request, visitor);
             case "statements" -> json(new ShownStatements(host.config().log().slowMillis(),
                     statements(all -> all.running(visitor::knows)), statements(all -> all.slow(visitor::knows))));
             case "plan" -> json(plan(id(request), visitor));
@@ -173,7 +195,7 @@ public final class Console implements Pages, AutoCloseable {
             case "nodes" -> json(nodes(visitor));
             case "space" -> json(summing(() -> space(request.query(), visitor)));
             case "files" -> json(summing(() -> files(request.query(), visitor.namespace())));
-            default -> HttpAnswer.text(404, "there is no such answer");
+            default -> HttpAnswer.text(404, "unknown console resource");
         };
     }
 
@@ -203,7 +225,7 @@ public final class Console implements Pages, AutoCloseable {
     private List<String> plan(long id, Visitor visitor) {
         List<String> plan = statements(all -> all.plan(id, visitor::knows));
         if (plan.isEmpty()) {
-            throw new NamespaceException(Reason.NOT_FOUND, "the statement is not listed any more");
+            throw new NamespaceException(Reason.NOT_FOUND, "the statement is no longer listed");
         }
         return plan;
     }
@@ -212,23 +234,16 @@ public final class Console implements Pages, AutoCloseable {
         try {
             return Long.parseLong(request.query().getOrDefault("id", ""));
         } catch (NumberFormatException e) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the id of a statement is a number");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "parameter \"id\" must be the number of a statement");
         }
     }
 
-    /** Pages of other sites cannot send {@link #SAME_PAGE} without asking first, and are refused then. */
     private HttpAnswer cancel(PageRequest request, Visitor visitor) {
-        if (!request.method().equals("POST")) {
-            return HttpAnswer.text(405, "only POST");
-        }
-        if (request.header().apply(SAME_PAGE) == null) {
-            throw new NamespaceException(Reason.NOT_PERMITTED, "a change needs the header " + SAME_PAGE);
-        }
         long id = id(request);
         boolean cancelled = host.clients().stream()
                 .anyMatch(clients -> clients.statements().cancel(id, visitor::knows));
         if (!cancelled) {
-            throw new NamespaceException(Reason.NOT_FOUND, "the statement does not run any more");
+            throw new NamespaceException(Reason.NOT_FOUND, "the statement is no longer running");
         }
         return json(Map.of("cancelled", true));
     }
@@ -249,12 +264,13 @@ public final class Console implements Pages, AutoCloseable {
         try {
             permitted = sums.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS);
             if (!permitted) {
-                throw new NamespaceException(Reason.OVERLOADED, "others look at large directories; try again");
+                throw new NamespaceException(Reason.OVERLOADED,
+                        "the server is busy summing other directories; try again later");
             }
             return answer.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NamespaceException(Reason.OVERLOADED, "the server closes");
+            throw new NamespaceException(Reason.OVERLOADED, "the server is shutting down");
         } finally {
             if (permitted) {
                 sums.release();
@@ -263,8 +279,12 @@ public final class Console implements Pages, AutoCloseable {
     }
 
     private static HttpAnswer json(Object answer) {
+        return json(JSON, answer);
+    }
+
+    private static HttpAnswer json(JsonMapper mapper, Object answer) {
         try {
-            return new HttpAnswer(200, HttpAnswer.JSON, JSON.writeValueAsBytes(answer), HEADERS);
+            return new HttpAnswer(200, HttpAnswer.JSON, mapper.writeValueAsBytes(answer), HEADERS);
         } catch (JsonProcessingException e) {
             throw new AssertionError("records have a JSON form", e);
         }
@@ -272,6 +292,7 @@ public final class Console implements Pages, AutoCloseable {
 
     @Override
     public void close() {
+        dataPages.close();
         history.close();
     }
 }

@@ -1,12 +1,15 @@
 package io.nokv.server.console;
 
+import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.server.database.HotDirectory;
 import io.nokv.server.metrics.Durations;
+import io.nokv.sql.api.SqlEngine;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What serves clients, as the console needs it.
@@ -17,9 +20,23 @@ import java.util.function.Supplier;
  * @param counts what clients did so far; quick
  * @param hot directories that are read or changed much
  * @param holds who holds versions of the past
+ * @param data null on a dedicated store, which serves no clients
  */
 public record ConsoleClients(AccessControl access, Authenticator logins, Statements statements,
-        Supplier<Counts> counts, Supplier<List<HotDirectory>> hot, Supplier<List<TxnRunner.Hold>> holds) {
+        Supplier<Counts> counts, Supplier<List<HotDirectory>> hot, Supplier<List<TxnRunner.Hold>> holds,
+        @Nullable DataAccess data) {
+    public ConsoleClients(AccessControl access, Authenticator logins, Statements statements, Supplier<Counts> counts,
+            Supplier<List<HotDirectory>> hot, Supplier<List<TxnRunner.Hold>> holds) {
+        this(access, logins, statements, counts, hot, holds, null);
+    }
+
+    /**
+     * What the data pages need.
+     *
+     * @param sql the engine of the client ports, which applies quotas and lists running statements
+     */
+    public record DataAccess(SqlEngine sql, Scheduler scheduler) {}
+
     /**
      * @param statements of SQL
      * @param failedStatements of these

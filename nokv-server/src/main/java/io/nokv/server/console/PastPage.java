@@ -23,8 +23,11 @@ import java.util.List;
 record PastPage(long retentionMillis, long nowMillis, long oldestMillis, List<Snapshot> snapshots, List<Reader> readers,
         List<Reader> files, List<Log> log) {
 
-    /** @param path null when the directory is gone */
-    record Snapshot(String mount, String path, String label, long version, long createdMillis) {}
+    /**
+     * @param path null when the directory is gone
+     * @param at the version as text, which JavaScript does not round
+     */
+    record Snapshot(String mount, String path, String label, long version, String at, long createdMillis) {}
 
     /** @param sinceMillis the version that is read, or when reading began */
     record Reader(String name, long sinceMillis) {}
@@ -41,7 +44,7 @@ record PastPage(long retentionMillis, long nowMillis, long oldestMillis, List<Sn
             for (Mount mount : view.mounts()) {
                 for (SnapshotInfo info : view.snapshots(mount.name())) {
                     snapshots.add(new Snapshot(mount.name(), path(view, info), info.label(), info.readVersion(),
-                            info.createdAtMillis()));
+                            Long.toString(info.readVersion()), info.createdAtMillis()));
                 }
             }
         }

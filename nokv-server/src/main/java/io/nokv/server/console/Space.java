@@ -37,7 +37,7 @@ final class Space {
     private static final byte[] TRASH = ("/" + TRASH_NAME).getBytes(StandardCharsets.UTF_8);
 
     /** Ends a sum that takes too long. */
-    private static final class TooLong extends RuntimeException {
+    static final class TooLong extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         TooLong() {
@@ -229,7 +229,7 @@ final class Space {
     }
 
     /** What is below a directory that the user sees is seen as well. */
-    private static List<Step> way(NamespaceView view, String mount, String path) {
+    static List<Step> way(NamespaceView view, String mount, String path) {
         List<Step> way = new ArrayList<>();
         boolean seen = isSeen(view, mount, "/");
         way.add(new Step("/", "/", seen));

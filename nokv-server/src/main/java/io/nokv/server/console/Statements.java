@@ -186,7 +186,7 @@ public final class Statements {
             }
         } catch (SqlFailure e) {
             // Changes of users and settings have no plan, and a mount may be gone.
-            return List.of("There is no plan: " + e.getMessage());
+            return List.of("This statement has no plan: " + e.getMessage());
         }
         return lines;
     }

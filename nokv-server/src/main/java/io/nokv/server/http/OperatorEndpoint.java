@@ -154,7 +154,7 @@ public final class OperatorEndpoint implements AutoCloseable {
                 exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"NoKV\", charset=\"UTF-8\"");
             }
             if (answer.status() == 405) {
-                exchange.getResponseHeaders().set("Allow", "GET, HEAD");
+                exchange.getResponseHeaders().set("Allow", answer.headers().getOrDefault("Allow", "GET, HEAD"));
             }
             byte[] body = answer.body();
             boolean head = exchange.getRequestMethod().equals("HEAD");
@@ -201,7 +201,8 @@ public final class OperatorEndpoint implements AutoCloseable {
                 ? misled()
                 : pages.answer(new PageRequest(exchange.getRequestMethod(), exchange.getRequestURI().getPath(),
                         PageRequest.parameters(exchange.getRequestURI().getRawQuery()), caller(exchange),
-                        exchange.getRequestHeaders()::getFirst));
+                        exchange.getRequestHeaders()::getFirst, LocalRequests.isLocal(exchange),
+                        exchange.getRequestBody()));
     }
 
     private Caller caller(HttpExchange exchange) {

@@ -50,7 +50,8 @@ public final class ClientServers {
     private AccessControl access;
     private Logins logins;
     private UserQuotas quotas;
-    /** Null in a dedicated store, as the next two. */
+    /** Null in a dedicated store, as the next three. */
+    private ConsoleClients.DataAccess consoleData;
     private FsmetaGrpcServer grpc;
     private AvaticaEndpoint jdbc;
     private PostgresEndpoint postgres;
@@ -124,6 +125,7 @@ public final class ClientServers {
         MetaOptions metaOptions = metaDefaults.withLimits(config.jdbc().maxConnections(),
                 metaDefaults.maxStatementsPerConnection(), metaDefaults.maxCursorsPerConnection());
         SqlEngine sql = new ObservedSqlEngine(ofClients, running, quotas, this::ended);
+        consoleData = new ConsoleClients.DataAccess(sql, database.ports().scheduler());
         jdbc = AvaticaEndpoint.start(sql, metaOptions, jdbcOptions, logins, database.ports().clock(),
                 database.ports().scheduler());
         PostgresOptions postgresOptions = PostgresOptions.defaults().withDefaultMount(config.mount())
@@ -179,7 +181,7 @@ public final class ClientServers {
     /** For the console. */
     public ConsoleClients console() {
         return new ConsoleClients(access, logins, running, this::counts,
-                database::hotDirectories, database::holds);
+                database::hotDirectories, database::holds, consoleData);
     }
 
     private ConsoleClients.Counts counts() {

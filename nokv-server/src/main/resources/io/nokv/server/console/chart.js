@@ -119,7 +119,7 @@ export class Chart {
     }
     this.mark.setAttribute('visibility', this.at === null ? 'hidden' : 'visible');
     this.plot.setAttribute('aria-valuenow', Math.max(0, at));
-    this.plot.setAttribute('aria-valuetext', at < 0 ? 'nothing yet' : `${when}: ${this.lines.map((line, i) =>
+    this.plot.setAttribute('aria-valuetext', at < 0 ? 'no data yet' : `${when}: ${this.lines.map((line, i) =>
       this.lines.length > 1 ? `${line.name} ${texts[i]}` : texts[i]).join(', ')}`);
   }
 }

@@ -1,16 +1,21 @@
 // Shows the page that the address names.
 
 import { el, notice, to } from './page.js';
+import { files } from './files.js';
 import { hot } from './hot.js';
 import { nodes } from './nodes.js';
 import { overview } from './overview.js';
 import { past } from './past.js';
+import { sessions } from './sessions.js';
 import { space } from './space.js';
+import { sql } from './sql.js';
 import { statements } from './statements.js';
+import { trash } from './trash.js';
 
 const PAGES = {
-  overview: ['Overview', overview], space: ['Space', space], statements: ['Statements', statements], hot: ['Hot directories', hot],
-  history: ['History', past], nodes: ['Nodes', nodes],
+  overview: ['Overview', overview], files: ['Files', files], sql: ['SQL', sql], space: ['Space', space], history: ['History', past],
+  trash: ['Trash', trash], sessions: ['Sessions', sessions], statements: ['Statements', statements], hot: ['Hot directories', hot],
+  nodes: ['Nodes', nodes],
 };
 
 const main = document.getElementById('main');
@@ -28,7 +33,7 @@ async function show(isFirst) {
   leaving.abort();
   leaving = new AbortController();
   const { signal } = leaving;
-  const known = PAGES[name] ? name : 'overview';
+  const known = Object.hasOwn(PAGES, name) ? name : 'overview';
   const [title, draw] = PAGES[known];
   document.title = `${title} – NoKV`;
   links.forEach((link) => {
@@ -44,10 +49,12 @@ async function show(isFirst) {
   const page = el('div', { class: 'page' });
   const appear = () => {
     if (!signal.aborted && page.hasChildNodes() && !page.isConnected) {
+      // A control that redraws its own page, such as a drop-down list, keeps the focus.
+      const focused = main.contains(document.activeElement) ? document.activeElement.id : null;
       main.replaceChildren(page);
       main.removeAttribute('aria-busy');
       if (!isFirst) {
-        main.focus({ preventScroll: true });
+        ((focused && document.getElementById(focused)) || page.querySelector('[data-focus]') || main).focus({ preventScroll: true });
         scrollTo(0, 0);
       }
     }
@@ -58,7 +65,7 @@ async function show(isFirst) {
     await draw(page, new URLSearchParams(query ?? ''), signal);
   } catch (error) {
     if (!signal.aborted) {
-      page.prepend(notice('problem', error.message));
+      page.prepend(...(page.hasChildNodes() ? [] : [el('h1', {}, title)]), notice('problem', error.message));
     }
   }
 }

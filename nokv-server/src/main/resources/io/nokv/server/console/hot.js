@@ -18,7 +18,7 @@ export async function hot(page, _, signal) {
     }
     const highest = Math.max(...directories.map((one) => Math.max(one.reads_per_second, one.writes_per_second)));
     const mounts = new Set(directories.map((one) => one.mount));
-    card.replaceChildren(directories.length === 0 ? el('p', { class: 'quiet' }, 'Nothing is read or changed much at the moment.')
+    card.replaceChildren(directories.length === 0 ? el('p', { class: 'quiet' }, 'No directory is under notable load.')
       : table(['Directory', 'Reads', 'Writes'], directories.map((one) => [
         el('a', { href: to('space', { mount: one.mount, path: one.path }) }, el('bdi', {}, shown(mounts.size > 1 ? `${one.mount}:${one.path}` : one.path))),
         amount(one.reads_per_second, highest), amount(one.writes_per_second, highest)])));
@@ -27,5 +27,5 @@ export async function hot(page, _, signal) {
     failure.textContent = error ? error.message : '';
   });
   page.append(el('h1', {}, 'Hot directories'), failure, card,
-    el('p', { class: 'quiet' }, 'Rows read and changes written, estimated from samples and averaged over the last seconds.'));
+    el('p', { class: 'quiet' }, 'Reads count rows, and writes count changes. The rates are estimated from samples and averaged over the last few seconds.'));
 }

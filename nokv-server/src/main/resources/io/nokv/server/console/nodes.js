@@ -24,13 +24,13 @@ function card(node, self) {
     el('h2', {}, el('i', { class: 'dot', 'aria-hidden': 'true' }), `Node ${node.id} `, el('span', {}, shown(node.state)), node.drained ? ', drained' : null),
     node.note ? el('p', { class: 'tight' }, shown(node.note)) : null,
     el('dl', {}, ['leader', 'follower'].includes(node.role) ? null : fact('Role', node.role), fact('Address', shown(node.address)),
-      node.http === null ? null : fact('Console', node.id === self ? `${shown(node.http)} (here)` : consoleOf(node)),
-      node.behind === null ? null : fact('Behind', count(node.behind, 'entry', 'entries')),
-      node.silent_millis === null ? null : fact('Last heard', node.silent_millis < 2000 ? 'just now' : `${time(node.silent_millis / 1000)} ago`),
+      node.http === null ? null : fact('Console', node.id === self ? `${shown(node.http)} (this node)` : consoleOf(node)),
+      node.behind === null ? null : fact('Lag', count(node.behind, 'entry', 'entries')),
+      node.silent_millis === null ? null : fact('Heartbeat', node.silent_millis < 2000 ? 'just now' : `${time(node.silent_millis / 1000)} ago`),
       node.term === null ? null : fact('Term', count(node.term)),
       node.store.zone ? fact('Zone', shown(node.store.zone)) : null,
-      fact('Replicas', `${count(node.store.regions)} with ${bytes(node.store.bytes)}, leads ${count(node.store.leaders)}`
-        + (node.store.incoming ? `, receives ${count(node.store.incoming)}` : '')),
+      fact('Replicas', `${count(node.store.regions)} (${bytes(node.store.bytes)}), leader of ${count(node.store.leaders)}`
+        + (node.store.incoming ? `, receiving ${count(node.store.incoming)}` : '')),
       node.disk_size === null ? null : fact('Disk', `${bytes(node.disk_free)} free of ${bytes(node.disk_size)}`, meter([['others', used]], node.disk_size))));
 }
 
@@ -58,7 +58,7 @@ export async function nodes(page, _, signal) {
   const regions = el('section', { class: 'card regions', hidden: true });
   const draw = (answer) => {
     if (answer === null) {
-      summary.textContent = 'This server works alone. A cluster of three goes on when one machine fails: nokv cluster begin makes this server its first node.';
+      summary.textContent = 'This is a standalone server. A three-node cluster survives the failure of one machine; run nokv cluster begin to make this server its first node.';
       return;
     }
     if (summary.textContent !== answer.summary) {

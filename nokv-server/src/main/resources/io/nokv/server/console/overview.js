@@ -38,7 +38,7 @@ function disk({ free, size, tables, log, values }) {
     size > 0 ? meter([['own', own], ['others', others]], size) : null,
     el('ul', { class: 'legend' },
       el('li', {}, el('i', { class: 'key key-own' }), 'This database ', el('b', {}, bytes(own))),
-      size > 0 ? el('li', {}, el('i', { class: 'key key-others' }), 'Everything else ', el('b', {}, bytes(others))) : null),
+      size > 0 ? el('li', {}, el('i', { class: 'key key-others' }), 'Other data ', el('b', {}, bytes(others))) : null),
     el('p', { class: 'quiet' }, `Tables ${bytes(tables)}, log ${bytes(log)}, value files ${bytes(values)}`));
 }
 
@@ -52,10 +52,10 @@ function mounts(list) {
   }
   const rows = list.map(({ name, retired, quota }) => [
     el('span', {}, el('a', { href: to('space', { mount: name }) }, el('bdi', {}, shown(name))), retired ? ' (retired)' : null),
-    quota ? el('span', {}, bytes(quota.used_bytes), limit(quota.used_bytes, quota.limit_bytes, bytes)) : 'a part',
+    quota ? el('span', {}, bytes(quota.used_bytes), limit(quota.used_bytes, quota.limit_bytes, bytes)) : 'partial access',
     quota ? el('span', {}, count(quota.used_inodes), limit(quota.used_inodes, quota.limit_inodes, count)) : '']);
   return el('section', { class: 'card', 'aria-labelledby': 'mounts' }, el('h2', { id: 'mounts' }, 'Mounts'),
-    list.length === 0 ? el('p', { class: 'quiet' }, 'There is none that you may see.') : table(['Name', 'Size of files', 'Files'], rows));
+    list.length === 0 ? el('p', { class: 'quiet' }, 'You have no access to any mount.') : table(['Name', 'Total size', 'Inodes'], rows));
 }
 
 /** @param page where to draw; @param signal ends the updates */
@@ -76,6 +76,6 @@ export async function overview(page, _, signal) {
     }
   });
   page.append(el('h1', { class: 'unseen' }, 'Overview'), top,
-    el('section', { 'aria-labelledby': 'minutes' }, el('h2', { id: 'minutes' }, 'The last ten minutes'),
+    el('section', { 'aria-labelledby': 'minutes' }, el('h2', { id: 'minutes' }, 'Last ten minutes'),
       el('div', { class: 'charts' }, ...all.map((chart) => chart.element))), capacity);
 }

@@ -56,7 +56,7 @@ export async function ask(name, query = {}, options = {}) {
     if (error.name === 'AbortError') {
       throw error;
     }
-    throw new Refusal(0, 'The server does not answer.');
+    throw new Refusal(0, 'The server is not responding.');
   }
   if (!response.ok) {
     throw new Refusal(response.status, (await response.text()).trim());

@@ -13,17 +13,18 @@ export async function past(page, _, signal) {
   const since = (millis) => time(Math.max(0, answer.now_millis - millis) / 1000);
   const readers = (list) => list.map((one) => [el('bdi', {}, shown(one.name)), since(one.since_millis)]);
   page.append(el('h1', {}, 'History'),
-    el('p', {}, `Every version of the last ${time(answer.retention_millis / 1000)} can be read. The oldest there is: ${date(answer.oldest_millis)}.`),
-    section('snapshots', 'Snapshots', 'Each keeps what its directory held then, until it is retired.', ['Directory', 'Label', 'Made'],
+    el('p', {}, `Historical versions are kept for ${time(answer.retention_millis / 1000)}. The oldest readable version is from ${date(answer.oldest_millis)}.`),
+    section('snapshots', 'Snapshots', 'A snapshot keeps one version of a directory readable until the snapshot is retired.', ['Directory', 'Label', 'Created', 'Changes'],
       answer.snapshots.toSorted((a, b) => a.created_millis - b.created_millis).map((one) => [
-        one.path === null ? 'a directory that is gone'
-          : el('a', { href: to('space', { mount: one.mount, path: one.path }) }, el('bdi', {}, shown(`${one.mount}:${one.path}`))),
-        el('bdi', {}, shown(one.label)), date(one.created_millis)]), 'There is none.'));
+        one.path === null ? '(deleted directory)'
+          : el('a', { href: to('files', { mount: one.mount, path: one.path, at: one.at }) }, el('bdi', {}, shown(`${one.mount}:${one.path}`))),
+        el('bdi', {}, shown(one.label)), date(one.created_millis),
+        one.path === null ? '' : el('a', { href: to('files', { mount: one.mount, path: one.path, since: one.at }) }, 'Compare')]), 'There are no snapshots.'));
   if (answer.readers) {
     page.append(
-      section('readers', 'Readers of old versions', 'Transactions, cursors and comparisons: what they read is not collected.',
-        ['Reader', 'Version is old'], readers(answer.readers), 'There is none.'),
-      section('files', 'Readers of the store', 'Files that are deleted meanwhile stay on the disk.', ['Reader', 'Open for'], readers(answer.files), 'There is none.'),
-      section('log', 'Log', null, ['Kept for', 'Size'], answer.log.map((one) => [el('bdi', {}, shown(one.name)), bytes(one.bytes)]), 'Nobody needs it.'));
+      section('readers', 'Readers of old versions', 'Garbage collection keeps the versions that these transactions, cursors and comparisons read.',
+        ['Reader', 'Age of the version'], readers(answer.readers), 'There are no such readers.'),
+      section('files', 'Storage engine snapshots', 'Obsolete table files stay on disk while these readers are open.', ['Reader', 'Open for'], readers(answer.files), 'There are no such readers.'),
+      section('log', 'Retained log', null, ['Retained for', 'Size'], answer.log.map((one) => [el('bdi', {}, shown(one.name)), bytes(one.bytes)]), 'No part of the log is retained for a reader.'));
   }
 }

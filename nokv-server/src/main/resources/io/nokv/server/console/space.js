@@ -1,5 +1,6 @@
 // Who fills the space: directories with everything below, as areas and as a table.
 
+import { crumbs, mountChoice } from './controls.js';
 import { ask, el, to } from './page.js';
 import { bytes, count, percent, shown } from './text.js';
 import { squarify } from './treemap.js';
@@ -47,7 +48,7 @@ class Sum {
       items.push(...named.map((file) => ({ ...file, kind: 'file', files: 1, directories: 0 })));
       if (this.own.files > named.length) {
         items.push({
-          kind: 'own', name: named.length > 0 ? 'Other files right here' : 'Files right here', files: this.own.files - named.length,
+          kind: 'own', name: named.length > 0 ? 'Other files in this directory' : 'Files in this directory', files: this.own.files - named.length,
           directories: 0, bytes: Math.max(0, size - named.reduce((all, file) => all + file.bytes, 0)),
         });
       }
@@ -98,38 +99,22 @@ function tile(item, place, box, share, amount) {
   return element;
 }
 
-function crumbs(page) {
-  const name = el('bdi', {}, shown(page.mount));
-  const all = page.way.length < 2 ? el('span', { 'aria-current': 'page' }, name) : el('a', { href: to('space', { mount: page.mount }) }, name);
-  const steps = page.way.slice(1).map((step, i, way) => el('li', {},
-    i === way.length - 1 ? el('span', { 'aria-current': 'page' }, el('bdi', {}, shown(step.name)))
-      : step.seen ? el('a', { href: to('space', { mount: page.mount, path: step.path }) }, el('bdi', {}, shown(step.name)))
-        : el('bdi', {}, shown(step.name))));
-  return el('nav', { class: 'crumbs', 'aria-label': 'Way to this directory' }, el('ol', {}, el('li', {}, all), ...steps));
-}
-
 function rows(items, key, total) {
   return items.slice(0, MOST_ROWS).map((item) => {
     const share = el('i', {});
     share.style.width = `${total > 0 ? item[key] / total * 100 : 0}%`;
     const name = el('bdi', {}, label(item));
     return el('tr', { class: item.kind }, el('th', { scope: 'row' }, item.href ? el('a', { href: item.href }, name) : name),
-      el('td', {}, item.bytes < 0 ? 'too many to sum' : bytes(item.bytes)),
+      el('td', {}, item.bytes < 0 ? 'too large to sum' : bytes(item.bytes)),
       el('td', { class: 'share', 'aria-hidden': 'true' }, share),
       el('td', {}, count(item.files)), el('td', { class: 'wide' }, count(item.directories)));
   });
 }
 
 function choice(measure, change) {
-  return el('fieldset', { class: 'choice' }, el('legend', { class: 'unseen' }, 'Areas show'),
+  return el('fieldset', { class: 'choice' }, el('legend', { class: 'unseen' }, 'Size the areas by'),
     ...Object.entries(MEASURES).map(([value, [name]]) => el('label', {},
       el('input', { type: 'radio', name: 'measure', value, checked: value === measure, onchange: () => change(value) }), el('span', {}, name))));
-}
-
-function mountChoice(page) {
-  return page.mounts.length < 2 ? null : el('label', { class: 'mount' }, 'Mount ',
-    el('select', { onchange: (event) => { location.hash = to('space', { mount: event.target.value }); } },
-      ...page.mounts.map((name) => el('option', { value: name, selected: name === page.mount }, shown(name)))));
 }
 
 let measure = 'size';
@@ -139,7 +124,7 @@ export async function space(page, query, signal) {
   const where = { mount: query.get('mount'), path: query.get('path') };
   sum.add(await ask('space', where, { signal }));
   if (sum.page.mount === null) {
-    page.append(el('h1', {}, 'Space'), el('p', {}, 'There is no mount that you may see.'));
+    page.append(el('h1', {}, 'Space'), el('p', {}, 'You have no access to any mount.'));
     return;
   }
   const map = el('div', { class: 'treemap' });
@@ -155,19 +140,21 @@ export async function space(page, query, signal) {
     const focused = map.contains(document.activeElement) ? document.activeElement.getAttribute('href') : null;
     map.replaceChildren(...chosen.shown.map((item, i) => tile(item, places[i], box, item[key] / chosen.total, show(item[key]))));
     if (chosen.shown.length === 0) {
-      map.append(el('p', { class: 'quiet' }, items.length === 0 ? 'This directory is empty.' : 'The files here are empty.'));
+      map.append(el('p', { class: 'quiet' }, items.length === 0 ? 'This directory is empty.' : 'All files in this directory are empty.'));
     }
     [...map.querySelectorAll('a')].find((a) => focused !== null && a.getAttribute('href') === focused)?.focus();
     if (!body.contains(document.activeElement)) {
       body.replaceChildren(...rows(items, key, chosen.total));
     }
-    more.textContent = items.length > MOST_ROWS ? `The table has the largest ${MOST_ROWS} of ${count(items.length)}.` : '';
+    more.textContent = items.length > MOST_ROWS ? `The table shows the largest ${MOST_ROWS} of ${count(items.length)} entries.` : '';
     const files = items.reduce((all, item) => all + item.files, 0);
     amount.replaceChildren(bytes(items.reduce((all, item) => all + Math.max(0, item.bytes), 0)),
-      el('small', {}, ` in ${count(files, 'file', 'files')}${sum.page.next === null ? '' : ', and still counting'}`));
+      el('small', {}, ` in ${count(files, 'file', 'files')}${sum.page.next === null ? '' : ' so far'}`));
   };
   page.append(el('h1', { class: 'unseen' }, 'Space'),
-    el('div', { class: 'tools' }, crumbs(sum.page), mountChoice(sum.page), choice(measure, (value) => { measure = value; draw(); })),
+    el('div', { class: 'tools' }, crumbs(sum.page, (path) => to('space', { mount: sum.page.mount, path })),
+      el('a', { href: to('files', { mount: sum.page.mount, path: sum.page.path }) }, 'Open in Files'), mountChoice('space', sum.page),
+      choice(measure, (value) => { measure = value; draw(); })),
     amount, map, el('div', { class: 'card' }, el('table', { class: 'parts' },
       el('thead', {}, el('tr', {}, el('th', { scope: 'col' }, 'Name'), el('th', { scope: 'col' }, 'Size'), el('td', { class: 'share' }),
         el('th', { scope: 'col' }, 'Files'), el('th', { scope: 'col', class: 'wide' }, 'Directories'))), body), more));

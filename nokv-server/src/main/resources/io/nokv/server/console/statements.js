@@ -26,7 +26,7 @@ function plan(statement) {
 
 function facts(statement, ...more) {
   return el('p', { class: 'facts' }, ...more, statement.user ? el('bdi', {}, shown(statement.user)) : null,
-    el('span', {}, 'on ', el('bdi', {}, shown(statement.mount))));
+    el('span', {}, 'on mount ', el('bdi', {}, shown(statement.mount))));
 }
 
 class Running {
@@ -53,7 +53,7 @@ class Running {
 
   update(statement) {
     this.seconds.textContent = time(statement.seconds);
-    this.state.textContent = statement.waits ? 'waits for its client' : '';
+    this.state.textContent = statement.waits ? 'waiting for the client to fetch rows' : '';
   }
 }
 
@@ -96,8 +96,8 @@ export async function statements(page, _, signal) {
   const draw = (answer) => {
     arrange(runs, answer.running, known.running, (statement) => new Running(statement, said));
     arrange(took, answer.slow, known.slow, (statement) => ({ element: slow(statement) }));
-    none.textContent = answer.running.length === 0 ? 'None at the moment.' : '';
-    const limit = answer.slow_millis === 0 ? 'The configuration keeps none (log.slowMillis).' : `None took longer than ${time(answer.slow_millis / 1000)}.`;
+    none.textContent = answer.running.length === 0 ? 'No statement is running.' : '';
+    const limit = answer.slow_millis === 0 ? 'Slow statements are not recorded, because log.slowMillis is 0.' : `No statement took longer than ${time(answer.slow_millis / 1000)}.`;
     few.textContent = answer.slow.length === 0 ? limit : '';
   };
   await follow('statements', AGAIN_MILLIS, signal, draw, (error) => {
@@ -105,5 +105,5 @@ export async function statements(page, _, signal) {
   });
   page.append(el('h1', {}, 'Statements'), failure,
     el('section', { class: 'stack', 'aria-labelledby': 'running' }, el('h2', { id: 'running' }, 'Running'), said, none, runs),
-    el('section', { class: 'stack', 'aria-labelledby': 'slow' }, el('h2', { id: 'slow' }, 'Slow, the last first'), few, took));
+    el('section', { class: 'stack', 'aria-labelledby': 'slow' }, el('h2', { id: 'slow' }, 'Slow statements, newest first'), few, took));
 }

@@ -76,3 +76,24 @@ export function clock(millis) {
 export function date(millis) {
   return DATE.format(millis);
 }
+
+/** Returns a 64-bit integer, which the server sends as text, with all of its digits. */
+export function exact(integer) {
+  return WHOLE.format(BigInt(integer));
+}
+
+/** Returns nanoseconds since 1970 as a time in UTC, without rounding. */
+export function instant(nanos) {
+  const fraction = (BigInt(nanos) % 1000000000n + 1000000000n) % 1000000000n;
+  const seconds = new Date(Number((BigInt(nanos) - fraction) / 1000000n)).toISOString().slice(0, 19).replace('T', ' ');
+  return `${seconds}${`.${fraction.toString().padStart(9, '0')}`.replace(/\.?0+$/, '')} UTC`;
+}
+
+/** Returns the type and mode of an inode as `ls -l` shows them. */
+export function permissions({ type, mode }) {
+  const kind = { DIRECTORY: 'd', SYMLINK: 'l', FIFO: 'p', SOCKET: 's', CHAR_DEVICE: 'c', BLOCK_DEVICE: 'b' }[type] ?? '-';
+  return kind + [[6, 0o4000, 'Ss'], [3, 0o2000, 'Ss'], [0, 0o1000, 'Tt']].map(([shift, special, letters]) => {
+    const bits = mode >> shift;
+    return (bits & 4 ? 'r' : '-') + (bits & 2 ? 'w' : '-') + (mode & special ? letters : '-x')[bits & 1];
+  }).join('');
+}

@@ -220,13 +220,15 @@ class NonInterferenceTest {
     @Test
     void theGeneratorCoversEveryHttpPath() throws IOException {
         Set<String> paths = new TreeSet<>();
-        for (String source : List.of("http/OperatorEndpoint.java", "console/Console.java")) {
+        for (String source : List.of("http/OperatorEndpoint.java", "console/Console.java", "console/DataPages.java")) {
             Pattern.compile("(?:case |(?:path|name)\\.equals\\()\"([a-z/]+)\"")
                     .matcher(Files.readString(Path.of("../../nokv-server/src/main/java/io/nokv/server", source)))
                     .results()
                     .forEach(match -> paths.add(match.group(1)));
         }
         assertTrue(paths.contains("/metrics") && paths.contains("hot"), paths::toString);
+        // These are the modes of the SQL page.
+        paths.removeAll(List.of("read", "write", "explain"));
         paths.removeAll(UserCalls.PATHS);
         paths.removeAll(UserCalls.CONSOLE_API);
         assertEquals(Set.of(), paths, "add the paths to UserCalls");

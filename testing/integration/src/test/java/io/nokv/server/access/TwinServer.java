@@ -127,7 +127,7 @@ final class TwinServer implements AutoCloseable, ConsoleHost {
     public List<ConsoleClients> clients() {
         ConsoleClients real = clients.console();
         return List.of(new ConsoleClients(access, real.logins(), real.statements(), real.counts(), () -> hot,
-                real.holds()));
+                real.holds(), real.data()));
     }
 
     @Override

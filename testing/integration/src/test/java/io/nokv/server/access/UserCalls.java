@@ -110,7 +110,7 @@ final class UserCalls {
     static final List<String> PATHS = List.of("/", "/console", "/console/", "/healthz", "/readyz", "/metrics",
             "/debug/vars", "/debug/vars?names=true");
     static final List<String> CONSOLE_API = List.of("statements", "plan", "cancel", "overview", "hot", "past", "nodes",
-            "space", "files");
+            "space", "files", "mounts", "browse", "entry", "diff", "trash", "sessions", "sql", "interrupt");
 
     private static final Pattern PARAMETER = Pattern.compile("(?<=[ (]):(\\w+)");
 
@@ -284,7 +284,8 @@ final class UserCalls {
                 + (arguments.oneIn(4)
                         ? ""
                         : "&path=" + URLEncoder.encode(arguments.directoryPath(), StandardCharsets.UTF_8));
-        return http(name.equals("cancel") ? "POST" : "GET", "/console/api/" + name + query);
+        return http(List.of("cancel", "sql", "interrupt").contains(name) ? "POST" : "GET",
+                "/console/api/" + name + query);
     }
 
     private static Call http(String method, String path) {

@@ -18,6 +18,7 @@ import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.console.ConsoleRequests;
 import io.nokv.server.embedded.Gateway;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
@@ -69,6 +70,7 @@ class RolesTest {
                 assertEquals("LEADER", ask(statement, "SELECT role FROM nodes WHERE node = " + store));
             }
             aGatewayStoresNothing(cluster, gateway);
+            onlyTheGatewayHasDataPages(cluster.node(gateway), cluster.node(store));
             aProgramEmbedsAGateway(cluster, cluster.node(gateway));
             cluster.stop(gateway);
             cluster.awaitSize(4);
@@ -91,6 +93,19 @@ class RolesTest {
             assertEquals("a", ask(statement, "SELECT name FROM entries"));
             assertEquals(1, client.readDir("default", Namespace.ROOT_INODE, null, 10, 0).items().size());
         }
+    }
+
+    private static void onlyTheGatewayHasDataPages(ClusterNode gateway, ClusterNode store) {
+        ConsoleRequests console = new ConsoleRequests(gateway.httpAddress(), null);
+        String version = console.write("SELECT read_version FROM SNAPSHOT_SUBTREE('/'); UPDATE entries SET size = 7")
+                .at("/results/0/rows/0/0").asText();
+        assertEquals("7", console.get("browse").json().at("/items/0/stat/size").asText());
+        assertEquals("0", console.get("entry?path=/a&at=" + version).json().at("/stat/size").asText());
+        assertEquals("/a", console.get("diff?since=" + version).json().at("/changes/0/after/path").asText());
+        for (String page : List.of("overview", "space", "past", "hot", "statements", "nodes", "trash", "sessions")) {
+            assertEquals(200, console.get(page).status(), page);
+        }
+        assertEquals(403, new ConsoleRequests(store.httpAddress(), null).post("sql", "SELECT 1").status());
     }
 
     private void aProgramEmbedsAGateway(TestCluster cluster, ClusterNode other) throws SQLException {

@@ -214,18 +214,41 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Presses a key, as Tab or Enter. */
-    void press(String key) throws Exception {
+    /** Focuses a text field and replaces its text. */
+    void fill(String selector, String text) throws Exception {
+        await(selector, "");
+        value("((e) => { e.focus(); e.select(); })(document.querySelector(" + JSON.writeValueAsString(selector) + "))");
+        call("Input.insertText", Map.of("text", text));
+    }
+
+    /** Focuses a drop-down list and chooses the first option whose text contains {@code part}. */
+    void choose(String selector, String part) throws Exception {
+        await("main:not([aria-busy]) " + selector + " option", part);
+        value("((e) => { e.focus(); e.value = [...e.options].find((o) => o.text.includes("
+                + JSON.writeValueAsString(part) + ")).value; e.dispatchEvent(new Event('change')); })"
+                + "(document.querySelector(" + JSON.writeValueAsString(selector) + "))");
+    }
+
+    void saveDownloadsIn(Path directory) throws Exception {
+        call(null, "Browser.setDownloadBehavior", Map.of("behavior", "allow", "downloadPath", directory.toString()));
+    }
+
+    /** Presses a key, such as Tab or Control+Enter. */
+    void press(String keys) throws Exception {
+        String key = keys.replace("Control+", "");
+        int modifiers = key.equals(keys) ? 0 : 2;
         int code = switch (key) {
             case "Tab" -> 9;
             case "Enter" -> 13;
+            case "Escape" -> 27;
             case "ArrowLeft" -> 37;
+            case "ArrowUp" -> 38;
             default -> throw new IllegalArgumentException(key);
         };
-        String text = key.equals("Enter") ? "\r" : "";
+        String text = keys.equals("Enter") ? "\r" : "";
         call("Input.dispatchKeyEvent",
                 Map.of("type", text.isEmpty() ? "rawKeyDown" : "keyDown", "key", key, "code", key,
-                        "windowsVirtualKeyCode", code, "text", text));
+                        "windowsVirtualKeyCode", code, "text", text, "modifiers", modifiers));
         call("Input.dispatchKeyEvent", Map.of("type", "keyUp", "key", key, "code", key, "windowsVirtualKeyCode", code));
     }
 

@@ -16,7 +16,6 @@ import io.nokv.server.cluster.TestCluster;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Tier;
-import io.nokv.testing.Tools;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -26,12 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The pages in a browser that clicks. */
@@ -43,32 +41,17 @@ class ConsoleBrowserTest {
     private Path directory;
 
     private StandaloneServer server;
-    @TempDir
-    private static Path profile;
-    private static Browser browser;
-
-    @BeforeAll
-    static void startBrowser() throws Exception {
-        Tools.require("chromium", Browser.find() != null);
-        browser = new Browser(profile);
-    }
-
-    @AfterAll
-    static void stopBrowser() {
-        if (browser != null) {
-            browser.close();
-        }
-    }
+    @RegisterExtension
+    static final SharedBrowser BROWSER = new SharedBrowser();
+    private final Browser browser = BROWSER.get();
 
     @BeforeEach
     void start() throws Exception {
-        browser.openTab();
         server = StandaloneServer.start(directory.resolve("data"), NokvConfig.defaults().withPorts(null, 0, 0, 0));
     }
 
     @AfterEach
-    void stop() throws Exception {
-        browser.closeTab();
+    void stop() {
         if (server != null) {
             server.close();
         }
@@ -173,7 +156,7 @@ class ConsoleBrowserTest {
         browser.await(".statement details pre", "Join");
         browser.click(".statement button", "Cancel");
         assertEquals("57014", state.join());
-        browser.await("main", "None at the moment.");
+        browser.await("main", "No statement is running.");
         assertEquals(List.of(), browser.complaints());
     }
 

@@ -1,0 +1,154 @@
+package io.nokv.server.console;
+
+import io.nokv.base.port.Scheduler;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.server.config.NokvConfig;
+import io.nokv.server.http.PageRequest;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of the pages Files, SQL, Trash and Sessions. These give the access of a client port, so {@code http.dataPages} decides who may use
+ * them. Thread-safe.
+ */
+final class DataPages {
+    static final Set<String> READS = Set.of("mounts", "browse", "entry", "diff", "trash", "sessions");
+    static final Set<String> POSTS = Set.of("sql", "interrupt");
+
+    private static final int MAX_SQL_BYTES = 1 << 20;
+
+    private final SqlRuns runs = new SqlRuns();
+    private final RequestSlots sqlSlots = new RequestSlots(8);
+    private final RequestSlots readSlots = new RequestSlots(16);
+
+    /**
+     * Returns the response to one of {@link #READS} or {@link #POSTS}.
+     *
+     * @param principal the authenticated user; empty on a server without users
+     */
+    Object respond(String name, PageRequest request, NokvConfig config, ConsoleClients clients, String principal) {
+        ConsoleClients.DataAccess data = requireEnabled(request, config, clients);
+        Map<String, String> query = request.query();
+        SqlRuns.Key key = new SqlRuns.Key(principal, query.getOrDefault("run", ""));
+        if (name.equals("interrupt")) {
+            return Map.of("cancelled", runs.cancel(key));
+        }
+        if (name.equals("sql")) {
+            SqlRuns.Mode mode = mode(query.getOrDefault("mode", "read"));
+            return sqlSlots.run(principal, () -> {
+                String text = statementText(request);
+                return onLongThread(data.scheduler(), () -> runs.run(data.sql(), config, key,
+                        query.getOrDefault("mount", config.mount()), mode, text));
+            });
+        }
+        return readSlots.run(principal, () -> onLongThread(data.scheduler(),
+                () -> read(name, query, config, clients.access().as(principal), data.scheduler())));
+    }
+
+    private static ConsoleClients.DataAccess requireEnabled(PageRequest request, NokvConfig config,
+            ConsoleClients clients) {
+        ConsoleClients.DataAccess data = clients.data();
+        if (data == null) {
+            throw new NamespaceException(Reason.NOT_PERMITTED,
+                    "this node is a dedicated store and serves no clients; open the console of a gateway or a full node");
+        }
+        String setting = config.http().dataPages();
+        if (setting.equals("off")) {
+            throw new NamespaceException(Reason.NOT_PERMITTED,
+                    "this page is disabled, because http.dataPages is \"off\" in the server's configuration");
+        }
+        if (setting.equals("local") && !request.local()) {
+            throw new NamespaceException(Reason.NOT_PERMITTED, "this page is available only at 127.0.0.1 on the"
+                    + " server's machine; use an SSH tunnel, or set http.dataPages to \"all\"");
+        }
+        return data;
+    }
+
+    private static Object read(String name, Map<String, String> query, NokvConfig config, LocalNamespace namespace,
+            Scheduler scheduler) {
+        MountChoice choice = MountChoice.of(namespace, query.get("mount"), config.mount());
+        String path = EscapedPaths.normalize(query.getOrDefault("path", "/"));
+        long version = number(query, "at");
+        return switch (name) {
+            case "mounts" -> choice;
+            case "browse" -> new FileBrowser(namespace, choice, version).list(query.containsKey("path") ? path : null,
+                    number(query, "inode"), fileName(query, "from"));
+            case "entry" -> new FileBrowser(namespace, choice, version).details(path);
+            case "diff" -> DiffPage.of(namespace, choice.mount(), path, number(query, "since"), version,
+                    number(query, "skip"), scheduler::makeWay);
+            case "trash" -> TrashPage.of(namespace, choice, config.trashMillis(), fileName(query, "after"));
+            case "sessions" -> SessionsPage.of(namespace, choice, number(query, "after"));
+            default -> throw new IllegalArgumentException(name);
+        };
+    }
+
+    private static SqlRuns.Mode mode(String text) {
+        return switch (text) {
+            case "read" -> SqlRuns.Mode.READ;
+            case "write" -> SqlRuns.Mode.WRITE;
+            case "explain" -> SqlRuns.Mode.EXPLAIN;
+            default -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "parameter \"mode\" must be read, write or explain, not \"" + text + "\"");
+        };
+    }
+
+    /** Returns a parameter that is a version, an inode or an offset; 0 if it is absent. */
+    private static long number(Map<String, String> query, String name) {
+        String text = query.getOrDefault(name, "0");
+        long number;
+        try {
+            number = Long.parseLong(text);
+        } catch (NumberFormatException _) {
+            number = -1;
+        }
+        if (number < 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "parameter \"" + name + "\" must be a non-negative integer, not \"" + text + "\"");
+        }
+        return number;
+    }
+
+    private static @Nullable FileName fileName(Map<String, String> query, String name) {
+        String text = query.get(name);
+        return text == null ? null : FileName.ofEscaped(text);
+    }
+
+    private static String statementText(PageRequest request) {
+        try {
+            byte[] body = request.body().readNBytes(MAX_SQL_BYTES + 1);
+            if (body.length > MAX_SQL_BYTES) {
+                throw new NamespaceException(Reason.TOO_LARGE,
+                        "the SQL text exceeds the limit of " + MAX_SQL_BYTES + " bytes");
+            }
+            return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(body)).toString();
+        } catch (CharacterCodingException e) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the SQL text is not valid UTF-8", e);
+        } catch (IOException e) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the request body is incomplete", e);
+        }
+    }
+
+    /** Runs CPU-bound work off the virtual threads, which it would block, along with the request that cancels it. */
+    private static <T> T onLongThread(Scheduler scheduler, Supplier<T> work) {
+        try {
+            return CompletableFuture.supplyAsync(work, task -> scheduler.executeLong("console", task)).join();
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    void close() {
+        runs.close();
+    }
+}

@@ -1,0 +1,42 @@
+package io.nokv.server.console;
+
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Reason;
+import java.util.Arrays;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Paths in the text form of {@link NameEscapes}, which pages receive and send back. */
+final class EscapedPaths {
+    private EscapedPaths() {}
+
+    /** Returns the path with one leading slash and without empty components. */
+    static String normalize(String path) {
+        return Arrays.stream(path.split("/", -1)).filter(name -> !name.isEmpty())
+                .collect(Collectors.joining("/", "/", ""));
+    }
+
+    static String join(String directory, String name) {
+        return name.isEmpty() ? directory : directory.equals("/") ? "/" + name : directory + "/" + name;
+    }
+
+    /** Resolves a path without following a symlink at its end. */
+    static Entry lookup(NamespaceView view, String mount, String path) {
+        return view.lookupPath(mount, NameEscapes.unescape(path), false);
+    }
+
+    /** Returns one path of an inode, or null if it has no name that the user can see. */
+    static @Nullable String of(NamespaceView view, String mount, long inode) {
+        try {
+            return NameEscapes.escape(view.pathOf(mount, inode));
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+            return null;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.nokv.server.console;
+
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.server.console.EntryDetails.Stat;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Reads directory listings and single entries of one mount at one version, with the user's rights. */
+final class FileBrowser {
+    private static final int PAGE_SIZE = 100;
+    private static final int MAX_SNAPSHOTS = 200;
+
+    record Item(String name, String path, Stat stat) {}
+
+    record Snapshot(long version, String label, long createdMillis) {}
+
+    /**
+     * One page of a directory.
+     *
+     * @param details the entry at the path; null for the list of directories that were granted to the user
+     * @param items empty unless the path names a directory
+     * @param next the first name of the next page; null on the last page
+     * @param snapshots those that contain the path, newest first
+     */
+    record Listing(String mount, List<String> mounts, List<Space.Step> way, @Nullable EntryDetails details,
+            List<Item> items, @Nullable String next, List<Snapshot> snapshots) {}
+
+    private final LocalNamespace namespace;
+    private final MountChoice choice;
+    private final String mount;
+    private final long version;
+
+    /** Creates a browser of {@code version}, or of the latest version if that is 0. */
+    FileBrowser(LocalNamespace namespace, MountChoice choice, long version) {
+        this.namespace = namespace;
+        this.choice = choice;
+        this.mount = choice.mount();
+        this.version = version;
+    }
+
+    EntryDetails details(String path) {
+        try (NamespaceView view = namespace.view(version)) {
+            return EntryDetails.of(view, mount, path, EscapedPaths.lookup(view, mount, path).attributes());
+        }
+    }
+
+    /**
+     * Returns one page of a directory, or the details alone if the path names something else.
+     *
+     * @param path null for the top of what the user can see
+     * @param inode the inode that the path names at another version, or 0. It finds an entry that was renamed in between
+     * @param from the name at which the page starts; null for the first page
+     */
+    Listing list(@Nullable String path, long inode, @Nullable FileName from) {
+        try (NamespaceView view = namespace.view(version)) {
+            Set<Long> granted = path == null ? view.grantedDirectories(mount) : null;
+            if (granted != null && !granted.contains(Namespace.ROOT_INODE)) {
+                return new Listing(mount, choice.mounts(), List.of(), null, grantedItems(view, granted), null,
+                        List.of());
+            }
+            String found = locate(view, path == null ? "/" : path, inode);
+            Entry entry = EscapedPaths.lookup(view, mount, found);
+            List<Entry> entries = entry.attributes().isDirectory() ? read(view, entry.inode(), from) : List.of();
+            List<Item> items = entries.stream().limit(PAGE_SIZE).map(child -> new Item(child.name().escaped(),
+                    EscapedPaths.join(found, child.name().escaped()), Stat.of(child.attributes()))).toList();
+            return new Listing(mount, choice.mounts(), Space.way(view, mount, found),
+                    EntryDetails.of(view, mount, found, entry.attributes()), items,
+                    entries.size() > PAGE_SIZE ? entries.get(PAGE_SIZE).name().escaped() : null,
+                    snapshots(view, entry));
+        }
+    }
+
+    private String locate(NamespaceView view, String path, long inode) {
+        if (inode == 0) {
+            return path;
+        }
+        try {
+            EscapedPaths.lookup(view, mount, path);
+            return path;
+        } catch (NamespaceException e) {
+            String renamed = e.reason() == Reason.NOT_FOUND ? EscapedPaths.of(view, mount, inode) : null;
+            if (renamed == null) {
+                throw e;
+            }
+            return renamed;
+        }
+    }
+
+    /** Reads more than a page if there is more. Unlike a scan, a listing fails if the mode of the directory forbids it. */
+    private List<Entry> read(NamespaceView view, long directory, @Nullable FileName from) {
+        List<Entry> after = namespace.readDirPlus(mount, directory, from, PAGE_SIZE + 1, view.version()).entries();
+        List<Entry> entries = new ArrayList<>();
+        if (from != null) {
+            view.batchLookup(mount, List.of(new NamespaceView.EntryKey(directory, from))).stream()
+                    .filter(Objects::nonNull).forEach(entries::add);
+        }
+        entries.addAll(after);
+        return entries;
+    }
+
+    private List<Item> grantedItems(NamespaceView view, Set<Long> granted) {
+        List<Item> items = new ArrayList<>();
+        for (Attributes directory : view.batchGetAttr(mount, List.copyOf(granted))) {
+            String path = directory == null ? null : EscapedPaths.of(view, mount, directory.inode());
+            if (path != null) {
+                items.add(new Item(path, path, Stat.of(directory)));
+            }
+        }
+        items.sort(Comparator.comparing(Item::path));
+        return items;
+    }
+
+    private List<Snapshot> snapshots(NamespaceView view, Entry entry) {
+        List<SnapshotInfo> all = namespace.snapshots(mount);
+        if (all.isEmpty()) {
+            return List.of();
+        }
+        Set<Long> ancestors = new HashSet<>();
+        List<Long> parents = List.of(entry.attributes().isDirectory() ? entry.inode() : entry.parent());
+        while (!parents.isEmpty() && ancestors.add(parents.getFirst())) {
+            parents = parentsOf(view, parents.getFirst());
+        }
+        return all.stream().filter(snapshot -> ancestors.contains(snapshot.rootInode()))
+                .sorted(Comparator.comparingLong(SnapshotInfo::readVersion).reversed()).limit(MAX_SNAPSHOTS)
+                .map(snapshot -> new Snapshot(snapshot.readVersion(), snapshot.label(), snapshot.createdAtMillis()))
+                .toList();
+    }
+
+    private List<Long> parentsOf(NamespaceView view, long directory) {
+        return directory == Namespace.ROOT_INODE ? List.of() : view.parentsOf(mount, directory);
+    }
+}

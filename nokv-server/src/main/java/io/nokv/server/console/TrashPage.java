@@ -1,0 +1,99 @@
+package io.nokv.server.console;
+
+import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.DiskUsage;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One page of a mount's trash, oldest removal first.
+ *
+ * @param next the name after which the next page starts; null on the last page
+ */
+record TrashPage(String mount, List<String> mounts, long keptMillis, List<Removed> items, @Nullable String next) {
+    private static final int PAGE_SIZE = 50;
+    private static final long MAX_SUM_NANOS = 5_000_000_000L;
+
+    /**
+     * A removed file or tree.
+     *
+     * @param name the name that {@code nokv trash restore} takes
+     * @param path where it is now
+     * @param origin where it was; null if that was not recorded
+     * @param usage null if the page ran out of time to sum it
+     */
+    record Removed(String name, String path, @Nullable String origin, FileType type, long removedNs,
+            @Nullable DiskUsage usage) {}
+
+    static TrashPage of(LocalNamespace namespace, MountChoice choice, long keptMillis, @Nullable FileName after) {
+        String mount = choice.mount();
+        long start = System.nanoTime();
+        try (NamespaceView view = namespace.view(0)) {
+            DirPage holders = holders(namespace, mount, after, view.version());
+            List<Removed> items = new ArrayList<>();
+            for (Entry holder : holders.entries()) {
+                if (!holder.attributes().isDirectory()) {
+                    continue;
+                }
+                String name = holder.name().escaped();
+                String parent = parent(namespace, mount, holder, view.version());
+                for (Entry entry : namespace.readDirPlus(mount, holder.inode(), null, 1, view.version()).entries()) {
+                    items.add(new Removed(name, "/.trash/" + name + "/" + entry.name().escaped(),
+                            parent == null ? null : EscapedPaths.join(parent, entry.name().escaped()),
+                            entry.attributes().type(), holder.attributes().createdNs(),
+                            usage(view, mount, entry, start)));
+                }
+            }
+            return new TrashPage(mount, choice.mounts(), keptMillis, items,
+                    holders.next() == null ? null : holders.next().escaped());
+        }
+    }
+
+    private static DirPage holders(Namespace namespace, String mount, @Nullable FileName after, long version) {
+        try {
+            return namespace.readDirPlus(mount, Namespace.TRASH_INODE, after, PAGE_SIZE, version);
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+            // The trash is created by the first removal.
+            return new DirPage(List.of(), null, version);
+        }
+    }
+
+    private static @Nullable String parent(Namespace namespace, String mount, Entry holder, long version) {
+        try {
+            return NameEscapes.escape(namespace.getXattr(mount, holder.inode(), Namespace.REMOVED_FROM, version));
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.XATTR_NOT_FOUND) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    private static @Nullable DiskUsage usage(NamespaceView view, String mount, Entry entry, long startNanos) {
+        if (!entry.attributes().isDirectory()) {
+            return new DiskUsage(1, 0, entry.attributes().size());
+        }
+        try {
+            return view.du(mount, entry.inode(), () -> {
+                if (System.nanoTime() - startNanos > MAX_SUM_NANOS) {
+                    throw new Space.TooLong();
+                }
+            });
+        } catch (Space.TooLong _) {
+            return null;
+        }
+    }
+}

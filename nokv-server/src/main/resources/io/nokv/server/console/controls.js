@@ -1,0 +1,58 @@
+// Controls that several pages share.
+
+import { el, svg, to } from './page.js';
+import { shown } from './text.js';
+
+const ICONS = {
+  DIRECTORY: 'M1.5 3.5h4.6l1.5 1.8h6.9v7.7h-13z',
+  SYMLINK: 'M3.5 1.5h6l3 3v10h-9zM6 11.5l4-4M7 7.5h3v3',
+  FILE: 'M3.5 1.5h6l3 3v10h-9zM9.5 1.5v3h3',
+};
+
+/** Returns a name or another text from users, isolated from the direction of the surrounding text. */
+export function name(text) {
+  return el('bdi', { class: 'name' }, shown(text));
+}
+
+export function typeName(type) {
+  return type.toLowerCase().replace('_', ' ');
+}
+
+export function icon(type) {
+  return svg('svg', { class: `icon ${type === 'DIRECTORY' ? 'folder' : ''}`, viewBox: '0 0 16 16', role: 'img', 'aria-label': typeName(type) },
+    svg('path', { d: ICONS[type] ?? ICONS.FILE }));
+}
+
+/** Returns a labeled drop-down list. `options` are pairs of value and text. The id keeps the focus on it when the page is redrawn. */
+export function dropDown(id, label, options, current, change) {
+  return el('label', { class: 'field' }, label, el('select', { id, onchange: (event) => change(event.target.value) },
+    ...options.map(([value, text]) => el('option', { value, selected: value === current }, text))));
+}
+
+/** Returns a list of the mounts that opens `page` on the chosen one, or null if there is only one mount. */
+export function mountChoice(page, { mount, mounts }) {
+  return mounts.length < 2 ? null : dropDown('mount', 'Mount', mounts.map((one) => [one, shown(one)]), mount, (chosen) => {
+    location.hash = to(page, { mount: chosen });
+  });
+}
+
+/** Returns the breadcrumbs of a path. `link` returns the address of a path, or of the mount's top for null. */
+export function crumbs({ mount, way }, link) {
+  const steps = [{ name: mount, path: null, seen: true }, ...way.slice(1)];
+  return el('nav', { class: 'crumbs', 'aria-label': 'Path' }, el('ol', {}, ...steps.map((step, i) => el('li', {},
+    i === steps.length - 1 ? el('span', { 'aria-current': 'page' }, name(step.name))
+      : step.seen ? el('a', { href: link(step.path) }, name(step.name)) : name(step.name)))));
+}
+
+/** Returns the links to the first and the next page, or null if both addresses are null. */
+export function pager(first, next) {
+  return first === null && next === null ? null : el('nav', { class: 'pager', 'aria-label': 'Paging' },
+    first === null ? null : el('a', { href: first }, 'First page'), next === null ? null : el('a', { id: 'next', href: next }, 'Next page'));
+}
+
+/** Returns a table that scrolls sideways. A column is a title and an optional class; a row is a list of cells. */
+export function grid(label, columns, rows) {
+  return el('div', { class: 'scroll', role: 'region', 'aria-label': label, tabindex: 0 }, el('table', { class: 'grid-table' },
+    el('thead', {}, el('tr', {}, ...columns.map(([title, kind]) => el('th', { scope: 'col', class: kind }, title)))),
+    el('tbody', {}, ...rows.map((cells) => el('tr', {}, ...cells.map((cell, i) => el('td', { class: columns[i][1] }, cell)))))));
+}

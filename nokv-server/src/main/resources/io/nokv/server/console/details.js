@@ -1,0 +1,35 @@
+// The attributes of one entry.
+
+import { icon, name, typeName } from './controls.js';
+import { el } from './page.js';
+import { bytes, exact, instant, permissions } from './text.js';
+
+function facts(...pairs) {
+  return el('dl', {}, ...pairs.filter((pair) => pair !== null).map(([term, ...value]) => el('div', {}, el('dt', {}, term), el('dd', {}, ...value))));
+}
+
+function size(value) {
+  return Number(value) < 1024 ? `${value} bytes` : `${bytes(Number(value))} (${exact(value)} bytes)`;
+}
+
+function preview(value) {
+  return el('span', {}, name(value.text), value.truncated ? el('span', { class: 'quiet' }, ` … (${exact(value.bytes)} bytes)`) : null);
+}
+
+function xattrs(entry) {
+  return entry.xattrs.length === 0 ? [] : [el('h3', {}, 'Extended attributes'),
+    el('div', { class: 'xattrs' }, facts(...entry.xattrs.map((one) => [name(one.name), preview(one.value)]))),
+    entry.more_xattrs ? el('p', { class: 'quiet' }, `Only the first ${entry.xattrs.length} are shown. The SQL table xattrs has all of them.`) : null];
+}
+
+/** Returns the elements of the details panel. */
+export function details(entry) {
+  const { stat } = entry;
+  return [el('h2', {}, icon(stat.type), name(entry.path.slice(entry.path.lastIndexOf('/') + 1) || '/')),
+    facts(['Path', name(entry.path)], ['Type', typeName(stat.type)], stat.target === null ? null : ['Target', name(stat.target)],
+      stat.type === 'DIRECTORY' ? null : ['Size', size(stat.size)], stat.type.endsWith('DEVICE') ? ['Device', stat.rdev] : null,
+      ['Mode', el('code', {}, permissions(stat)), ` (${stat.mode.toString(8).padStart(4, '0')})`], ['Owner', `uid ${stat.uid}, gid ${stat.gid}`],
+      ['Links', stat.links], ['Inode', stat.inode], ['Version', stat.version], ['Modified', instant(stat.mtime_ns)],
+      ['Changed', instant(stat.ctime_ns)], ['Accessed', instant(stat.atime_ns)], ['Created', instant(stat.created_ns)]),
+    ...xattrs(entry)].filter((part) => part !== null);
+}

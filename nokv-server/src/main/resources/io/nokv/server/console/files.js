@@ -1,0 +1,136 @@
+// The file browser: a directory at one version, or its differences between two.
+
+import { crumbs, dropDown, icon, mountChoice, name, pager } from './controls.js';
+import { details } from './details.js';
+import { differences } from './diff.js';
+import { ask, el, notice, to } from './page.js';
+import { bytes, date, exact, permissions, shown } from './text.js';
+
+/** Returns the snapshots as options, and `current` too if it is the version of none. */
+function versions(snapshots, current) {
+  const options = snapshots.map((one) => [one.version, `${shown(one.label) || 'Unlabeled'} (${date(Number(one.created_millis))})`]);
+  return current === null || options.some(([version]) => version === current) ? options : [[current, `Version ${current}`], ...options];
+}
+
+function versionChoices(listing, where) {
+  if (listing.details === null) {
+    return [];
+  }
+  const { stat } = listing.details;
+  const go = (changes) => { location.hash = to('files', { ...where, ...changes }); };
+  const others = versions(listing.snapshots, where.since).filter(([version]) => version !== where.at || version === where.since);
+  return [
+    dropDown('version', 'Version', [['', 'Latest'], ...versions(listing.snapshots, where.at)], where.at ?? '',
+      (at) => go({ at: at || null, inode: stat.inode })),
+    stat.type !== 'DIRECTORY' || others.length === 0 ? null
+      : dropDown('since', 'Compare with', [['', 'No comparison'], ...others], where.since ?? '', (since) => go({ since: since || null }))];
+}
+
+function jump(where) {
+  const input = el('input', {
+    id: 'jump', type: 'text', placeholder: 'Go to a name or /path', 'aria-label': 'Go to a name or an absolute path', spellcheck: 'false', autocomplete: 'off',
+  });
+  return el('form', {
+    onsubmit: (event) => {
+      event.preventDefault();
+      const place = input.value.startsWith('/') ? { path: input.value } : { from: input.value || null };
+      location.hash = to('files', { ...where, ...place, since: null });
+    },
+  }, input);
+}
+
+/** Moves the focus between the rows with the arrow keys. */
+function moveFocus(event) {
+  const row = event.target.closest('tr');
+  const other = { ArrowDown: row?.nextElementSibling, ArrowUp: row?.previousElementSibling }[event.key];
+  if (other) {
+    event.preventDefault();
+    other.querySelector('a').focus();
+  }
+}
+
+function row(item, href, select) {
+  const { stat } = item;
+  const isDirectory = stat.type === 'DIRECTORY';
+  const link = el('a', { href }, icon(stat.type), name(item.name));
+  if (!isDirectory) {
+    link.addEventListener('click', (event) => {
+      if (!event.ctrlKey && !event.metaKey && !event.shiftKey) {
+        event.preventDefault();
+        history.replaceState(null, '', href);
+        select(item.name, true);
+      }
+    });
+  }
+  return el('tr', {}, el('th', { scope: 'row' }, link, stat.target === null ? null : el('span', { class: 'quiet' }, ' → ', name(stat.target))),
+    el('td', { title: isDirectory ? null : `${exact(stat.size)} bytes` }, isDirectory ? '' : bytes(Number(stat.size))),
+    el('td', { class: 'wide' }, el('code', {}, permissions(stat))), el('td', { class: 'wide' }, `${stat.uid}:${stat.gid}`),
+    el('td', { class: 'wide' }, date(Number(BigInt(stat.mtime_ns) / 1000000n))));
+}
+
+function directory(listing, where, query, signal) {
+  const from = query.get('from');
+  const panel = el('aside', { class: 'card details', 'aria-label': 'Attributes', 'aria-live': 'polite' },
+    ...(listing.details === null ? [el('p', { class: 'quiet' }, 'These are the directories that you have access to.')] : details(listing.details)));
+  const rows = new Map();
+  let latest = null;
+  const select = async (selected, reveal) => {
+    latest = selected;
+    rows.forEach((element, key) => element.classList.toggle('selected', key === selected));
+    const path = `${where.path === '/' ? '' : where.path}/${selected}`;
+    const content = await ask('entry', { mount: where.mount, path, at: where.at }, { signal })
+      .then(details, (error) => [notice('problem', error.message)]);
+    if (latest === selected) {
+      panel.replaceChildren(...content);
+      if (reveal && getComputedStyle(panel).position !== 'sticky') {
+        panel.scrollIntoView({ block: 'nearest' });
+      }
+    }
+  };
+  for (const item of listing.items) {
+    const place = item.stat.type === 'DIRECTORY' ? { path: item.path } : { from, select: item.name };
+    rows.set(item.name, row(item, to('files', { ...where, ...place }), select));
+  }
+  if (query.has('select') && listing.details !== null) {
+    select(query.get('select'), false);
+  }
+  const heading = (title, kind) => el('th', { scope: 'col', class: kind }, title);
+  return el('div', { class: 'split' }, el('section', { class: 'card', 'aria-label': 'Entries' },
+    rows.size === 0 ? el('p', { class: 'quiet' }, from === null ? 'This directory is empty.' : 'There are no entries from this name on.')
+      : el('table', { class: 'listing' }, el('thead', {}, el('tr', {}, heading('Name'), heading('Size'), heading('Mode', 'wide'),
+        heading('Owner', 'wide'), heading('Modified', 'wide'))), el('tbody', { onkeydown: moveFocus }, ...rows.values())),
+    pager(from === null ? null : to('files', where), listing.next === null ? null : to('files', { ...where, from: listing.next }))), panel);
+}
+
+export async function files(page, query, signal) {
+  const wanted = { mount: query.get('mount'), path: query.get('path'), at: query.get('at') };
+  let listing;
+  try {
+    listing = await ask('browse', { ...wanted, inode: query.get('inode'), from: query.get('from') }, { signal });
+  } catch (error) {
+    if (error.status !== 400 && error.status !== 404) {
+      throw error;
+    }
+    page.append(el('h1', {}, 'Files'), notice('problem', error.message, el('p', { class: 'links' },
+      wanted.at === null ? null : el('a', { href: to('files', { ...wanted, at: null }) }, 'Show the latest version'),
+      el('a', { href: to('files') }, 'Go to the top'))));
+    return;
+  }
+  const isDirectory = listing.details === null || listing.details.stat.type === 'DIRECTORY';
+  const where = {
+    mount: listing.mount, path: listing.details?.path ?? null, at: wanted.at, since: isDirectory && listing.details !== null ? query.get('since') : null,
+  };
+  page.append(el('h1', { class: 'unseen' }, 'Files'),
+    el('div', { class: 'tools' }, crumbs(listing, (path) => to('files', { ...where, path })), isDirectory ? jump(where) : null),
+    el('div', { class: 'tools' }, mountChoice('files', listing), ...versionChoices(listing, where),
+      where.at === null ? null : el('span', { class: 'badge past' }, 'Historical version')));
+  if (!isDirectory) {
+    page.append(el('section', { class: 'card details', 'aria-label': 'Attributes' }, ...details(listing.details)));
+  } else if (where.since === null) {
+    page.append(directory(listing, where, query, signal));
+  } else {
+    const card = el('section', { class: 'card differences', 'aria-label': 'Comparison' }, el('p', { class: 'quiet' }, 'Comparing…'));
+    page.append(card);
+    card.replaceChildren(...await differences(where, query.get('skip'), signal).catch((error) => [notice('problem', error.message)]));
+  }
+}

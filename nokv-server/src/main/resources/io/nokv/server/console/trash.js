@@ -1,0 +1,23 @@
+// The removed files and trees that can still be restored.
+
+import { grid, icon, mountChoice, name, pager } from './controls.js';
+import { ask, el, to } from './page.js';
+import { bytes, date, exact, time } from './text.js';
+
+export async function trash(page, query, signal) {
+  const answer = await ask('trash', { mount: query.get('mount'), after: query.get('after') }, { signal });
+  const { mount } = answer;
+  const rows = answer.items.map((item) => [
+    el('a', { href: to('files', { mount, path: item.path }) }, icon(item.type), name(item.origin ?? item.path)),
+    item.usage === null ? 'not summed' : exact(item.usage.files),
+    item.usage === null ? '' : el('span', { title: `${exact(item.usage.bytes)} bytes` }, bytes(Number(item.usage.bytes))),
+    date(Number(BigInt(item.removed_ns) / 1000000n)), el('code', { class: 'copy' }, name(item.name))]);
+  const kept = Number(answer.kept_millis);
+  page.append(el('div', { class: 'tools' }, el('h1', { class: 'grow' }, 'Trash'), mountChoice('trash', answer)),
+    kept === 0 ? el('p', {}, 'The trash is disabled, because trashMillis is 0. Removed trees cannot be restored.')
+      : el('p', {}, `A removed tree stays in the trash for ${time(kept / 1000)}. To restore one, run `,
+        el('code', {}, 'nokv trash restore NAME'), ' on this mount.'),
+    el('section', { class: 'card trash', 'aria-label': 'Removed trees' }, rows.length === 0 ? el('p', { class: 'quiet' }, 'The trash is empty.')
+      : grid('Removed trees, oldest first', [['Original path', 'long'], ['Files', 'number'], ['Size', 'number'], ['Removed'], ['Name in the trash']], rows),
+    pager(query.has('after') ? to('trash', { mount }) : null, answer.next === null ? null : to('trash', { mount, after: answer.next }))));
+}
