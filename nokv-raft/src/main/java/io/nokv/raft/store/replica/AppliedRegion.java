@@ -20,7 +20,7 @@ public final class AppliedRegion {
     /** The record differs from what is stored. */
     public boolean recordChanged;
     /** Something failed, or its end was applied: it takes no more entries. */
-    public boolean ended;
+    public volatile boolean ended;
     /** Bytes of entries since the last batch. */
     public long bytes;
 

@@ -1,5 +1,6 @@
 package io.nokv.raft.store.replica;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.raft.core.Restored;
@@ -82,14 +83,16 @@ public final class RegionTable {
         return lives.incrementAndGet();
     }
 
-    /** Starts the replica of {@code machine}, and completes {@code then} when it runs. */
+    /** Starts the replica of {@code machine}, and completes {@code then} when it runs or has been replaced. */
     public void open(AppliedRegion machine, StoreKeys.Applied at, boolean campaign, @Nullable Promise<Void> then) {
         scheduler.execute("raft-open", () -> {
             try {
                 boolean fresh = !logs.has(machine.id);
-                Restored restored = logs.restore(machine.id, at.index(), at.term(), machine.record.membership());
+                Restored restored = restoreUnlessEnded(machine, at);
                 machine.owner.loop.post(() -> {
-                    machine.owner.open(machine, restored, fresh, campaign);
+                    if (restored != null && !machine.ended) {
+                        machine.owner.open(machine, restored, fresh, campaign);
+                    }
                     if (then != null) {
                         then.complete(null);
                     }
@@ -101,6 +104,18 @@ public final class RegionTable {
                 }
             }
         });
+    }
+
+    /** Returns null if a snapshot has replaced the state machine, or the region has left. The log then no longer belongs to {@code machine}. */
+    private @Nullable Restored restoreUnlessEnded(AppliedRegion machine, StoreKeys.Applied at) {
+        try {
+            return machine.ended ? null : logs.restore(machine.id, at.index(), at.term(), machine.record.membership());
+        } catch (NokvException e) {
+            if (machine.ended) {
+                return null;
+            }
+            throw e;
+        }
     }
 
     /** Deletes the log of a region whose rows and record have been removed, and drops the region. */

@@ -9,9 +9,11 @@ import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionEpoch;
 import io.nokv.raft.storage.RaftLogs;
+import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.store.replica.AppliedRegion;
 import io.nokv.raft.store.replica.HostedRegion;
 import io.nokv.raft.store.state.RegionRecord;
+import io.nokv.raft.store.state.StoreKeys;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +64,22 @@ class RegionLivesTest {
             open(now);
             assertNotNull(region.replica());
             assertEquals(now.life, region.life());
+        });
+    }
+
+    @Test
+    void aReplicaThatOpensAfterASnapshotReplacedItDoesNotStopTheRegion() {
+        region((store, region) -> {
+            AppliedRegion splitOff = machine(store, region);
+            region.opening(store.table().nextLife());
+            splitOff.ended = true;
+            StoreKeys.Applied snapshot = new StoreKeys.Applied(RegionRecord.FIRST.index() + 2,
+                    RegionRecord.FIRST.term() + 1);
+            AppliedRegion installed = new AppliedRegion(region, store.table().nextLife(), RECORD, snapshot);
+            store.table().open(installed, snapshot, false, null);
+            store.table().open(splitOff, RegionRecord.FIRST, false, null);
+            assertEquals(RegionStatus.State.SERVING, region.state());
+            assertEquals(installed.life, region.life());
         });
     }
 
