@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
@@ -40,6 +41,7 @@ public final class RouteCache {
     private final Set<Long> asked = new HashSet<>();
     private long askedAtNanos;
     private volatile long revision;
+    private final Map<Long, LeaderProbe> probes = new ConcurrentHashMap<>();
 
     /** @param members the nodes to ask when not even the root's leader is known */
     public RouteCache(Rpc rpc, Clock clock, LongSupplier self, Supplier<? extends Collection<Long>> members) {
@@ -127,6 +129,28 @@ public final class RouteCache {
             }));
         }
         return false;
+    }
+
+    /**
+     * Returns whether a call that waits for the leader of {@code route} should give up, because another node leads by now. Other nodes are queried
+     * only while that leader is silent. A leader that is merely slow costs one small call at a time, however many calls wait for it.
+     */
+    public boolean hasMoved(Route route) {
+        byte[] key = route.region().range().from();
+        LeaderProbe probe = probes.computeIfAbsent(route.leader(), _ -> new LeaderProbe(clock));
+        if (probe.begin()) {
+            rpc.send(route.leader(), LOCATE, key, ASK_TIMEOUT_NANOS).whenDone((found, _) -> {
+                probe.end(found != null);
+                if (found != null) {
+                    found.forEach(this::learn);
+                }
+            });
+        }
+        if (probe.isSilent()) {
+            refresh(key, route);
+        }
+        Route now = get(key);
+        return now != null && now.leader() != route.leader();
     }
 
     private synchronized boolean mayAsk(long region) {

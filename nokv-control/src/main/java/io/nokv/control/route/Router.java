@@ -53,9 +53,7 @@ public final class Router {
             Promise<A> answer = rpc.send(route.leader(), call,
                     new Addressed<>(region.id(), region.epoch().version(), request));
             while (!patience.await(answer, LOOK_NANOS)) {
-                routes.refresh(region.range().from(), route);
-                Route now = routes.get(region.range().from());
-                if (patience.isOver() || (now != null && now.leader() != route.leader())) {
+                if (routes.hasMoved(route) || patience.isOver()) {
                     answer.fail(Rpc.noAnswer(route.leader()));
                 }
             }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * @param longThreads platform threads, for calls that want a core for milliseconds or more; further ones wait
  * @param requests has the requests of such calls, those included that wait
  */
-record CallThreads(ExecutorService threads, ExecutorService longThreads, RequestMemory requests) {
+record CallThreads(PacedExecutor threads, ExecutorService longThreads, RequestMemory requests) {
     /** What a call is told that comes while the server closes. */
     static final String CLOSING = "the server is shutting down; the call was not started";
 
@@ -26,18 +26,14 @@ record CallThreads(ExecutorService threads, ExecutorService longThreads, Request
         ThreadPoolExecutor longThreads = new ThreadPoolExecutor(most, most, IDLE_SECONDS, TimeUnit.SECONDS,
                 new LinkedBlockingQueue<>(), Thread.ofPlatform().daemon().name("nokv-rpc-long-", 0).factory());
         longThreads.allowCoreThreadTimeOut(true);
-        return new CallThreads(Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("nokv-rpc").factory()),
+        return new CallThreads(
+                new PacedExecutor(Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("nokv-rpc").factory())),
                 longThreads, requests);
     }
 
     /** Whether {@code task} will run: false when the server closes, and then the caller answers its call. */
     boolean start(Runnable task) {
-        try {
-            threads.execute(task);
-            return true;
-        } catch (RejectedExecutionException _) {
-            return false;
-        }
+        return threads.execute(task);
     }
 
     /**
@@ -69,7 +65,7 @@ record CallThreads(ExecutorService threads, ExecutorService longThreads, Request
 
     /** Waits for the tasks that run, no longer than {@code seconds} for each kind; whether none runs any more. */
     boolean await(long seconds) throws InterruptedException {
-        return threads.awaitTermination(seconds, TimeUnit.SECONDS)
+        return threads.awaitTermination(seconds)
                 & longThreads.awaitTermination(seconds, TimeUnit.SECONDS);
     }
 }

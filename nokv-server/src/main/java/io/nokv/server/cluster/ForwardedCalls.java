@@ -5,7 +5,6 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.WaitFree;
 import io.nokv.control.route.Route;
-import io.nokv.control.route.RouteCache;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Patience;
 import io.nokv.fsmeta.access.AccessControl;
@@ -137,11 +136,7 @@ final class ForwardedCalls implements Leaders {
     }
 
     private void requireSameLeader(Route asked) {
-        RouteCache routes = kv.router().routes();
-        byte[] from = asked.region().range().from();
-        routes.refresh(from, asked);
-        Route now = routes.get(from);
-        if (nodes.isIsolated() || (now != null && now.leader() != asked.leader())) {
+        if (kv.router().routes().hasMoved(asked) || nodes.isIsolated()) {
             throw new NamespaceException(Reason.UNKNOWN_OUTCOME, "node " + asked.leader() + " did not answer");
         }
     }
