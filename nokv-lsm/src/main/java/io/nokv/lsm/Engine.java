@@ -186,6 +186,11 @@ public interface Engine extends AutoCloseable {
      */
     Verified verify();
 
+    /** Returns whether {@link #stats} would report a failure, without collecting the other statistics. */
+    default boolean hasFailed() {
+        return stats().failure() != null;
+    }
+
     /**
      * Whether the opening or the log found no space on the device: then the engine takes no writes any more. Opened again, it has everything that was acknowledged,
      * and goes on.

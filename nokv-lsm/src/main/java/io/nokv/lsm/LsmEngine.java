@@ -495,6 +495,15 @@ final class LsmEngine implements Engine {
     }
 
     @Override
+    public boolean hasFailed() {
+        return failure() != null;
+    }
+
+    private Throwable failure() {
+        return log.failure() == null ? background.spaceShortage() : log.failure();
+    }
+
+    @Override
     public boolean isEndedByFullDevice() {
         return log.failure() instanceof NokvException e && e.code() == FailureCode.NO_SPACE;
     }
@@ -509,7 +518,7 @@ final class LsmEngine implements Engine {
         for (int level = 1; level < Version.LEVELS; level++) {
             written += c.bytesInto[level].sum();
         }
-        Throwable failure = log.failure() == null ? background.spaceShortage() : log.failure();
+        Throwable failure = failure();
         return new EngineStats(shared.visible(), log.durableSequence(), snapshots.count(),
                 snapshots.oldest(EngineStats.SNAPSHOTS_NAMED),
                 failure == null ? null : failure.toString(), memtables(state),

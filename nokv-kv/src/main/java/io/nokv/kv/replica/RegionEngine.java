@@ -138,6 +138,11 @@ public class RegionEngine implements Engine {
     }
 
     @Override
+    public boolean hasFailed() {
+        return engine.hasFailed();
+    }
+
+    @Override
     public EngineStats stats() {
         return engine.stats();
     }

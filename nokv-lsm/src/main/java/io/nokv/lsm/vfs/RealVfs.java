@@ -184,6 +184,10 @@ public final class RealVfs implements Vfs {
 
     @Override
     public long freeBytes() {
-        return looking("free space", root.toString(), () -> Files.getFileStore(root).getUsableSpace());
+        return looking("free space", root.toString(), () -> {
+            // Finding the file store reads the table of all mounts. File returns 0 for an error, too.
+            long bytes = root.toFile().getUsableSpace();
+            return bytes > 0 ? bytes : Files.getFileStore(root).getUsableSpace();
+        });
     }
 }

@@ -29,7 +29,7 @@ final class NodeControl implements ControlNode.Host {
 
     @Override
     public ControlNode.Machine machine() {
-        return new ControlNode.Machine(zone, !engine.isEndedByFullDevice() && engine.stats().failure() == null,
+        return new ControlNode.Machine(zone, !engine.isEndedByFullDevice() && !engine.hasFailed(),
                 disk.getTotalSpace(), disk.getUsableSpace());
     }
 

@@ -33,7 +33,7 @@ final class StorageWatch implements AutoCloseable {
 
     private void run() {
         while (!closed) {
-            if (!store.hasSpace() || engine.stats().failure() != null) {
+            if (!store.hasSpace() || engine.hasFailed()) {
                 handOver.run();
             }
             scheduler.pause(LOOK_NANOS);
