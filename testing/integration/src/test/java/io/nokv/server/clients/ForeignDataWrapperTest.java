@@ -65,10 +65,10 @@ class ForeignDataWrapperTest {
 
     /** The wrapper inserts into all columns of a foreign table, so that table has only the writable ones. */
     private static void write(Connection local, String out) throws SQLException {
-        execute(local, "CREATE FOREIGN TABLE files (parent bigint, name text) SERVER nokv"
+        execute(local, "CREATE FOREIGN TABLE new_files (parent bigint, name text) SERVER nokv"
                 + " OPTIONS (schema_name 'nokv', table_name 'entries')", "BEGIN",
-                "INSERT INTO files VALUES (" + out + ", 'kept'), (" + out + ", 'deleted')", "SAVEPOINT s",
-                "INSERT INTO files VALUES (" + out + ", 'undone')", "ROLLBACK TO s",
+                "INSERT INTO new_files VALUES (" + out + ", 'kept'), (" + out + ", 'deleted')", "SAVEPOINT s",
+                "INSERT INTO new_files VALUES (" + out + ", 'undone')", "ROLLBACK TO s",
                 "UPDATE entries SET size = 7 WHERE name = 'kept'", "DELETE FROM entries WHERE name = 'deleted'",
                 "COMMIT");
     }

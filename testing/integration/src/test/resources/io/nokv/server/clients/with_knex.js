@@ -15,7 +15,7 @@ run({
     equal(results.map((row) => row.size), ['1', '20', '300']);
   },
   async reflect() {
-    equal([await knex.schema.hasTable('entries'), await knex.schema.hasTable('files')], [true, false]);
+    equal([await knex.schema.hasTable('entries'), await knex.schema.hasTable('no_such_table')], [true, false]);
     equal([await knex.schema.hasColumn('entries', 'size'), await knex.schema.hasColumn('entries', 'nickname')], [true, false]);
     equal((await knex('dentries').columnInfo()).name, { type: 'character varying', maxLength: 1020, nullable: false, defaultValue: null });
   },

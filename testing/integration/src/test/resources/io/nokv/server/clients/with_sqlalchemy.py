@@ -40,7 +40,7 @@ def reflect():
     assert {"entries", "xattrs"} <= set(inspector.get_table_names())
     assert "nodes" in inspector.get_view_names()
     equal([], inspector.get_temp_table_names() + inspector.get_sequence_names() + inspector.get_enums())
-    assert inspector.has_table("entries", "all_mounts") and not inspector.has_table("files")
+    assert inspector.has_table("entries", "all_mounts") and not inspector.has_table("no_such_table")
     columns = inspector.get_columns("dentries")
     equal(DENTRIES, [column["name"] for column in columns])
     equal(["VARCHAR(1020)", "BIGINT", "VARCHAR(1020)", "BIGINT", "VARCHAR(12)"], [str(column["type"]) for column in columns])
