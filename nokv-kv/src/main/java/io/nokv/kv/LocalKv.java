@@ -291,6 +291,11 @@ public final class LocalKv implements TransactionalStore {
         return safePoint.advance(oldestWanted());
     }
 
+    @Override
+    public Timestamp retainedFrom() {
+        return oldestWanted();
+    }
+
     private Timestamp oldestWanted() {
         return Timestamp.min(Timestamp.ofMillis(lifetimes.now() - options.retentionMillis()), readVersion());
     }

@@ -56,6 +56,9 @@ public interface TransactionalStore extends AutoCloseable {
     /** Versions below this may be gone. */
     Timestamp safePoint();
 
+    /** Returns the start of the retention window. The safe point is below it while a hold or a snapshot keeps older versions. */
+    Timestamp retainedFrom();
+
     /** Who holds the safe point back, oldest version first. */
     List<SafePoint.Hold> holds();
 

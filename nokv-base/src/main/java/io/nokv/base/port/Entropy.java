@@ -17,4 +17,9 @@ public interface Entropy {
     default double nextDouble() {
         return (nextLong() >>> 11) * 0x1.0p-53;
     }
+
+    /** Returns random bits that cannot be predicted from earlier results. A simulation may return predictable ones. */
+    default long nextSecretLong() {
+        return nextLong();
+    }
 }

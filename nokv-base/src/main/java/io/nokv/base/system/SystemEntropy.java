@@ -8,7 +8,13 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class SystemEntropy implements Entropy {
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
 
-    private final AtomicLong state = new AtomicLong(new SecureRandom().nextLong());
+    private final SecureRandom secure = new SecureRandom();
+    private final AtomicLong state = new AtomicLong(secure.nextLong());
+
+    @Override
+    public long nextSecretLong() {
+        return secure.nextLong();
+    }
 
     @Override
     public long nextLong() {

@@ -33,7 +33,7 @@ public record Difference(Kind kind, long inode, byte[] pathBefore, byte[] pathAf
      * directory, which moves when entries come or go.
      */
     public enum Change {
-        SIZE, MODE, UID, GID, MTIME, XATTRS
+        SIZE, MODE, UID, GID, MTIME, XATTRS, CONTENT
     }
 
     /** The one that is there, rather that of the later version. */

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.api;
 
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change of the namespace, atomic by itself. Inode arguments may be {@link #resultOf} inside
@@ -89,6 +90,23 @@ public sealed interface Mutation extends Operation {
      * 65,536 bytes, or above 1 MiB for all of the inode.
      */
     record SetXattr(String mount, long inode, XattrName name, byte[] value, XattrMode mode) implements Mutation {}
+
+    /**
+     * A change of a regular file's content, together with its size and times. It fails with NOT_FOUND, IS_A_DIRECTORY, BLOB_NOT_FOUND, CONTENT_CHANGED or
+     * QUOTA_EXCEEDED.
+     *
+     * @param mtimeNs null for the server's time
+     */
+    record WriteContent(String mount, long inode, ContentChange change, @Nullable Long mtimeNs) implements Mutation {
+        public WriteContent(String mount, long inode, ContentChange change) {
+            this(mount, inode, change, null);
+        }
+
+        /** Returns the same change of another inode. */
+        public WriteContent of(long other) {
+            return new WriteContent(mount, other, change, mtimeNs);
+        }
+    }
 
     /** Takes an extended attribute away. XATTR_NOT_FOUND. */
     record RemoveXattr(String mount, long inode, XattrName name) implements Mutation {}

@@ -77,6 +77,9 @@ public interface Namespace extends AutoCloseable {
         long inode = found.entry().inode();
         return new Stat(found.entry(),
                 parts.contains(Stat.Part.XATTRS) ? listXattrs(mount, inode, found.version()) : List.of(),
+                parts.contains(Stat.Part.CONTENT) && found.entry().attributes().type() == FileType.FILE
+                        ? contents().read(mount, inode, 0, 0, Stat.EXTENTS, found.version())
+                        : null,
                 found.version());
     }
 
@@ -202,6 +205,11 @@ public interface Namespace extends AutoCloseable {
     /** Waits until every change of a mount is durable that was answered before. */
     default void sync(String mount) {
         sync(mount, 0, 0);
+    }
+
+    /** Returns the calls for file contents, uploads and the release queue. */
+    default Contents contents() {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace has no file contents");
     }
 
     // ---- quotas -----------------------------------------------------------------------------------------------

@@ -20,6 +20,11 @@ public final class NamespaceCall {
 
     /** Calls {@code method}; what it throws is thrown here. */
     public static Object call(Namespace target, Method method, Object[] arguments) {
+        return call((Object) target, method, arguments);
+    }
+
+    /** Calls a method of a namespace or of its {@link Contents}. */
+    public static Object call(Object target, Method method, Object[] arguments) {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.client;
 
 import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceCall;
@@ -39,11 +40,11 @@ public final class AsynchronousCommits implements InvocationHandler {
             "lookupInode", "getXattr", "listXattrs", "batchListXattrs", "batchLookup", "batchGetAttr", "readDir",
             "readDirPlus",
             "batchReadDir",
-            "listSubtree", "du", "quota", "quotas", "setLock", "getLock");
+            "listSubtree", "du", "quota", "quotas", "setLock", "getLock", "read", "readAll");
 
     /** What does not look at files, or asks for the leader itself. */
     private static final Set<String> PLAIN = Set.of("sync", "mount", "registerMount", "createSession", "renewSession",
-            "destroySession", "sessions");
+            "destroySession", "sessions", "beginUploads", "adoptBlobs", "renewUploads", "released", "acknowledge");
 
     private final Namespace namespace;
     private final ConcurrentHashMap<String, Unsynced> mounts = new ConcurrentHashMap<>();
@@ -60,12 +61,21 @@ public final class AsynchronousCommits implements InvocationHandler {
 
     @Override
     public Object invoke(Object proxy, Method method, Object[] arguments) {
+        if (method.getName().equals("contents")) {
+            Contents contents = namespace.contents();
+            return Proxy.newProxyInstance(Contents.class.getClassLoader(), new Class<?>[]{Contents.class},
+                    (self, called, given) -> invoke(contents, self, called, given));
+        }
+        return invoke(namespace, proxy, method, arguments);
+    }
+
+    private Object invoke(Object target, Object proxy, Method method, Object[] arguments) {
         String mount = method.getDeclaringClass() == Object.class ? null : NamespaceCall.mountOf(arguments);
         if (mount == null) {
             return switch (method.getName()) {
                 case "equals" -> proxy == arguments[0];
                 case "hashCode" -> System.identityHashCode(proxy);
-                default -> NamespaceCall.call(namespace, method, arguments);
+                default -> NamespaceCall.call(target, method, arguments);
             };
         }
         if (method.getName().equals("sync") && arguments.length == 1) {
@@ -76,12 +86,12 @@ public final class AsynchronousCommits implements InvocationHandler {
             if (!PLAIN.contains(method.getName())) {
                 sync(mount); // it works on what is durable
             }
-            return NamespaceCall.call(namespace, method, arguments);
+            return NamespaceCall.call(target, method, arguments);
         }
         long leader = leader(mount);
         try {
             Object answer = CallContext.current().withAsyncLeader(leader)
-                    .call(() -> NamespaceCall.call(namespace, method, arguments));
+                    .call(() -> NamespaceCall.call(target, method, arguments));
             answered(mount, leader, answer);
             return answer;
         } catch (NamespaceException e) {
@@ -89,7 +99,7 @@ public final class AsynchronousCommits implements InvocationHandler {
                 throw e;
             }
             // Another one leads. What this call changes is durable, and no sync is to take it for what was answered before.
-            return NamespaceCall.call(namespace, method, arguments);
+            return NamespaceCall.call(target, method, arguments);
         }
     }
 

@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireContents;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.MutationResponse;
@@ -23,6 +24,7 @@ record MutationCall<Q>(Rpc<Q, MutationResponse> rpc, Q request) {
             case Mutation.RemoveSubtree m -> new MutationCall<>(Rpc.REMOVE_SUBTREE, WireRequests.removeSubtree(m, id));
             case Mutation.Rename m -> new MutationCall<>(Rpc.RENAME, WireRequests.rename(m, id));
             case Mutation.SetXattr m -> new MutationCall<>(Rpc.SET_XATTR, WireRequests.setXattr(m, id));
+            case Mutation.WriteContent m -> new MutationCall<>(Rpc.WRITE_CONTENT, WireContents.write(m, id));
             case Mutation.RemoveXattr m -> new MutationCall<>(Rpc.REMOVE_XATTR, WireRequests.removeXattr(m, id));
         };
     }

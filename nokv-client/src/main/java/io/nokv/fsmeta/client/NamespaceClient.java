@@ -4,6 +4,7 @@ import io.grpc.ClientInterceptor;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
@@ -339,6 +340,11 @@ public final class NamespaceClient implements Namespace {
     public long sync(String mount, long leader, long version) {
         return call(Rpc.SYNC, SyncRequest.newBuilder().setMount(mount).setLeader(leader).setVersion(version).build())
                 .getLeader();
+    }
+
+    @Override
+    public Contents contents() {
+        return new RemoteContents(connection);
     }
 
     // ---- quotas -----------------------------------------------------------------------------------------------

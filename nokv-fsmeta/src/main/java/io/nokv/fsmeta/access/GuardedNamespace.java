@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.Actor;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
@@ -134,6 +135,11 @@ final class GuardedNamespace implements LocalNamespace {
     @Override
     public Users users() {
         return new GuardedUsers(all.users(), rights);
+    }
+
+    @Override
+    public Contents contents() {
+        return new GuardedContents(this, all, rights);
     }
 
     @Override

@@ -1,11 +1,14 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.FileContent;
+import io.nokv.fsmeta.api.FileExtent;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
@@ -254,6 +257,29 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
         SubtreeView part = part(mount);
         Rows<InodeXattr> found = all.findXattrs(mount, attribute, values);
         return part == null || found == null ? found : part.of(found);
+    }
+
+    @Override
+    public ContentPage content(String mount, long inode, long offset, long length, int limit) {
+        SubtreeView part = part(mount);
+        if (part != null) {
+            part.require(inode);
+        }
+        return rights.asUser(() -> all.content(mount, inode, offset, length, limit));
+    }
+
+    @Override
+    public Rows<FileContent> scanContents(String mount, long from, long to) {
+        SubtreeView part = part(mount);
+        Rows<FileContent> found = all.scanContents(mount, from, to);
+        return part == null ? found : part.ofReadableFiles(found, FileContent::inode);
+    }
+
+    @Override
+    public Rows<FileExtent> scanExtents(String mount, long from, long to) {
+        SubtreeView part = part(mount);
+        Rows<FileExtent> found = all.scanExtents(mount, from, to);
+        return part == null ? found : part.ofReadableFiles(found, FileExtent::inode);
     }
 
     /** They tell nothing of files. */

@@ -83,6 +83,7 @@ final class StepRights implements StepGuard {
                     inodesOf(change.mutation()).stream()).toList();
             case Mutation.Create create -> List.of(create.parent());
             case Mutation.SetAttr set -> List.of(set.inode());
+            case Mutation.WriteContent write -> List.of(write.inode());
             case Mutation.SetXattr set -> List.of(set.inode());
             case Mutation.RemoveXattr remove -> List.of(remove.inode());
             case Mutation.Open open -> List.of(open.inode());
@@ -223,7 +224,7 @@ final class StepRights implements StepGuard {
         return switch (step) {
             case Mutation.Close _ when !part.has(entry.inode()) -> new Entry(0, null, new Attributes(entry.inode(),
                     entry.attributes().type(), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, null));
-            case Query.GetAttr _,Mutation.SetAttr _,Mutation.SetXattr _,Mutation.RemoveXattr _,Mutation.Open _,Mutation.Close _ ->
+            case Query.GetAttr _,Mutation.SetAttr _,Mutation.SetXattr _,Mutation.WriteContent _,Mutation.RemoveXattr _,Mutation.Open _,Mutation.Close _ ->
                 part.withVisibleName(entry);
             case Query.Lookup _,Mutation.Create _,Mutation.Link _,Mutation.Rename _ -> {
                 part.reached(entry);

@@ -39,6 +39,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -366,6 +367,23 @@ final class SubtreeView {
     /** Those of {@code found} whose inodes are seen. */
     Rows<InodeXattr> of(Rows<InodeXattr> found) {
         return where(found, next -> has(next.inode()) && mayRead(next.inode(), next.xattr().name()));
+    }
+
+    /** Returns the rows whose files are visible and may be read. The rows of a file follow each other. */
+    <T> Rows<T> ofReadableFiles(Rows<T> found, ToLongFunction<T> inodeOf) {
+        return where(found, new Predicate<>() {
+            private long inode;
+            private boolean readable;
+
+            @Override
+            public boolean test(T next) {
+                if (inodeOf.applyAsLong(next) != inode) {
+                    inode = inodeOf.applyAsLong(next);
+                    readable = has(inode) && (modes == null || modes.mayRead(inode));
+                }
+                return readable;
+            }
+        });
     }
 
     private static <T> Rows<T> where(Rows<T> found, Predicate<T> wanted) {

@@ -2,11 +2,14 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.FileContent;
+import io.nokv.fsmeta.api.FileExtent;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mount;
@@ -25,6 +28,8 @@ import io.nokv.fsmeta.api.XattrPage;
 import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.fsmeta.exec.auth.Authorities;
 import io.nokv.fsmeta.exec.change.OpenFiles;
+import io.nokv.fsmeta.exec.content.ContentReads;
+import io.nokv.fsmeta.exec.content.ContentScan;
 import io.nokv.fsmeta.exec.index.XattrIndexScan;
 import io.nokv.fsmeta.exec.index.XattrIndexes;
 import io.nokv.fsmeta.exec.read.BlockScan;
@@ -235,6 +240,24 @@ class ExecutorView implements NamespaceView {
     @Override
     public final Rows<InodeXattr> findXattrs(String mount, XattrName attribute, XattrValues values) {
         return call(() -> XattrIndexScan.open(reads(mount), attribute, values));
+    }
+
+    @Override
+    public final ContentPage content(String mount, long inode, long offset, long length, int limit) {
+        return call(() -> new ContentReads(reads(mount), sources.horizons()).read(inode, offset, length, limit));
+    }
+
+    @Override
+    public final Rows<FileContent> scanContents(String mount, long from, long to) {
+        return call(() -> ContentScan.contents(reads(mount), from, to));
+    }
+
+    @Override
+    public final Rows<FileExtent> scanExtents(String mount, long from, long to) {
+        return call(() -> {
+            sources.horizons().requireKept(reads(mount));
+            return ContentScan.extents(reads(mount), from, to);
+        });
     }
 
     /** A page of what tables have. */

@@ -5,6 +5,7 @@ import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
@@ -187,6 +188,16 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public StoredViews storedViews() {
         return parts.newStoredViews(this::call, this::change);
+    }
+
+    @Override
+    public Contents contents() {
+        return new ExecutorContents(this, parts, this::call, this::change);
+    }
+
+    /** Releases the blobs that are due in the mounts that this node leads, without waiting for the next poll. */
+    public void collectBlobs() {
+        parts.collector.collect(call(() -> parts.mounts.own(parts.runner.latest())));
     }
 
     /** {@code told} runs after every change of a user, before its call returns. */

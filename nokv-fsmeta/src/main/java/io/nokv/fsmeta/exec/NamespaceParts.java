@@ -7,6 +7,9 @@ import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.LockWaits;
 import io.nokv.fsmeta.exec.change.TrashKnowledge;
+import io.nokv.fsmeta.exec.content.BlobCollector;
+import io.nokv.fsmeta.exec.content.Horizons;
+import io.nokv.fsmeta.exec.content.UploadLeases;
 import io.nokv.fsmeta.exec.index.XattrIndexes;
 import io.nokv.fsmeta.exec.mount.InodeNumbers;
 import io.nokv.fsmeta.exec.mount.JobLeases;
@@ -41,6 +44,7 @@ import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.ChangeFeed;
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 
 /** The wiring of one open namespace. Only {@link NamespaceExecutor} holds it; each part receives just the parts that it uses. */
 final class NamespaceParts {
@@ -67,6 +71,9 @@ final class NamespaceParts {
     final Transactions transactions;
     final Reclaimer reclaimer;
     final RestoreJobs restores;
+    final Horizons horizons;
+    final UploadLeases uploads;
+    final BlobCollector collector;
 
     NamespaceParts(TxnRunner runner, Ports ports, ExecutorOptions options) {
         this.runner = runner;
@@ -93,11 +100,19 @@ final class NamespaceParts {
                 trash,
                 lockWaits, led, this::isRestoring);
         viewSources = new ViewSources(mounts, quotas, snapshots, trash, new PathHints(runner.isDistributed()),
-                new AncestorCache(runner), changeSets.liveSessions);
+                new AncestorCache(runner), changeSets.liveSessions, changeSets.horizons);
         transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), viewSources.hints());
         reclaimer = new Reclaimer(runner, ports, options, attempts, mounts, led, leases, changeSets, this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
+        horizons = changeSets.horizons;
+        uploads = new UploadLeases(ports, attempts, mounts, changeSets.anchors, horizons);
+        collector = new BlobCollector(runner, ports, attempts, led, horizons, uploads, this::pinnedVersions);
+    }
+
+    private LongStream pinnedVersions(View view, Mounts.Registered mount) {
+        return LongStream.concat(Snapshots.versions(view, mount.mount()),
+                LongStream.concat(restores.versions(view, mount), reclaimer.copiedVersions(view, mount)));
     }
 
     private boolean isRestoring(NamespaceReads reads) {

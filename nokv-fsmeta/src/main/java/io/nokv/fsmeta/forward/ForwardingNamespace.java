@@ -3,6 +3,7 @@ package io.nokv.fsmeta.forward;
 import io.nokv.base.port.Entropy;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
@@ -136,6 +137,11 @@ public final class ForwardingNamespace implements LocalNamespace {
     @Override
     public Users users() {
         return users;
+    }
+
+    @Override
+    public Contents contents() {
+        return executor.get().contents();
     }
 
     @Override

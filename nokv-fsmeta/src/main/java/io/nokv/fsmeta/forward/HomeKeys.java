@@ -32,6 +32,7 @@ public final class HomeKeys {
             case Mutation.RemoveDir r -> r.parent();
             case Mutation.RemoveSubtree r -> r.parent();
             case Mutation.SetAttr s -> s.inode();
+            case Mutation.WriteContent w -> w.inode();
             case Mutation.SetXattr s -> s.inode();
             case Mutation.RemoveXattr r -> r.inode();
             case Mutation.Open o -> o.inode();

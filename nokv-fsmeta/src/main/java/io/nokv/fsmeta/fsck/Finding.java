@@ -48,6 +48,8 @@ public record Finding(Kind kind, String mount, long inode, FileName name, String
         XATTR,
         /** An index over extended attributes that does not have what they are. */
         INDEX,
+        /** The content of a file, or the reference count of a blob, disagrees with the rows that refer to it. */
+        CONTENT,
         /** What is charged in a directory is not what its counters say. */
         CHARGE,
         /** The usage of a scope is not the sum of what is below it, or more than its grant. */

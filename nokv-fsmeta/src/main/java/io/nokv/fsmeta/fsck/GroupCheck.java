@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.fsck.Finding.Kind;
+import io.nokv.fsmeta.record.ContentKey;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.GrantRecord;
@@ -78,7 +79,7 @@ final class GroupCheck {
             case RowKey.Reserved r ->
                 context.finding(Kind.STRAY_ROW, directory, null, "a row of the reserved kind " + r.kind());
             case RowKey.Request _ -> RequestRecord.decode(value);
-            case RowKey.CounterList _,RowKey.Reservation _,RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.View _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.IndexBuild _,RowKey.IndexEntry _ ->
+            case RowKey.CounterList _,RowKey.Reservation _,RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.View _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.IndexBuild _,RowKey.IndexEntry _,ContentKey _ ->
                 context.finding(Kind.STRAY_ROW, directory, null, Bytes.show(raw) + " belongs to group 0");
         }
     }
@@ -100,6 +101,7 @@ final class GroupCheck {
         long inode = entry.inode();
         if (entry instanceof DentryRecord.Embedded e) {
             count(e.body(), true);
+            ContentCheck.inode(context, inode, e.body());
             totals.bytes += e.body().size();
             totals.inodes++;
             totals.subdirectories += e.body().isDirectory() ? 1 : 0;
@@ -171,6 +173,7 @@ final class GroupCheck {
             case InodeRecord.Whole whole -> {
                 if (!Inodes.isRoot(inode)) {
                     count(whole.body(), whole.home() != 0);
+                    ContentCheck.inode(context, inode, whole.body());
                     checkLinks(inode, whole);
                 }
             }

@@ -75,6 +75,7 @@ final class MountCheck {
         DirectoryCheck.checkCharges(context, totals);
         checkUsage();
         new IndexCheck(context).compare(totals.indexes);
+        new ContentCheck(context).compare(totals.blobs);
         context.lookUp(Keys.inode(mount, Namespace.ROOT_INODE), row -> {
             if (row == null) {
                 context.finding(Kind.INODE_WITHOUT_DENTRY, Namespace.ROOT_INODE, null, "the root has no inode row");

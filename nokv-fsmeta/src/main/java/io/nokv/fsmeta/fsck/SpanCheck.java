@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.fsck.Finding.Kind;
+import io.nokv.fsmeta.record.ContentKey;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.JobLeaseRecord;
 import io.nokv.fsmeta.record.Keys;
@@ -77,7 +78,9 @@ final class SpanCheck {
     private void row(byte[] key, byte[] value, boolean isOfMount) {
         try {
             RowKey parsed = RowKey.parse(key);
-            if (isOfMount) {
+            if (parsed instanceof ContentKey content) {
+                new ContentCheck(context).row(content, value);
+            } else if (isOfMount) {
                 mountRow(parsed, key, value);
             } else if (!openFiles.row(parsed, key, value)) {
                 groupOf(RowKey.group(key)).row(parsed, key, value);
@@ -119,7 +122,7 @@ final class SpanCheck {
                 context.result.counters.add(new SpanResult.Row(key, value));
             case RowKey.Usage u -> requireOwner(u.scope(), key);
             case RowKey.Grant g -> requireOwner(g.scope(), key);
-            case RowKey.Registry _,RowKey.User _,RowKey.Dentry _,RowKey.Inode _,RowKey.LinkName _,RowKey.Xattr _,RowKey.Directory _,RowKey.Reserved _ ->
+            case RowKey.Registry _,RowKey.User _,RowKey.Dentry _,RowKey.Inode _,RowKey.LinkName _,RowKey.Xattr _,RowKey.Directory _,RowKey.Reserved _,ContentKey _ ->
                 stray(key, " does not belong to group 0");
         }
     }

@@ -27,6 +27,8 @@ final class SpanResult {
     final Sums surplus = new Sums();
     /** Entries and attributes by index. */
     final Sums indexes = new Sums();
+    /** The sums of {@link ContentCheck}. */
+    final Sums blobs = new Sums();
     /** The usage counters, their lists and the reservations. */
     final List<Row> counters = new ArrayList<>();
     /** The groups that extend beyond the span, in key order. */
@@ -42,11 +44,12 @@ final class SpanResult {
         linked.addAll(other.linked);
         surplus.addAll(other.surplus);
         indexes.addAll(other.indexes);
+        blobs.addAll(other.blobs);
     }
 
     byte[] encode() {
         ByteWriter out = new ByteWriter().u64(directories).u64(inodes).u64(entries).u64(bytes);
-        List.of(usage, linked, surplus, indexes).forEach(sums -> sums.encode(out));
+        List.of(usage, linked, surplus, indexes, blobs).forEach(sums -> sums.encode(out));
         out.varint(findings.size());
         for (Finding finding : findings) {
             out.bytes(finding.kind().name().getBytes(StandardCharsets.UTF_8)).u64(finding.inode())
@@ -66,7 +69,8 @@ final class SpanResult {
         result.inodes = in.u64();
         result.entries = in.u64();
         result.bytes = in.u64();
-        List.of(result.usage, result.linked, result.surplus, result.indexes).forEach(sums -> sums.decode(in));
+        List.of(result.usage, result.linked, result.surplus, result.indexes, result.blobs)
+                .forEach(sums -> sums.decode(in));
         for (int left = in.varint(in.remaining()); left > 0; left--) {
             Finding.Kind kind = Finding.Kind.valueOf(new String(in.bytes(), StandardCharsets.UTF_8));
             long inode = in.u64();

@@ -14,11 +14,14 @@ import io.nokv.fsmeta.grpc.wire.WireContext;
 import io.nokv.fsmeta.grpc.wire.WireErrors;
 import io.nokv.fsmeta.grpc.wire.WireResponseLimit;
 import io.nokv.proto.fsmeta.v1.BatchGetAttrRequest;
+import io.nokv.proto.fsmeta.v1.BatchGetContentRequest;
 import io.nokv.proto.fsmeta.v1.BatchLookupRequest;
 import io.nokv.proto.fsmeta.v1.BatchReadDirRequest;
 import io.nokv.proto.fsmeta.v1.DuRequest;
 import io.nokv.proto.fsmeta.v1.FindByXattrRequest;
+import io.nokv.proto.fsmeta.v1.GetContentRequest;
 import io.nokv.proto.fsmeta.v1.ListPathRequest;
+import io.nokv.proto.fsmeta.v1.ListReleasedBlobsRequest;
 import io.nokv.proto.fsmeta.v1.ListSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.ListXattrsRequest;
 import io.nokv.proto.fsmeta.v1.LookupPathRequest;
@@ -27,6 +30,7 @@ import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
 import io.nokv.proto.fsmeta.v1.PipelineReply;
 import io.nokv.proto.fsmeta.v1.ReadDirRequest;
 import io.nokv.proto.fsmeta.v1.TransactRequest;
+import io.nokv.proto.fsmeta.v1.WriteContentRequest;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -47,6 +51,10 @@ final class Calls {
     /** The most that an entry has on the wire: a symlink with a long name and a long target. */
     private static final int MAX_ENTRY_BYTES = NamespaceLimits.MAX_TARGET_BYTES + FileName.MAX_BYTES + 150;
     private static final int USUAL_ENTRY_BYTES = 100;
+    /** This many extents or blob ids count as one item. */
+    private static final int SMALL_ITEMS_PER_ENTRY = 16;
+    /** A change of content of this size has hundreds of extents. */
+    private static final int LARGE_CHANGE_BYTES = 8_192;
     /** How much more a message has on the heap than on the wire. */
     private static final int HEAP_PER_WIRE_BYTE = 4;
 
@@ -105,6 +113,11 @@ final class Calls {
                 case BatchGetAttrRequest r -> r.getInodesCount();
                 case TransactRequest r -> r.getStepsCount();
                 case ListPathRequest r -> items(PathCalls.listing(r));
+                case BatchGetContentRequest r -> r.getInodesCount();
+                case GetContentRequest r -> r.getLimit() / SMALL_ITEMS_PER_ENTRY;
+                case ListReleasedBlobsRequest r -> r.getLimit() / SMALL_ITEMS_PER_ENTRY;
+                case WriteContentRequest r ->
+                    r.getSerializedSize() > LARGE_CHANGE_BYTES ? MAX_ITEMS_AMONG_OTHERS + 1 : 1;
                 default -> 1;
             };
         }
@@ -184,6 +197,7 @@ final class Calls {
         bind(Rpc.GET_XATTR, reads::getXattr);
         bind(Rpc.LIST_XATTRS, reads::listXattrs);
         bind(Rpc.READ_DIR, reads::readDir);
+        ContentCalls contents = new ContentCalls(namespace, options.maxPageBytes());
         bind(Rpc.READ_DIR_PLUS, reads::readDirPlus);
         bind(Rpc.BATCH_LOOKUP, reads::batchLookup);
         bind(Rpc.BATCH_GET_ATTR, reads::batchGetAttr);
@@ -210,6 +224,15 @@ final class Calls {
         bind(Rpc.APPLY, paths::apply);
         bind(Rpc.STAT, paths::stat);
         bind(Rpc.LIST_PATH, paths::list);
+        bind(Rpc.WRITE_CONTENT, changes::writeContent);
+
+        bind(Rpc.GET_CONTENT, contents::get);
+        bind(Rpc.BATCH_GET_CONTENT, contents::batchGet);
+        bind(Rpc.BEGIN_UPLOADS, contents::begin);
+        bind(Rpc.RENEW_UPLOADS, contents::renew);
+        bind(Rpc.ABORT_UPLOADS, contents::abort);
+        bind(Rpc.LIST_RELEASED_BLOBS, contents::released);
+        bind(Rpc.ACKNOWLEDGE_BLOBS, contents::acknowledge);
         AdminCalls admin = new AdminCalls(namespace);
         bind(Rpc.REGISTER_MOUNT, admin::registerMount);
         bind(Rpc.RETIRE_MOUNT, admin::retireMount);

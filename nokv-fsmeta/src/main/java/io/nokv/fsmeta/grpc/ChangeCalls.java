@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireContents;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.proto.fsmeta.v1.CloseRequest;
@@ -27,6 +28,7 @@ import io.nokv.proto.fsmeta.v1.SyncResponse;
 import io.nokv.proto.fsmeta.v1.TransactRequest;
 import io.nokv.proto.fsmeta.v1.TransactResponse;
 import io.nokv.proto.fsmeta.v1.UnlinkRequest;
+import io.nokv.proto.fsmeta.v1.WriteContentRequest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -52,6 +54,10 @@ final class ChangeCalls {
 
     MutationResponse setXattr(SetXattrRequest q) {
         return apply(WireRequests.setXattr(q), q.hasRequestId() ? WireRequests.id(q.getRequestId()) : null);
+    }
+
+    MutationResponse writeContent(WriteContentRequest q) {
+        return apply(WireContents.write(q), q.hasRequestId() ? WireRequests.id(q.getRequestId()) : null);
     }
 
     MutationResponse removeXattr(RemoveXattrRequest q) {

@@ -118,6 +118,9 @@ final class ReadCalls {
     }
 
     ReadDirResponse readDir(ReadDirRequest q) {
+        if (q.getWithContent()) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "ReadDir returns no contents; use ReadDirPlus");
+        }
         ReadDirResponse.Builder out = ReadDirResponse.newBuilder();
         String mount = WireRequests.mount(q.getMount());
         int left = pageLimit(q.getLimit());
@@ -147,6 +150,9 @@ final class ReadCalls {
     }
 
     ReadDirPlusResponse readDirPlus(ReadDirRequest q) {
+        if (q.getWithContent()) {
+            return new ContentCalls(namespace, maxPageBytes).readDirPlus(q);
+        }
         ReadDirPlusResponse.Builder out = ReadDirPlusResponse.newBuilder();
         String mount = WireRequests.mount(q.getMount());
         int left = pageLimit(q.getLimit());

@@ -60,7 +60,7 @@ public final class DentryHead {
         if (at == end) {
             return false;
         }
-        type = bytes[at++];
+        type = bytes[at++] & ~InodeBody.CONTENT;
         if (!isRemote) {
             // With a device number it is no common one.
             if ((type & ~TYPE_MASK) != 0) {
@@ -96,7 +96,7 @@ public final class DentryHead {
         }
         isRemote = false;
         inode = Inodes.of(Inodes.group(parent), VarintWord.value(word, length));
-        type = array[next + length];
+        type = array[next + length] & ~InodeBody.CONTENT;
         next += length + 1;
         if (attributes) {
             word = VarintWord.at(array, next);
@@ -167,7 +167,7 @@ public final class DentryHead {
         }
         int length = VarintWord.length(VarintWord.at(array, from + HEADER + 1));
         int type = from + HEADER + 1 + length;
-        return length < VarintWord.BYTES && type + 1 < to && array[type] == FILE ? type + 1 : -1;
+        return length < VarintWord.BYTES && type + 1 < to && (array[type] & ~InodeBody.CONTENT) == FILE ? type + 1 : -1;
     }
 
     private void body(boolean times) {

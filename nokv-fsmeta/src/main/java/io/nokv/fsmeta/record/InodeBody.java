@@ -12,17 +12,25 @@ import io.nokv.fsmeta.api.NamespaceLimits;
  * and 0 here.
  *
  * <pre>body = flags | varint mode | varint uid | varint gid | varint size | [varint rdev] | times | [bytes target]
- * flags = type (bits 0-2) | has rdev (bit 3) | has extended attributes (bit 4)
+ * flags = type (bits 0-2) | has rdev (bit 3) | has extended attributes (bit 4) | has content (bit 5)
  * times = signed birth | signed atime - birth | (no directory:) signed mtime - birth | signed ctime - mtime</pre>
  *
  * @param target not null exactly for a symlink; not copied
  * @param hasXattrs whether there are X rows of the inode
  */
 public record InodeBody(FileType type, int mode, int uid, int gid, long size, long rdev, long atimeNs, long mtimeNs,
-        long ctimeNs, long createdNs, byte[] target, boolean hasXattrs) {
+        long ctimeNs, long createdNs, byte[] target, boolean hasXattrs, boolean hasContent) {
+    /** The flag of a file with a {@link ContentRecord}. */
+    static final int CONTENT = 32;
     private static final int RDEV = 8;
     private static final int XATTRS = 16;
     private static final int TYPE_MASK = 7;
+
+    /** Creates the body of an inode without content. */
+    public InodeBody(FileType type, int mode, int uid, int gid, long size, long rdev, long atimeNs, long mtimeNs,
+            long ctimeNs, long createdNs, byte[] target, boolean hasXattrs) {
+        this(type, mode, uid, gid, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, target, hasXattrs, false);
+    }
 
     public boolean isDirectory() {
         return type == FileType.DIRECTORY;
@@ -30,15 +38,16 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
 
     public InodeBody withCtime(long newCtimeNs) {
         return new InodeBody(type, mode, uid, gid, size, rdev, atimeNs, mtimeNs, newCtimeNs, createdNs, target,
-                hasXattrs);
+                hasXattrs, hasContent);
     }
 
     public InodeBody withXattrs(boolean has) {
-        return new InodeBody(type, mode, uid, gid, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, target, has);
+        return new InodeBody(type, mode, uid, gid, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, target, has,
+                hasContent);
     }
 
     void write(ByteWriter out) {
-        out.u8(type.code() | (rdev == 0 ? 0 : RDEV) | (hasXattrs ? XATTRS : 0));
+        out.u8(type.code() | (rdev == 0 ? 0 : RDEV) | (hasXattrs ? XATTRS : 0) | (hasContent ? CONTENT : 0));
         out.varint(mode).varint(Integer.toUnsignedLong(uid)).varint(Integer.toUnsignedLong(gid)).varint(size);
         if (rdev != 0) {
             out.varint(rdev);
@@ -55,7 +64,7 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
     static InodeBody read(ByteReader in) {
         int flags = in.u8();
         FileType type = FileType.ofCode(flags & TYPE_MASK);
-        if (type == null || (flags & ~(TYPE_MASK | RDEV | XATTRS)) != 0) {
+        if (type == null || (flags & ~(TYPE_MASK | RDEV | XATTRS | CONTENT)) != 0) {
             throw new NokvException(FailureCode.CORRUPTION, "inode flags " + Integer.toHexString(flags));
         }
         int mode = in.varint(07777);
@@ -70,7 +79,7 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
         long ctime = directory ? 0 : mtime + in.signedVarint();
         byte[] target = type == FileType.SYMLINK ? in.raw(in.varint(NamespaceLimits.MAX_TARGET_BYTES)) : null;
         return new InodeBody(type, mode, uid, gid, size, rdev, atime, mtime, ctime, created, target,
-                (flags & XATTRS) != 0);
+                (flags & XATTRS) != 0, (flags & CONTENT) != 0);
     }
 
     static int unsignedInt(ByteReader in) {

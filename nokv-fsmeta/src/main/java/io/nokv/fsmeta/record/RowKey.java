@@ -13,7 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** What a key says. */
-public sealed interface RowKey {
+public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User, RowKey.MountState, RowKey.Fence,
+        RowKey.Quota, RowKey.Request, RowKey.Snapshot, RowKey.View, RowKey.Dentry, RowKey.Inode, RowKey.LinkName,
+        RowKey.Directory, RowKey.Usage, RowKey.Grant, RowKey.Counter, RowKey.CounterList, RowKey.Reservation,
+        RowKey.Xattr, RowKey.Session, RowKey.OpenFile, RowKey.Locks, RowKey.Openings, RowKey.SessionFile, RowKey.Anchor,
+        RowKey.JobLease, RowKey.IndexBuild, RowKey.IndexEntry, RowKey.Reserved {
     /** What is said of a key that cannot be read. */
     String UNKNOWN = "a row";
 
@@ -147,6 +151,9 @@ public sealed interface RowKey {
                 case Openings _,SessionFile _,Anchor _ -> "the files that are open";
                 case JobLease _ -> "the lease of a restore or clone";
                 case IndexBuild _,IndexEntry _ -> "an index of extended attributes";
+                case ContentKey.Head h -> "the content of inode " + h.inode();
+                case ContentKey.ListedExtent e -> "the content of inode " + e.inode();
+                case ContentKey _ -> "the references to a blob";
                 case Reserved r -> "a row of directory " + Inodes.directory(r.group);
             };
         } catch (NokvException e) {
@@ -255,8 +262,10 @@ public sealed interface RowKey {
             case INDEX_BUILD -> new IndexBuild(mount, in.orderedUnsigned());
             case INDEX_ENTRY -> new IndexEntry(mount, in.orderedUnsigned(), IndexedValue.read(in),
                     in.orderedUnsigned());
-            case CHUNK, SESSION -> {
-                if (kind == RowKind.SESSION && group == Keys.MOUNT_GROUP) {
+            case CONTENT, EXTENT, BLOB, UPLOAD, DROP, PINNED_BLOB, RELEASED_BLOB, HORIZON ->
+                ContentKey.read(mount, group, kind, in);
+            case SESSION -> {
+                if (group == Keys.MOUNT_GROUP) {
                     yield new Session(mount, in.orderedUnsigned());
                 }
                 in.rest();

@@ -2,14 +2,15 @@ package io.nokv.fsmeta.record;
 
 /** The kinds of rows; the letter is in every key and value and never changes. The drawing is in the package's page. */
 public enum RowKind {
-    USER('A'), INDEX_BUILD('B'), CHUNK('C'), DENTRY('D'), OPENINGS('E'), FENCE('F'), GRANT('G'), SESSION_FILE('H'),
+    USER('A'), INDEX_BUILD('B'), EXTENT('C'), DENTRY('D'), OPENINGS('E'), FENCE('F'), GRANT('G'), SESSION_FILE('H'),
     INODE('I'), JOB_LEASE('J'), LOCKS('K'),
     SESSION('L'),
     MOUNT('M'), ANCHOR('N'),
     OPEN_FILE('O'), LINK_NAME('P'), QUOTA('Q'),
     REQUEST('R'),
     DIRECTORY('S'), USAGE('U'), SNAPSHOT('V'), XATTR('X'), INDEX_ENTRY('Y'),
-    RESERVATION('T'), USAGE_COUNTER('W'), COUNTER_LIST('Z'), VIEW('v');
+    RESERVATION('T'), USAGE_COUNTER('W'), COUNTER_LIST('Z'), VIEW('v'), BLOB('b'), CONTENT('c'), DROP('d'),
+    HORIZON('h'), PINNED_BLOB('p'), RELEASED_BLOB('r'), UPLOAD('u');
 
     private final int letter;
 
@@ -26,7 +27,7 @@ public enum RowKind {
         return switch (letter) {
             case 'A' -> USER;
             case 'B' -> INDEX_BUILD;
-            case 'C' -> CHUNK;
+            case 'C' -> EXTENT;
             case 'D' -> DENTRY;
             case 'E' -> OPENINGS;
             case 'F' -> FENCE;
@@ -51,6 +52,13 @@ public enum RowKind {
             case 'W' -> USAGE_COUNTER;
             case 'Z' -> COUNTER_LIST;
             case 'v' -> VIEW;
+            case 'b' -> BLOB;
+            case 'c' -> CONTENT;
+            case 'd' -> DROP;
+            case 'h' -> HORIZON;
+            case 'p' -> PINNED_BLOB;
+            case 'r' -> RELEASED_BLOB;
+            case 'u' -> UPLOAD;
             default -> null;
         };
     }

@@ -19,12 +19,15 @@
  *   state of the mount                     n    M                       {@link io.nokv.fsmeta.record.MountRecord}
  *   limits of a quota scope                n    Q   inode               {@link io.nokv.fsmeta.record.QuotaRecord}
  *   a snapshot                             n    V   inode version       {@link io.nokv.fsmeta.record.SnapshotRecord}
+ *   the versions whose blobs are kept      n    h                       {@link io.nokv.fsmeta.record.HorizonRecord}
  *   a stored SQL view                      n    v   name bytes          {@link io.nokv.fsmeta.record.ViewRecord}
  *
  * mount n, group 0: what concerns the whole mount
  *   the next free group                    0    F                       {@link io.nokv.fsmeta.record.GroupFenceRecord}
  *   lease on a restore or clone            0    J   name bytes          {@link io.nokv.fsmeta.record.JobLeaseRecord}
- *   a group that may have H rows           0    N   group               empty body
+ *   a group that may have H, u or d rows   0    N   group               empty body
+ *   a blob that only a pinned version has  0    p   version id          empty body
+ *   a blob in the release queue            0    r   id                  empty body
  *   a session                              0    L   session             {@link io.nokv.fsmeta.record.SessionRecord}
  *   quota reserved for a restore           0    T   job name bytes      {@link io.nokv.fsmeta.record.ReservationRecord}
  *   a usage counter (also in other groups) 0    W   scope               {@link io.nokv.fsmeta.record.UsageCounter}
@@ -33,7 +36,11 @@
  *   how far an index is built              0    B   index               {@link io.nokv.fsmeta.record.IndexRecord}
  *
  * mount n, group g &gt; 0: one directory and the inodes numbered in it (the root's group is 1)
- *   chunk of a file (reserved)             g    C   seq index
+ *   content of a file                      g    c   seq                 {@link io.nokv.fsmeta.record.ContentRecord}
+ *   extent of a file with many             g    C   seq list end        {@link io.nokv.fsmeta.record.ExtentRecord}
+ *   a blob whose id names this group       g    b   id                  {@link io.nokv.fsmeta.record.BlobRecord}
+ *   upload by expiry (also group 0)        g    u   millis id           empty body
+ *   removed references (also group 0)      g    d   version random      {@link io.nokv.fsmeta.record.DropRecord}
  *   entry of the directory                 g    D   name bytes          {@link io.nokv.fsmeta.record.DentryRecord}
  *   grant of a scope (earlier releases)    g    G                       {@link io.nokv.fsmeta.record.GrantRecord}
  *   how often an open file was opened      g    E   seq                 {@link io.nokv.fsmeta.record.OpenFileRecord}

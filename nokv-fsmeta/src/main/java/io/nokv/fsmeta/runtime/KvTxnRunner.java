@@ -152,6 +152,11 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     }
 
     @Override
+    public long retainedFrom() {
+        return kv.retainedFrom().value();
+    }
+
+    @Override
     public long safePoint() {
         return kv.safePoint().value();
     }

@@ -71,6 +71,11 @@ public interface TxnRunner extends AutoCloseable {
      */
     long safePoint();
 
+    /** Returns the start of the retention window: older versions are readable only as long as something holds the safe point. */
+    default long retainedFrom() {
+        return safePoint();
+    }
+
     /** Who holds the safe point back, the oldest version first. */
     default List<Hold> holds() {
         return List.of();

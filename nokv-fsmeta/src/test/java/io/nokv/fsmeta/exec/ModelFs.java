@@ -293,6 +293,7 @@ public final class ModelFs {
             case Mutation.Rename r -> rename(r, nowNs);
             case Mutation.SetXattr s -> setXattr(s, nowNs);
             case Mutation.RemoveXattr r -> removeXattr(r, nowNs);
+            case Mutation.WriteContent _ -> throw new UnsupportedOperationException("the model has no file contents");
         };
     }
 

@@ -54,6 +54,7 @@ record ModelPermissions(ModelFs fs, Identity who) {
             }
             case Mutation.SetXattr s -> changesXattr(s.inode(), reasons);
             case Mutation.RemoveXattr r -> changesXattr(r.inode(), reasons);
+            case Mutation.WriteContent _ -> throw new UnsupportedOperationException("the model has no file contents");
             case Mutation.Open _,Mutation.Close _ -> {
                 // No right is needed.
             }

@@ -156,6 +156,7 @@ final class ModelState {
             case Mutation.Create c -> over || isFencedAt(c.parent(), era);
             case Mutation.SetAttr s -> over || isFencedAt(s.inode(), era);
             case Mutation.SetXattr s -> over || isFencedAt(s.inode(), era);
+            case Mutation.WriteContent w -> over || isFencedAt(w.inode(), era);
             case Mutation.RemoveXattr r -> over || isFencedAt(r.inode(), era);
             case Mutation.Link l -> over || isFencedAt(l.inode(), era) || isFencedAt(l.parent(), era);
             case Mutation.Unlink u -> over || isFencedAt(u.parent(), era);

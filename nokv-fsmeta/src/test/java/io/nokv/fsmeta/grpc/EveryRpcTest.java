@@ -14,9 +14,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
+import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.ContentDirPage;
+import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
@@ -24,6 +29,7 @@ import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.LockResult;
@@ -49,6 +55,7 @@ import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
+import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.api.UsageReport;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.Xattr;
@@ -120,8 +127,42 @@ class EveryRpcTest {
 
     private static final List<Scenario> SCENARIOS = scenarios();
 
+    private static List<Scenario> contentScenarios() {
+        BlobId blob = new BlobId(-1, 2);
+        List<BlobId> blobs = List.of(blob, new BlobId(3, -4));
+        List<Extent> extents = List.of(new Extent(1, 2, blob, 3));
+        ContentPage page = new ContentPage(Content.ofExtents(9, extents).withChecksum("sum"), 5, 12);
+        ContentPage inline = new ContentPage(Content.inline(new byte[]{0, -1}), 0, 12);
+        List<Scenario> all = new ArrayList<>(List.of(
+                scenario(Rpc.GET_CONTENT, call("read", MOUNT, 9L, 1L, 2L, 3, 0L), page,
+                        c -> c.contents().read(MOUNT, 9, 1, 2, 3, 0)),
+                scenario(Rpc.BATCH_GET_CONTENT, call("readAll", MOUNT, List.of(8L, 9L), 0L),
+                        Arrays.asList(null, inline), c -> c.contents().readAll(MOUNT, List.of(8L, 9L), 0)),
+                scenario(Rpc.READ_DIR_PLUS, call("readDirPlus", MOUNT, ROOT, null, 5, 0L),
+                        new ContentDirPage(new DirPage(List.of(entry(ROOT, "f", ROOT + 9)), null, 12), List.of(page)),
+                        c -> c.contents().readDirPlus(MOUNT, ROOT, null, 5, 0)),
+                scenario(Rpc.BEGIN_UPLOADS, call("beginUploads", MOUNT, 9L, 2, 7L), new Uploads(blobs, 8),
+                        c -> c.contents().beginUploads(MOUNT, 9, 2, 7)),
+                scenario(Rpc.BEGIN_UPLOADS, call("adoptBlobs", MOUNT, blobs, 7L), new Uploads(blobs, 8),
+                        c -> c.contents().adoptBlobs(MOUNT, blobs, 7)),
+                scenario(Rpc.RENEW_UPLOADS, call("renewUploads", MOUNT, blobs, 7L), 8L,
+                        c -> c.contents().renewUploads(MOUNT, blobs, 7)),
+                scenario(Rpc.LIST_RELEASED_BLOBS, call("released", MOUNT, blob, 2), blobs,
+                        c -> c.contents().released(MOUNT, blob, 2)),
+                scenario(Rpc.ABORT_UPLOADS, call("abortUploads", MOUNT, blobs), null, c -> {
+                    c.contents().abortUploads(MOUNT, blobs);
+                    return null;
+                }), scenario(Rpc.ACKNOWLEDGE_BLOBS, call("acknowledge", MOUNT, blobs), null, c -> {
+                    c.contents().acknowledge(MOUNT, blobs);
+                    return null;
+                })));
+        all.add(change(Rpc.WRITE_CONTENT, new Mutation.WriteContent(MOUNT, 9, new ContentChange.Write(extents), -7L),
+                created("f", ROOT + 9)));
+        return all;
+    }
+
     private static List<Scenario> scenarios() {
-        List<Scenario> all = new ArrayList<>();
+        List<Scenario> all = contentScenarios();
         MutationResult made = created("f", ROOT + 9);
         all.add(change(Rpc.CREATE,
                 new Mutation.Create(MOUNT, ROOT, name("f"),

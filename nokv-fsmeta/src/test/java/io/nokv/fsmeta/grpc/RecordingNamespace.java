@@ -3,6 +3,7 @@ package io.nokv.fsmeta.grpc;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.ClusterCopy;
+import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.DatabaseCheck;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Difference;
@@ -35,6 +36,7 @@ import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrPage;
 import io.nokv.fsmeta.api.XattrValues;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -74,6 +76,12 @@ public final class RecordingNamespace implements Namespace {
             calls.remove(call); // it will be made again
             throw e;
         }
+    }
+
+    @Override
+    public Contents contents() {
+        return (Contents) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{Contents.class},
+                (_, method, arguments) -> call(method.getName(), arguments));
     }
 
     @Override

@@ -89,6 +89,7 @@ class RecordsTest {
             case RowKey.JobLease j -> Keys.jobLease(j.mount(), j.job());
             case RowKey.IndexBuild b -> Keys.indexBuild(b.mount(), b.index());
             case RowKey.IndexEntry e -> Keys.indexEntry(e.mount(), e.index(), e.value(), e.inode());
+            case ContentKey content -> content.encode();
             case RowKey.Reserved r -> Keys.kindPrefix(r.mount(), r.group(), r.kind());
         };
     }

@@ -56,6 +56,11 @@ public class ForwardingTxnRunner implements TxnRunner {
     }
 
     @Override
+    public long retainedFrom() {
+        return store.retainedFrom();
+    }
+
+    @Override
     public long safePoint() {
         return store.safePoint();
     }

@@ -43,6 +43,7 @@ public final class ClusterKv implements TransactionalStore {
     private final CommitClient commits;
     private final MergedChangeLog log;
     private final SafePoint safePoint;
+    private final Supplier<Timestamp> retention;
     private final Claims claims;
     private final Supplier<ClusterExport> exports;
     private final RegionFragments fragments;
@@ -53,7 +54,8 @@ public final class ClusterKv implements TransactionalStore {
 
     ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, ReplicaCatchUp replicas,
             CommitClient commits,
-            MergedChangeLog log, SafePoint safePoint, Claims claims, Supplier<ClusterExport> exports) {
+            MergedChangeLog log, SafePoint safePoint, Supplier<Timestamp> retention, Claims claims,
+            Supplier<ClusterExport> exports) {
         this.regions = regions;
         this.timestamps = timestamps;
         this.reads = reads;
@@ -61,6 +63,7 @@ public final class ClusterKv implements TransactionalStore {
         this.commits = commits;
         this.log = log;
         this.safePoint = safePoint;
+        this.retention = retention;
         this.claims = claims;
         this.exports = exports;
         this.fragments = new RegionFragments(regions, reads);
@@ -189,6 +192,11 @@ public final class ClusterKv implements TransactionalStore {
     public SafePoint.Hold hold(Timestamp version, String holder) {
         requireOpen();
         return safePoint.hold(version, holder);
+    }
+
+    @Override
+    public Timestamp retainedFrom() {
+        return retention.get();
     }
 
     @Override

@@ -144,7 +144,7 @@ final class GarbageCollection {
         }
     }
 
-    private Timestamp retained() {
+    Timestamp retained() {
         return Timestamp.min(timestamps.latest(),
                 Timestamp.ofMillis(timestamps.lifetimeMillis() - options.retentionMillis()));
     }

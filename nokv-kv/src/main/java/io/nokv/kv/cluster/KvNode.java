@@ -127,7 +127,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
                 catchUp,
                 new CommitClient(regions, timestamps, new HomeCommits(regions, resolver, counters, options), resolver),
                 log,
-                garbage.holds(), new Claims(regions, rpc, host, counters),
+                garbage.holds(), garbage::retained, new Claims(regions, rpc, host, counters),
                 () -> ClusterExport.open(regions, exports, garbage, timestamps));
         this.leaderships = new Leaderships(new RegionContext(engine, filter, options, ports, timestamps,
                 new LatchTable(ports.scheduler(), options.latchStripes()), activity, log::logged), this::lead);

@@ -194,6 +194,11 @@ public final class PostgresKv implements LeasedStore {
     }
 
     @Override
+    public Timestamp retainedFrom() {
+        return Timestamp.min(Timestamp.ofMillis(lifetimes.now() - options.retentionMillis()), readVersion());
+    }
+
+    @Override
     public Timestamp safePoint() {
         return safePoint.get();
     }
@@ -225,8 +230,7 @@ public final class PostgresKv implements LeasedStore {
     /** Moves the safe point as far as retention and holds allow, and deletes what lies below. Happens by itself from time to time. */
     public void collectGarbage() {
         requireOpen();
-        Timestamp oldest = Timestamp.min(Timestamp.ofMillis(lifetimes.now() - options.retentionMillis()),
-                readVersion());
+        Timestamp oldest = retainedFrom();
         garbage.collect(safePoint.advance(oldest));
         if (oldest.isAfter(forgotten)) {
             forgetting.save(oldest.value());

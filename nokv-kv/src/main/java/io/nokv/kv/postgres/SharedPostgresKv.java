@@ -223,6 +223,11 @@ public final class SharedPostgresKv implements LeasedStore {
     }
 
     @Override
+    public Timestamp retainedFrom() {
+        return safePoint.retained();
+    }
+
+    @Override
     public Timestamp safePoint() {
         return safePoint.local().get();
     }

@@ -42,7 +42,7 @@ final class SharedSafePoint {
                 + " WHERE id = ? RETURNING 1", oldest.value(), adopted.value(), lease.id()), _ -> true);
     }
 
-    private Timestamp retained() {
+    Timestamp retained() {
         return Timestamp.min(Timestamp.ofMillis(lease.lifetimes().now() - retentionMillis), versions.settled());
     }
 

@@ -4,9 +4,22 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
+import io.nokv.fsmeta.api.Uploads;
 import io.nokv.proto.fsmeta.v1.*;
+import io.nokv.proto.fsmeta.v1.BatchGetContentRequest;
+import io.nokv.proto.fsmeta.v1.BatchGetContentResponse;
+import io.nokv.proto.fsmeta.v1.BeginUploadsRequest;
+import io.nokv.proto.fsmeta.v1.BlobsRequest;
+import io.nokv.proto.fsmeta.v1.BlobsResponse;
+import io.nokv.proto.fsmeta.v1.GetContentRequest;
+import io.nokv.proto.fsmeta.v1.GetContentResponse;
+import io.nokv.proto.fsmeta.v1.ListReleasedBlobsRequest;
+import io.nokv.proto.fsmeta.v1.ListReleasedBlobsResponse;
 import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
 import io.nokv.proto.fsmeta.v1.PipelineReply.ReplyCase;
+import io.nokv.proto.fsmeta.v1.RenewUploadsRequest;
+import io.nokv.proto.fsmeta.v1.UploadsResponse;
+import io.nokv.proto.fsmeta.v1.WriteContentRequest;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -170,6 +183,39 @@ public final class Rpc<Q, R> {
             CallCase.SYNC, PipelineCall.Builder::setSync, PipelineCall::getSync, ReplyCase.SYNC,
             PipelineReply.Builder::setSync, PipelineReply::getSync);
 
+    public static final Rpc<WriteContentRequest, MutationResponse> WRITE_CONTENT = change(
+            FSMetadataGrpc.getWriteContentMethod(), CallCase.WRITE_CONTENT, PipelineCall.Builder::setWriteContent,
+            PipelineCall::getWriteContent);
+    public static final Rpc<GetContentRequest, GetContentResponse> GET_CONTENT = new Rpc<>(
+            FSMetadataGrpc.getGetContentMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.GET_CONTENT,
+            PipelineCall.Builder::setGetContent, PipelineCall::getGetContent, ReplyCase.CONTENT,
+            PipelineReply.Builder::setContent, PipelineReply::getContent);
+    public static final Rpc<BatchGetContentRequest, BatchGetContentResponse> BATCH_GET_CONTENT = new Rpc<>(
+            FSMetadataGrpc.getBatchGetContentMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.BATCH_GET_CONTENT,
+            PipelineCall.Builder::setBatchGetContent, PipelineCall::getBatchGetContent, ReplyCase.CONTENTS,
+            PipelineReply.Builder::setContents, PipelineReply::getContents);
+    /** Uploads whose response is lost expire by themselves. */
+    public static final Rpc<BeginUploadsRequest, UploadsResponse> BEGIN_UPLOADS = new Rpc<>(
+            FSMetadataGrpc.getBeginUploadsMethod(), Kind.IDEMPOTENT, Uploads.MAX_BLOBS, CallCase.BEGIN_UPLOADS,
+            PipelineCall.Builder::setBeginUploads, PipelineCall::getBeginUploads, ReplyCase.UPLOADS,
+            PipelineReply.Builder::setUploads, PipelineReply::getUploads);
+    public static final Rpc<RenewUploadsRequest, UploadsResponse> RENEW_UPLOADS = new Rpc<>(
+            FSMetadataGrpc.getRenewUploadsMethod(), Kind.IDEMPOTENT, Uploads.MAX_BLOBS, CallCase.RENEW_UPLOADS,
+            PipelineCall.Builder::setRenewUploads, PipelineCall::getRenewUploads, ReplyCase.UPLOADS,
+            PipelineReply.Builder::setUploads, PipelineReply::getUploads);
+    public static final Rpc<BlobsRequest, BlobsResponse> ABORT_UPLOADS = new Rpc<>(
+            FSMetadataGrpc.getAbortUploadsMethod(), Kind.IDEMPOTENT, Uploads.MAX_BLOBS, CallCase.ABORT_UPLOADS,
+            PipelineCall.Builder::setAbortUploads, PipelineCall::getAbortUploads, ReplyCase.BLOBS,
+            PipelineReply.Builder::setBlobs, PipelineReply::getBlobs);
+    public static final Rpc<ListReleasedBlobsRequest, ListReleasedBlobsResponse> LIST_RELEASED_BLOBS = new Rpc<>(
+            FSMetadataGrpc.getListReleasedBlobsMethod(), Kind.READ, Namespace.MAX_PAGE, CallCase.LIST_RELEASED_BLOBS,
+            PipelineCall.Builder::setListReleasedBlobs, PipelineCall::getListReleasedBlobs, ReplyCase.RELEASED_BLOBS,
+            PipelineReply.Builder::setReleasedBlobs, PipelineReply::getReleasedBlobs);
+    public static final Rpc<BlobsRequest, BlobsResponse> ACKNOWLEDGE_BLOBS = new Rpc<>(
+            FSMetadataGrpc.getAcknowledgeBlobsMethod(), Kind.IDEMPOTENT, Namespace.MAX_PAGE, CallCase.ACKNOWLEDGE_BLOBS,
+            PipelineCall.Builder::setAcknowledgeBlobs, PipelineCall::getAcknowledgeBlobs, ReplyCase.BLOBS,
+            PipelineReply.Builder::setBlobs, PipelineReply::getBlobs);
+
     public static final Rpc<RegisterMountRequest, MountInfo> REGISTER_MOUNT = mount(
             FSMetadataGrpc.getRegisterMountMethod(), Kind.ADMIN, CallCase.REGISTER_MOUNT,
             PipelineCall.Builder::setRegisterMount, PipelineCall::getRegisterMount);
@@ -316,7 +362,9 @@ public final class Rpc<Q, R> {
             READ_DIR, READ_DIR_PLUS, LINK, UNLINK, REMOVE_DIR, REMOVE_SUBTREE, RENAME, RENAME_SUBTREE, TRANSACT, APPLY,
             STAT, LIST_PATH, SYNC,
             BATCH_LOOKUP,
-            BATCH_GET_ATTR, BATCH_READ_DIR, LIST_SUBTREE, DU, GET_READ_VERSION, REGISTER_MOUNT, RETIRE_MOUNT, GET_MOUNT,
+            BATCH_GET_ATTR, BATCH_READ_DIR, LIST_SUBTREE, DU, GET_READ_VERSION, WRITE_CONTENT, GET_CONTENT,
+            BATCH_GET_CONTENT, BEGIN_UPLOADS, RENEW_UPLOADS, ABORT_UPLOADS, LIST_RELEASED_BLOBS, ACKNOWLEDGE_BLOBS,
+            REGISTER_MOUNT, RETIRE_MOUNT, GET_MOUNT,
             LIST_MOUNTS,
             GET_QUOTA_USAGE, SET_QUOTA, LIST_QUOTAS, CREATE_INDEX, DROP_INDEX, LIST_INDEXES, FIND_BY_XATTR, PURGE_MOUNT,
             CHANGE_AUTHORITY, LIST_AUTHORITIES,

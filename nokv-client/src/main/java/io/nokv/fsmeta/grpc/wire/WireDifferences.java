@@ -76,6 +76,7 @@ public final class WireDifferences {
             case GID -> SnapshotDifference.Change.CHANGE_GID;
             case MTIME -> SnapshotDifference.Change.CHANGE_MTIME;
             case XATTRS -> SnapshotDifference.Change.CHANGE_XATTRS;
+            case CONTENT -> SnapshotDifference.Change.CHANGE_CONTENT;
         };
     }
 
@@ -87,6 +88,7 @@ public final class WireDifferences {
             case CHANGE_GID -> Difference.Change.GID;
             case CHANGE_MTIME -> Difference.Change.MTIME;
             case CHANGE_XATTRS -> Difference.Change.XATTRS;
+            case CHANGE_CONTENT -> Difference.Change.CONTENT;
             case CHANGE_UNSPECIFIED, UNRECOGNIZED -> throw new NamespaceException(Reason.UNSUPPORTED,
                     "a change that is unknown to this client");
         };

@@ -57,13 +57,14 @@ public final class WireErrors {
     /** The status code a reason shows as to clients that look no further. */
     public static Status.Code code(Reason reason) {
         return switch (reason) {
-            case NOT_FOUND, XATTR_NOT_FOUND, MOUNT_NOT_FOUND, SNAPSHOT_NOT_FOUND, SESSION_NOT_FOUND, INDEX_NOT_FOUND ->
+            case NOT_FOUND, XATTR_NOT_FOUND, MOUNT_NOT_FOUND, SNAPSHOT_NOT_FOUND, SESSION_NOT_FOUND, INDEX_NOT_FOUND,
+                    BLOB_NOT_FOUND ->
                 Status.Code.NOT_FOUND;
             case ALREADY_EXISTS -> Status.Code.ALREADY_EXISTS;
             case INVALID_NAME, NAME_TOO_LONG, PATH_TOO_LONG, CROSS_MOUNT, INVALID_ARGUMENT, TOO_LARGE ->
                 Status.Code.INVALID_ARGUMENT;
             case NOT_A_DIRECTORY, IS_A_DIRECTORY, NOT_EMPTY, INTO_ITSELF, TOO_MANY_SYMLINKS, MOUNT_RETIRED,
-                    MOUNT_CONFLICT, READ_ONLY, REQUEST_ID_REUSED, FENCED, CONDITION_FAILED ->
+                    MOUNT_CONFLICT, READ_ONLY, REQUEST_ID_REUSED, FENCED, CONDITION_FAILED, CONTENT_CHANGED ->
                 Status.Code.FAILED_PRECONDITION;
             case NOT_PERMITTED, PERMISSION_DENIED, OPERATION_NOT_PERMITTED -> Status.Code.PERMISSION_DENIED;
             case NOT_AUTHENTICATED -> Status.Code.UNAUTHENTICATED;

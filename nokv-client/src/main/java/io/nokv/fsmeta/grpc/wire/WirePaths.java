@@ -3,6 +3,7 @@ package io.nokv.fsmeta.grpc.wire;
 import com.google.protobuf.Message;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.ContentPage;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -187,13 +188,17 @@ public final class WirePaths {
 
     public static StatRequest stat(String mount, EntryPath path, Set<Stat.Part> parts, long version) {
         return StatRequest.newBuilder().setMount(mount).setPath(path(path)).setVersion(version)
-                .setWithXattrs(parts.contains(Stat.Part.XATTRS)).build();
+                .setWithXattrs(parts.contains(Stat.Part.XATTRS)).setWithContent(parts.contains(Stat.Part.CONTENT))
+                .build();
     }
 
     public static Set<Stat.Part> parts(StatRequest request) {
         Set<Stat.Part> parts = EnumSet.noneOf(Stat.Part.class);
         if (request.getWithXattrs()) {
             parts.add(Stat.Part.XATTRS);
+        }
+        if (request.getWithContent()) {
+            parts.add(Stat.Part.CONTENT);
         }
         return parts;
     }
@@ -202,12 +207,18 @@ public final class WirePaths {
         StatResponse.Builder out = StatResponse.newBuilder().setEntry(WireValues.entry(stat.entry()))
                 .setVersion(stat.version());
         stat.xattrs().forEach(xattr -> out.addXattrs(WireValues.xattr(xattr)));
+        ContentPage content = stat.content();
+        if (content != null) {
+            out.setContent(WireContents.content(content));
+        }
         return out.build();
     }
 
     public static Stat stat(StatResponse response) {
         return new Stat(WireValues.entry(response.getEntry()),
-                response.getXattrsList().stream().map(WireValues::xattr).toList(), response.getVersion());
+                response.getXattrsList().stream().map(WireValues::xattr).toList(),
+                response.hasContent() ? WireContents.page(response.getContent(), response.getVersion()) : null,
+                response.getVersion());
     }
 
     private static NamespaceException invalid(String message) {

@@ -200,6 +200,7 @@ public final class WireRequests {
             case Mutation.RemoveDir m -> out.setRemoveDir(removeDir(m, null)).build();
             case Mutation.RemoveSubtree m -> out.setRemoveSubtree(removeSubtree(m, null)).build();
             case Mutation.Rename m -> out.setRename(rename(m, null)).build();
+            case Mutation.WriteContent m -> out.setWriteContent(WireContents.write(m, null)).build();
             case Mutation.SetXattr m -> out.setSetXattr(setXattr(m, null)).build();
             case Mutation.RemoveXattr m -> out.setRemoveXattr(removeXattr(m, null)).build();
             case Change c -> out.setApply(WirePaths.apply(c, null)).setMayFail(c.mayFail()).build();
@@ -348,6 +349,8 @@ public final class WireRequests {
                 removeSubtree(checkNoId(step.getRemoveSubtree(), step.getRemoveSubtree().hasRequestId(), index));
             case RENAME -> rename(checkNoId(step.getRename(), step.getRename().hasRequestId(), index));
             case SYMLINK -> symlink(checkNoId(step.getSymlink(), step.getSymlink().hasRequestId(), index));
+            case WRITE_CONTENT ->
+                WireContents.write(checkNoId(step.getWriteContent(), step.getWriteContent().hasRequestId(), index));
             case SET_XATTR -> setXattr(checkNoId(step.getSetXattr(), step.getSetXattr().hasRequestId(), index));
             case REMOVE_XATTR ->
                 removeXattr(checkNoId(step.getRemoveXattr(), step.getRemoveXattr().hasRequestId(), index));

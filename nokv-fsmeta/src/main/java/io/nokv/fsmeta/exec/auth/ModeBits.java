@@ -20,10 +20,14 @@ public record ModeBits(NamespaceView view, String mount, Identity who) {
         return permits(directory, Permissions.SEARCH);
     }
 
+    public boolean mayRead(long inode) {
+        return permits(view.getAttr(mount, inode), Permissions.READ);
+    }
+
     public boolean mayRead(long inode, XattrName attribute) {
         String name = attribute.toString();
         return name.startsWith("user.")
-                ? permits(view.getAttr(mount, inode), Permissions.READ)
+                ? mayRead(inode)
                 : !Permissions.isHidden(who, name);
     }
 

@@ -35,6 +35,7 @@ public record AuthorityFence(MountChanges m, long era) {
         switch (mutation) {
             case Mutation.Create c -> requireWithin(c.parent());
             case Mutation.SetAttr s -> requireWithin(s.inode());
+            case Mutation.WriteContent w -> requireWithin(w.inode());
             case Mutation.SetXattr s -> requireWithin(s.inode());
             case Mutation.RemoveXattr r -> requireWithin(r.inode());
             case Mutation.Link l -> {

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Operation;
+import io.nokv.fsmeta.exec.content.BlobReferences;
 import io.nokv.fsmeta.exec.mount.InodeAllocation;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Prepares a transaction of many steps in a cluster: it fetches their rows and claims their file numbers with a few calls per region. */
 public final class BatchPrefetch {
@@ -51,6 +53,10 @@ public final class BatchPrefetch {
             RowPrefetch rows = rows(m);
             mutations.forEach(mutation -> add(m, mutation, rows));
             rows.run();
+            BlobReferences.prefetch(m.reads, mutations.stream()
+                    .flatMap(mutation -> mutation instanceof Mutation.WriteContent write && write.change() != null
+                            ? write.change().added().stream()
+                            : Stream.empty()));
             claimNumbers(m, mutations);
         });
     }
@@ -81,6 +87,7 @@ public final class BatchPrefetch {
             case Mutation.Rename rename -> rows.name(rename.fromParent(), rename.fromName())
                     .name(rename.toParent(), rename.toName()).ancestors(true);
             case Mutation.SetAttr set -> rows.inode(set.inode());
+            case Mutation.WriteContent write -> rows.inode(write.inode());
             case Mutation.SetXattr set -> rows.inode(set.inode());
             case Mutation.RemoveXattr remove -> rows.inode(remove.inode());
             case Mutation.Open open -> rows.inode(open.inode());

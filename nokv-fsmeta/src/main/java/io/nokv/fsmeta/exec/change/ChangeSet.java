@@ -82,6 +82,7 @@ public final class ChangeSet {
                 case Mutation.Close close -> OpenFiles.close(m, close);
                 case Mutation.Unlink unlink -> UnlinkPrimitive.apply(m, unlink);
                 case Mutation.RemoveDir removeDir -> RemoveDirPrimitive.apply(m, removeDir);
+                case Mutation.WriteContent write -> ContentPrimitive.apply(m, write);
                 case Mutation.SetXattr set -> XattrPrimitive.set(m, set);
                 case Mutation.RemoveXattr remove -> XattrPrimitive.remove(m, remove);
                 case Mutation.RemoveSubtree remove -> RemoveSubtreePrimitive.apply(m, remove);

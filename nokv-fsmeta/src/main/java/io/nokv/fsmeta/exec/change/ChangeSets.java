@@ -1,6 +1,9 @@
 package io.nokv.fsmeta.exec.change;
 
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.exec.content.BlobReferences;
+import io.nokv.fsmeta.exec.content.Horizons;
+import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.exec.mount.InodeNumbers;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountSettings;
@@ -31,6 +34,9 @@ public final class ChangeSets {
     final Predicate<NamespaceReads> isRestoring;
     public final LiveSessions liveSessions;
     final SessionFiles sessionFiles;
+    public final Anchors anchors;
+    public final Horizons horizons;
+    final BlobReferences blobs;
     final FirstNames firstNames = new FirstNames();
 
     /** @param isRestoring tests whether a large restore is running in a mount */
@@ -51,7 +57,10 @@ public final class ChangeSets {
         this.lockWaits = lockWaits;
         this.led = led;
         this.liveSessions = new LiveSessions(runner);
-        this.sessionFiles = new SessionFiles(runner);
+        this.anchors = new Anchors(runner);
+        this.horizons = new Horizons(runner);
+        this.blobs = new BlobReferences(ports, anchors);
+        this.sessionFiles = new SessionFiles(anchors);
         this.isRestoring = isRestoring;
     }
 

@@ -19,6 +19,7 @@ import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
+import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
@@ -322,10 +323,12 @@ public final class MountChanges {
         long inode = directory ? changes.numbers.directory(mount) : changes.numbers.file(mount, parent, seen);
         if (batched != null) {
             // Later steps may read the rows of the new inode, and the store has none.
+            // An adopted blob can name a group before its directory exists, so the span ends before the blobs.
+            long group = Inodes.group(inode);
             (directory
-                    ? List.of(Keys.groupPrefix(mount, Inodes.group(inode)))
-                    : List.of(Keys.xattrs(mount, inode), Keys.linkNames(mount, inode)))
-                    .forEach(prefix -> batched.assumeEmpty(Span.ofPrefix(prefix)));
+                    ? List.of(new Span(Keys.groupPrefix(mount, group), Keys.kindPrefix(mount, group, RowKind.BLOB)))
+                    : List.of(Span.ofPrefix(Keys.xattrs(mount, inode)), Span.ofPrefix(Keys.linkNames(mount, inode))))
+                    .forEach(batched::assumeEmpty);
         }
         return inode;
     }

@@ -79,6 +79,11 @@ final class MutationChecks {
                             + s.value().length + " bytes, the limit is " + NamespaceLimits.MAX_XATTR_BYTES);
                 }
             }
+            case Mutation.WriteContent w -> {
+                inode("inode", w.inode());
+                given("change", w.change());
+                ContentChecks.check(w.change());
+            }
             case Mutation.RemoveXattr r -> {
                 notTrash(r.inode());
                 inode("inode", r.inode());

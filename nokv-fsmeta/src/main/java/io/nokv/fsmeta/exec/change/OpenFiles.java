@@ -113,6 +113,7 @@ public final class OpenFiles {
         m.txn.delete(Keys.dentry(m.mount, Inodes.ORPHANS, at.name()));
         m.txn.delete(Keys.inode(m.mount, inode));
         XattrPrimitive.removeAll(m, inode, body);
+        ContentPrimitive.remove(m, inode, body);
         new Effects(m).entries(Inodes.ORPHANS, -1, false).discharge(Inodes.ORPHANS, body.size())
                 .owned(body, null).write();
         return true;

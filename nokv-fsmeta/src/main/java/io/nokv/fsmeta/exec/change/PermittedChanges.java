@@ -59,6 +59,7 @@ final class PermittedChanges {
             }
             case Mutation.SetAttr s -> setAttr(s);
             case Mutation.SetXattr s -> setXattr(s);
+            case Mutation.WriteContent w -> writeContent(w);
             case Mutation.RemoveXattr r -> {
                 changesXattr(r.inode(), r.name().toString());
                 yield changes.apply(r);
@@ -233,6 +234,28 @@ final class PermittedChanges {
         Integer mode = mode(s, before);
         return changes.apply(new Mutation.SetAttr(s.mount(), s.inode(), mode, s.uid(), s.gid(), s.size(), s.atimeNs(),
                 s.mtimeNs(), s.ctimeNs(), s.options()));
+    }
+
+    /** The owner may fill a read-only file in the transaction that creates it, as open(2) allows. The owner could also change its mode. */
+    private MutationResult writeContent(Mutation.WriteContent w) {
+        Attributes before = m.checkedAttributes(w.inode());
+        if (before == null || !Permissions.isRegular(before)) {
+            return changes.apply(w);
+        }
+        if (before.version() != 0 || !may.owns(before)) {
+            may.require(before, Permissions.WRITE);
+        }
+        if (w.mtimeNs() != null) {
+            may.requireOwner(before);
+        }
+        int mode = may.who.isRoot() || !w.change().changesBytes() ? before.mode() : may.withoutPrivileges(before);
+        return together(() -> {
+            MutationResult written = changes.apply(w);
+            return mode == before.mode()
+                    ? written
+                    : changes.apply(
+                            new Mutation.SetAttr(w.mount(), w.inode(), mode, null, null, null, null, null, null));
+        });
     }
 
     private void mayChangeOwner(Mutation.SetAttr s, Attributes before) {

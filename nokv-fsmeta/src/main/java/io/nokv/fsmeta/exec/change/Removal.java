@@ -40,6 +40,7 @@ final class Removal {
         }
         m.txn.delete(Keys.inode(m.mount, inode));
         XattrPrimitive.removeAll(m, inode, body);
+        ContentPrimitive.remove(m, inode, body);
         effects.owned(body, null);
     }
 

@@ -1,23 +1,20 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PrefixScan;
-import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.LegacyKeys;
 import io.nokv.fsmeta.record.MarkerRecord;
 import io.nokv.fsmeta.record.OpenFileRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
-import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -27,38 +24,22 @@ import java.util.function.Consumer;
  * that was opened before the split takes two regions. Thread-safe.
  */
 public final class SessionFiles {
-    private final TxnRunner runner;
-    /** The anchors that are known to be listed. None is ever removed from the list. */
-    private final Set<RowKey.Anchor> listed = ConcurrentHashMap.newKeySet();
+    private final Anchors anchors;
 
-    SessionFiles(TxnRunner runner) {
-        this.runner = runner;
+    SessionFiles(Anchors anchors) {
+        this.anchors = anchors;
     }
 
     /** Indexes an open file, and returns its anchor. */
     long add(MountChanges m, long inode, long session) {
-        RowKey.Place start = RowKey.place(runner.regionStart(Keys.inode(m.mount, inode)));
-        long anchor = start == null || start.mount() != m.mount ? Keys.MOUNT_GROUP : Inodes.group(start.directory());
-        RowKey.Anchor entry = new RowKey.Anchor(m.mount, anchor);
-        if (anchor != Keys.MOUNT_GROUP && !listed.contains(entry)) {
-            byte[] key = Keys.anchor(m.mount, anchor);
-            View.Versioned row = m.txn.getVersioned(key);
-            if (row == null) {
-                m.txn.put(key, MarkerRecord.encode(RowKind.ANCHOR));
-            } else if (row.version() != 0) {
-                listed.add(entry);
-            }
-        }
+        long anchor = anchors.of(m.txn, m.mount, Keys.inode(m.mount, inode));
         m.txn.put(Keys.sessionFile(m.mount, anchor, session, inode), MarkerRecord.encode(RowKind.SESSION_FILE));
         return anchor;
     }
 
     /** Passes every index row of a mount to {@code each}. */
     public static void forEach(View view, long mount, Consumer<RowKey.SessionFile> each) {
-        List<Long> anchors = new ArrayList<>(List.of(Keys.MOUNT_GROUP));
-        PrefixScan.forEach(view, Keys.kindPrefix(mount, Keys.MOUNT_GROUP, RowKind.ANCHOR),
-                (key, _) -> anchors.add(((RowKey.Anchor) RowKey.parse(key)).group()));
-        for (long anchor : anchors) {
+        for (long anchor : Anchors.all(view, mount)) {
             PrefixScan.forEach(view, Keys.kindPrefix(mount, anchor, RowKind.SESSION_FILE),
                     (key, _) -> each.accept((RowKey.SessionFile) RowKey.parse(key)));
         }

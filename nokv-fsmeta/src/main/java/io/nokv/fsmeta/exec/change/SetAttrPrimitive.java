@@ -14,6 +14,7 @@ import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
+import java.util.function.UnaryOperator;
 
 /**
  * SetAttr. Inode missing: NOT_FOUND; a size for what is neither file nor directory: INVALID_ARGUMENT. Rewrites the row
@@ -23,6 +24,11 @@ final class SetAttrPrimitive {
     private SetAttrPrimitive() {}
 
     static MutationResult apply(MountChanges m, Mutation.SetAttr s) {
+        return update(m, s, before -> changed(m, s, before));
+    }
+
+    /** Rewrites the attributes of the inode of {@code s} by {@code change}, and updates usage and watches. */
+    static MutationResult update(MountChanges m, Mutation.SetAttr s, UnaryOperator<InodeBody> change) {
         FoundInode found = m.reads.inode(s.inode());
         if (found == null) {
             throw m.reads.noInode(s.inode());
@@ -32,7 +38,7 @@ final class SetAttrPrimitive {
             case InodeRecord.Located at -> {
                 Found dentry = m.reads.requireDentry(at.parent(), at.name());
                 InodeBody before = ((DentryRecord.Embedded) dentry.record()).body();
-                InodeBody after = changed(m, s, before);
+                InodeBody after = change.apply(before);
                 if (!onlyTimesOfADirectory(s, before)) {
                     m.txn.put(Keys.dentry(m.mount, at.parent(), at.name()),
                             new DentryRecord.Embedded(s.inode(), after).encode(at.parent()));
@@ -46,7 +52,7 @@ final class SetAttrPrimitive {
                 directory(m, effects, s, before);
             }
             case InodeRecord.Whole whole -> {
-                InodeBody after = changed(m, s, whole.body());
+                InodeBody after = change.apply(whole.body());
                 m.txn.put(Keys.inode(m.mount, s.inode()),
                         new InodeRecord.Whole(after, whole.links(), whole.home()).encode());
                 if (whole.home() != 0) {
@@ -98,7 +104,7 @@ final class SetAttrPrimitive {
         return new InodeBody(b.type(), s.mode() != null ? s.mode() : b.mode(), s.uid() != null ? s.uid() : b.uid(),
                 s.gid() != null ? s.gid() : b.gid(), size, b.rdev(),
                 time(m, s.has(SetAttrOption.ATIME_NOW), s.atimeNs(), b.atimeNs()), mtime, ctime, b.createdNs(),
-                b.target(), b.hasXattrs());
+                b.target(), b.hasXattrs(), ContentPrimitive.resize(m, s.inode(), b, size));
     }
 
     private static long time(MountChanges m, boolean now, Long given, long before) {

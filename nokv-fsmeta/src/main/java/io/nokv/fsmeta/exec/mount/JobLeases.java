@@ -8,8 +8,11 @@ import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.record.JobLeaseRecord;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -129,6 +132,17 @@ public final class JobLeases {
     public boolean isAnyHeld(View view, long mount, String prefix) {
         return running.keySet().stream().anyMatch(job -> job.mount == mount && job.name.startsWith(prefix))
                 || (runner.isDistributed() && PrefixScan.firstKey(view, Keys.jobLease(mount, prefix)) != null);
+    }
+
+    /** Returns the names with this prefix of the jobs that are running on any node. A name may occur twice. */
+    public List<String> held(View view, long mount, String prefix) {
+        List<String> names = new ArrayList<>(running.keySet().stream()
+                .filter(job -> job.mount == mount && job.name.startsWith(prefix)).map(Job::name).toList());
+        if (runner.isDistributed()) {
+            PrefixScan.forEach(view, Keys.jobLease(mount, prefix),
+                    (key, _) -> names.add(((RowKey.JobLease) RowKey.parse(key)).job()));
+        }
+        return names;
     }
 
     /** Stops all renewals. */

@@ -78,6 +78,10 @@ public final class Permissions {
         }
     }
 
+    public boolean permits(Attributes of, int wanted) {
+        return permits(who, of, wanted, this::xattr);
+    }
+
     /** @param acls the access ACL of an inode, or null */
     public static boolean permits(Identity who, Attributes of, int wanted, LongFunction<byte[]> acls) {
         if (who.isRoot()) {

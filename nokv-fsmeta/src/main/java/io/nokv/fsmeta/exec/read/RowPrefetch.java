@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
 import io.nokv.fsmeta.exec.support.Limits;
+import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Inodes;
@@ -35,6 +36,7 @@ public final class RowPrefetch {
     private final Set<Long> directories = new LinkedHashSet<>();
     private final List<EntryKey> names = new ArrayList<>();
     private final List<Span> spans = new ArrayList<>();
+    private final List<byte[]> contents = new ArrayList<>();
     private boolean withAncestors;
     private boolean withOpenFiles;
 
@@ -103,7 +105,7 @@ public final class RowPrefetch {
         }
         linked.forEach(
                 inode -> reads.linkNames(inode, Limits.MAX_NAMES_TOLD).forEach(name -> directories.add(name.parent())));
-        remote.prefetch(withInodes(new ArrayList<>()));
+        remote.prefetch(withInodes(contents));
         if (withAncestors) {
             fetchAncestors(remote);
         }
@@ -149,6 +151,12 @@ public final class RowPrefetch {
             boolean hasNone = dentry != null && dentry.version() != 0
                     && dentry.record() instanceof DentryRecord.Embedded embedded && !embedded.body().hasXattrs();
             wantXattrs(remote, mount, inode, !hasNone, spans);
+            if (row.record() instanceof InodeRecord.Whole whole
+                    ? whole.body().hasContent()
+                    : dentry != null && dentry.record() instanceof DentryRecord.Embedded file
+                            && file.body().hasContent()) {
+                contents.add(ContentKeys.content(mount, inode));
+            }
             if (row.record() instanceof InodeRecord.Whole) {
                 linked.add(inode);
                 spans.add(Span.ofPrefix(Keys.linkNames(mount, inode)));

@@ -74,6 +74,7 @@ final class RememberedAnswers {
             case Mutation.RemoveDir r -> r.parent();
             case Mutation.RemoveSubtree r -> r.parent();
             case Mutation.Rename r -> r.fromParent();
+            case Mutation.WriteContent w -> w.inode();
             case Mutation.SetXattr s -> s.inode();
             case Mutation.RemoveXattr r -> r.inode();
             case Query.Lookup l -> l.parent();

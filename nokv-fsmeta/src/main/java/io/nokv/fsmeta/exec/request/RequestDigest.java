@@ -81,6 +81,7 @@ final class RequestDigest {
                     .bytes(s.value() == null ? new byte[0] : s.value()).u8(s.mode() == null ? 255 : s.mode().ordinal());
             case Mutation.RemoveXattr r ->
                 out.u8('x').u64(r.inode()).bytes(r.name() == null ? new byte[0] : r.name().bytes());
+            case Mutation.WriteContent w -> ContentDigest.write(out.u8('W'), w);
             case MayFail m -> write(out.u8('?'), m.mutation());
             case Query.Lookup l -> name(out.u8('l').u64(l.parent()), l.name());
             case Query.GetAttr g -> out.u8('g').u64(g.inode());

@@ -38,6 +38,7 @@ final class StepReferences {
                 new Mutation.RemoveSubtree(r.mount(), inodes.applyAsLong(r.parent()), r.name());
             case Mutation.Rename r -> new Mutation.Rename(r.mount(), inodes.applyAsLong(r.fromParent()), r.fromName(),
                     r.toMount(), inodes.applyAsLong(r.toParent()), r.toName(), r.mode());
+            case Mutation.WriteContent w -> w.of(inodes.applyAsLong(w.inode()));
             case Mutation.SetXattr s ->
                 new Mutation.SetXattr(s.mount(), inodes.applyAsLong(s.inode()), s.name(), s.value(), s.mode());
             case Mutation.RemoveXattr r -> new Mutation.RemoveXattr(r.mount(), inodes.applyAsLong(r.inode()), r.name());

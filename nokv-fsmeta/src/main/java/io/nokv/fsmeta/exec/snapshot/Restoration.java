@@ -17,6 +17,8 @@ import io.nokv.fsmeta.exec.change.BatchPrefetch;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
+import io.nokv.fsmeta.exec.content.BlobReferences;
+import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
@@ -97,6 +99,8 @@ final class Restoration {
             BatchPrefetch.addRemovals(m, current);
             current.run();
             rowsOf(rows, new RowPrefetch(then.reads)).run();
+            BlobReferences.prefetch(reads, rows.stream().filter(SubtreeRestore::mayNeedContent)
+                    .flatMap(row -> StoredContent.of(then.reads, row.inode()).record().extents().stream()));
         }
     }
 
@@ -216,12 +220,14 @@ final class Restoration {
     /** Finds something else for an inode that is gone or elsewhere. */
     private void replace(Found row, long parent, NamespaceReads.Found there) {
         Attributes was = then.reads.getAttr(row.inode());
-        if (there != null && canStandFor(row.inode(), there, was)) {
+        boolean recreates = row.type() != FileType.FILE || missing == Missing.RECREATE
+                || StoredContent.of(then.reads, row.inode()).hasReferences();
+        if (recreates && there != null && canStandFor(row.inode(), there, was)) {
             standIn(row.inode(), there.inode());
             stays(there);
             return;
         }
-        if (row.type() == FileType.FILE && missing != Missing.RECREATE) {
+        if (!recreates) {
             if (missing == Missing.REFUSE) {
                 throw gone(row, 1);
             }
@@ -250,7 +256,7 @@ final class Restoration {
     /** What is of the same kind, is not wanted itself, and would not change where nobody asked for it. */
     private boolean canStandFor(long original, NamespaceReads.Found there, Attributes was) {
         Attributes is = reads.attributes(there);
-        return is.type() == was.type() && (is.type() != FileType.FILE || missing == Missing.RECREATE)
+        return is.type() == was.type()
                 && is.rdev() == was.rdev() && Arrays.equals(is.target(), was.target())
                 && (is.isDirectory() || is.linkCount() <= then.state(original).places().size())
                 && !originals.contains(there.inode()) && then.state(there.inode()) == null;
@@ -326,8 +332,7 @@ final class Restoration {
     /** Gives the inode of {@code row} the attributes that it had. */
     void change(Found row) {
         long inode = standIns.getOrDefault(row.inode(), row.inode());
-        boolean isHere = inode == then.top() || reads.parentsOf(inode).stream().anyMatch(p -> isWithin(p, false));
-        if (!isHere) {
+        if (!isHere(inode)) {
             return;
         }
         Attributes was = then.reads.getAttr(row.inode());
@@ -338,6 +343,10 @@ final class Restoration {
         if (set.mode() != null || set.uid() != null || set.gid() != null || set.size() != null
                 || set.mtimeNs() != null) {
             apply(set);
+        }
+        if (row.type() == FileType.FILE) {
+            new ContentCopy(mount, StoredContent.of(then.reads, row.inode()), was).start(StoredContent.of(reads, inode))
+                    .forEach(this::apply);
         }
         List<Xattr> had = then.reads.xattrs(row.inode());
         List<Xattr> has = reads.xattrs(inode);
@@ -350,6 +359,19 @@ final class Restoration {
             if (!has.contains(xattr)) {
                 apply(new Mutation.SetXattr(mount, inode, xattr.name(), xattr.value(), Mutation.XattrMode.ANY));
             }
+        }
+    }
+
+    private boolean isHere(long inode) {
+        return inode == then.top() || reads.parentsOf(inode).stream().anyMatch(p -> isWithin(p, false));
+    }
+
+    /** Restores one range of a file with many extents, after {@link #change}. A trial skips it, because it changes no usage. */
+    void copyExtents(long original, ContentCopy.Range range) {
+        long inode = standIns.getOrDefault(original, original);
+        if (!changes.isTrial() && isHere(inode)) {
+            new ContentCopy(mount, StoredContent.of(then.reads, original), then.reads.getAttr(original))
+                    .copy(range, StoredContent.of(reads, inode)).forEach(this::apply);
         }
     }
 

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.change.XattrPrimitive;
+import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.mount.JobLeases;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountWorker;
@@ -31,6 +32,7 @@ import io.nokv.fsmeta.txn.View;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,7 +119,12 @@ public final class RestoreJobs {
 
     /** Returns the lowest version that a recorded job of the mount restores, or {@link Long#MAX_VALUE}. */
     public long oldest(View view, Mounts.Registered mount) {
-        return recorded(view, mount).stream().mapToLong(job -> job.request.version()).min().orElse(Long.MAX_VALUE);
+        return versions(view, mount).min().orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns the versions that the recorded jobs of the mount restore. */
+    public LongStream versions(View view, Mounts.Registered mount) {
+        return recorded(view, mount).stream().mapToLong(job -> job.request.version());
     }
 
     private void keep(Job job) {
@@ -203,6 +210,7 @@ public final class RestoreJobs {
         XattrPrimitive.set(m, new Mutation.SetXattr(job.mount.name(), Inodes.RECLAIMED, job.name, job.request.encode(),
                 Mutation.XattrMode.ANY));
         if (!job.resumed) {
+            Horizons.pin(m.txn, m.reads, job.request.version());
             // The leader checks the lease from now on.
             Topic.TRASH.announce(m.txn, m.mount);
         }

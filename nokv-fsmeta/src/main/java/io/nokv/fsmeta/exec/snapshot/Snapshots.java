@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.LongStream;
 
 /**
  * Snapshots: a row that names a version, and a hold on the store's safe point for as long as the row is there. The hold
@@ -70,6 +72,7 @@ public final class Snapshots {
                 mounts.admit(txn, reads.mount, name);
                 reads.requireDirectory(root);
                 long version = txn.version();
+                Horizons.pin(txn, reads, version);
                 long now = ports.clock().wallMillis();
                 SnapshotInfo published = new SnapshotInfo(name, root, version, label, now,
                         CallContext.current().actorId(), ttlMillis == 0 ? 0 : now + ttlMillis);
@@ -165,8 +168,11 @@ public final class Snapshots {
 
     /** Returns the lowest version of a mount's snapshots, or {@link Long#MAX_VALUE}. */
     public static long oldest(View view, long mount) {
-        return SettingsRows.snapshots(view, mount).keySet().stream().mapToLong(RowKey.Snapshot::version).min()
-                .orElse(Long.MAX_VALUE);
+        return versions(view, mount).min().orElse(Long.MAX_VALUE);
+    }
+
+    public static LongStream versions(View view, long mount) {
+        return SettingsRows.snapshots(view, mount).keySet().stream().mapToLong(RowKey.Snapshot::version);
     }
 
     /** Takes the holds of all published snapshots. */

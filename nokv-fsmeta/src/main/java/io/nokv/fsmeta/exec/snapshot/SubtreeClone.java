@@ -15,6 +15,9 @@ import io.nokv.fsmeta.exec.change.CreatePrimitive;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
+import io.nokv.fsmeta.exec.content.BlobReferences;
+import io.nokv.fsmeta.exec.content.Horizons;
+import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.EntryBatch;
@@ -24,12 +27,16 @@ import io.nokv.fsmeta.exec.read.TreeReadAhead;
 import io.nokv.fsmeta.exec.request.Transactions;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
+import io.nokv.fsmeta.record.ContentRecord;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
 
 /**
@@ -43,6 +50,8 @@ public final class SubtreeClone {
     private static final long MAX_XATTR_BYTES = 8 << 20;
     /** The weight of an attribute without its value. It also bounds the number of rows in a transaction. */
     private static final long XATTR_ROW_BYTES = 1_024;
+    /** The extents of a large file that are copied in one transaction. */
+    private static final int EXTENTS = 4_000;
     private static final int MODE = 0700;
 
     /** A directory that is being copied. */
@@ -76,8 +85,11 @@ public final class SubtreeClone {
             }
             NamespaceReads.Found dentry = page.poll();
             boolean mayHaveXattrs = !(dentry.record() instanceof DentryRecord.Embedded e) || e.body().hasXattrs();
+            boolean mayHaveContent = !(dentry.record() instanceof DentryRecord.Embedded file)
+                    || file.body().hasContent();
             Entry entry = entries.remove();
-            return new Item(this, entry, mayHaveXattrs, dentry.isDirectory() ? new Level(entry.attributes(), 0) : null);
+            return new Item(this, entry, mayHaveXattrs, mayHaveContent,
+                    dentry.isDirectory() ? new Level(entry.attributes(), 0) : null);
         }
     }
 
@@ -87,7 +99,7 @@ public final class SubtreeClone {
      * @param entry null when the directory has everything
      * @param below for a directory, else null
      */
-    private record Item(Level in, Entry entry, boolean mayHaveXattrs, Level below) {}
+    private record Item(Level in, Entry entry, boolean mayHaveXattrs, boolean mayHaveContent, Level below) {}
 
     private final Ports ports;
     private final Reclaimer reclaimer;
@@ -103,6 +115,10 @@ public final class SubtreeClone {
     private final Deque<Level> levels = new ArrayDeque<>();
     /** The copies of hard-linked inodes. */
     private final Draft<Long, Long> linked = new Draft<>();
+    /** The contents of the items that are being copied, by inode. */
+    private final Map<Long, StoredContent> contents = new HashMap<>();
+    /** The files of the current transaction whose extents follow in further transactions, by the inode of the copy. */
+    private final Map<Long, ContentCopy> large = new LinkedHashMap<>();
     private long top;
     private long copied;
 
@@ -124,7 +140,7 @@ public final class SubtreeClone {
     /** Answers the inode of the copy. */
     public long run() {
         Mounts.Registered registered = new Mounts.Registered(mount, from.reads.mount);
-        FileName keeper = reclaimer.beginCopy(registered);
+        FileName keeper = reclaimer.beginCopy(registered, from.version());
         boolean complete = false;
         try {
             long inode = build(keeper);
@@ -165,6 +181,7 @@ public final class SubtreeClone {
         if (m.reads.dentry(parent, name) != null) {
             throw CreatePrimitive.exists(m, parent, name);
         }
+        Horizons.pin(m.txn, m.reads, from.version());
         RemoveSubtreePrimitive.makeRoot(m, Inodes.TRASH);
         changes.deferQuotas();
         long kept = CreatePrimitive.apply(m, new Mutation.Create(mount, Inodes.TRASH, keeper, NewInode.directory(MODE)))
@@ -183,7 +200,7 @@ public final class SubtreeClone {
             steps += next != null && next.mayHaveXattrs && walk == from.reads ? WITH_XATTRS : 1;
             if (next == null) {
                 levels.pop();
-                some.add(new Item(level, null, false, null));
+                some.add(new Item(level, null, false, false, null));
             } else {
                 some.add(next);
                 if (next.below != null) {
@@ -217,10 +234,17 @@ public final class SubtreeClone {
 
     private void copy(List<Item> some) {
         List<Mutation> expected = expected(some);
+        contents.clear();
+        StoredContent
+                .ofAll(from.reads, some.stream().filter(Item::mayHaveContent).map(item -> item.entry.inode()).toList())
+                .forEach(content -> contents.put(content.inode(), content));
         transactions.run(changes -> {
             linked.drop();
+            large.clear();
             changes.deferQuotas();
             BatchPrefetch.before(changes, expected);
+            BlobReferences.prefetch(changes.on(mount).reads,
+                    contents.values().stream().flatMap(content -> content.record().extents().stream()));
             for (Item item : some) {
                 copy(changes, item);
                 ports.scheduler().makeWay();
@@ -229,7 +253,18 @@ public final class SubtreeClone {
             return null;
         });
         linked.keep();
+        large.forEach(this::copyExtents);
         copied += some.size();
+    }
+
+    private void copyExtents(long inode, ContentCopy copy) {
+        for (ContentCopy.Range range : ContentCopy.ranges(copy.source(), EXTENTS)) {
+            progress.accept(copied);
+            transactions.run(changes -> {
+                copy.copy(range, StoredContent.of(changes.on(mount).reads, inode)).forEach(changes::apply);
+                return null;
+            });
+        }
     }
 
     /** Returns steps that read the same rows as the copying of {@code items}. A directory that is not created yet has the number 0. */
@@ -262,6 +297,15 @@ public final class SubtreeClone {
             return;
         }
         long made = create(changes, in, item.entry.name(), a, item.mayHaveXattrs);
+        StoredContent content = contents.get(a.inode());
+        if (content != null) {
+            ContentCopy copy = new ContentCopy(mount, content, a);
+            copy.start(new StoredContent(changes.txn, content.mount(), made, ContentRecord.NONE))
+                    .forEach(changes::apply);
+            if (content.record().isPaged()) {
+                large.put(made, copy);
+            }
+        }
         if (item.below != null) {
             item.below.copy = made;
         } else if (a.linkCount() > 1) {

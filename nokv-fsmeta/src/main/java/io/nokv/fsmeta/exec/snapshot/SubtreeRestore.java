@@ -3,6 +3,8 @@ package io.nokv.fsmeta.exec.snapshot;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.Difference;
 import io.nokv.fsmeta.api.Difference.Kind;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -13,6 +15,7 @@ import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.change.QuotaCheck;
+import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.quota.QuotaConfig;
 import io.nokv.fsmeta.exec.quota.UsageReservation;
@@ -39,6 +42,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +57,8 @@ public final class SubtreeRestore {
     public static final int AT_ONCE = 4_000;
     private static final int MOST_PASSES = 10;
     private static final int LEAST = 8;
+    /** The extents that one step copies. It is as many as a small file can have. */
+    private static final int STEP_EXTENTS = Contents.LISTED_EXTENTS;
 
     /** Finds the tree at a version, 0 for the present one, for as long as it is held. */
     public interface Trees {
@@ -170,8 +176,12 @@ public final class SubtreeRestore {
         try {
             TreeSide then = trees.at(request.version(), held);
             TreeSide now = trees.at(0, held);
+            if (!recorded && changes == 0) {
+                changeSets.horizons.requireKept(then.reads);
+            }
             List<Found> rows = differences(now, then);
-            boolean single = rows.size() <= atOnce && (applied || !recorded);
+            List<Step> extents = extentSteps(rows, then);
+            boolean single = rows.size() + extents.size() <= atOnce && (applied || !recorded);
             if (!single && job == null) {
                 job = restores.create(then.reads.mount,
                         new RestoreRequest(mount, then.top(), then.version(), request.missing(),
@@ -182,8 +192,8 @@ public final class SubtreeRestore {
             long before = changes;
             try {
                 if (single) {
-                    applyAtOnce(steps(rows), then);
-                } else if (!applyInBatches(rows, now, then, last)) {
+                    applyAtOnce(steps(rows, extents), then);
+                } else if (!applyInBatches(rows, extents, now, then, last)) {
                     return false;
                 }
             } catch (NamespaceException e) {
@@ -247,7 +257,11 @@ public final class SubtreeRestore {
         for (List<Found> batch : rows.stream().filter(row -> row.kind() == Kind.CREATED && row.type() == FileType.FILE)
                 .gather(Gatherers.windowFixed(AT_ONCE)).toList()) {
             Restoration.rowsOf(batch, new RowPrefetch(latest)).run();
-            batch.stream().filter(row -> isMissing(latest, row, then)).forEach(files::add);
+            List<Found> gone = batch.stream().filter(row -> isMissing(latest, row, then)).toList();
+            List<StoredContent> contents = StoredContent.ofAll(then.reads, gone.stream().map(Found::inode).toList());
+            // A file with content references is created again.
+            IntStream.range(0, gone.size()).filter(i -> !contents.get(i).hasReferences()).mapToObj(gone::get)
+                    .forEach(files::add);
         }
         if (!files.isEmpty() && missing() == Missing.REFUSE) {
             throw Restoration.gone(files.getFirst(), files.size());
@@ -272,7 +286,24 @@ public final class SubtreeRestore {
                 .map(RowKey.LinkName::parent).noneMatch(parent -> latest.rootOf(parent) == Inodes.TRASH);
     }
 
-    private static List<Step> steps(List<Found> rows) {
+    static boolean mayNeedContent(Found row) {
+        return row.type() == FileType.FILE
+                && (row.kind() == Kind.CREATED || row.changes().contains(Difference.Change.CONTENT));
+    }
+
+    /** Returns the steps that copy the extents of large files. */
+    private static List<Step> extentSteps(List<Found> rows, TreeSide then) {
+        List<Step> steps = new ArrayList<>();
+        rows.stream().filter(SubtreeRestore::mayNeedContent).map(Found::inode).gather(Gatherers.windowFixed(AT_ONCE))
+                .flatMap(inodes -> StoredContent.ofAll(then.reads, inodes).stream()).forEach(content -> {
+                    long inode = content.inode();
+                    ContentCopy.ranges(content, STEP_EXTENTS)
+                            .forEach(range -> steps.add(new Step(null, r -> r.copyExtents(inode, range))));
+                });
+        return steps;
+    }
+
+    private static List<Step> steps(List<Found> rows, List<Step> extents) {
         List<Step> steps = new ArrayList<>();
         rows.stream().filter(row -> row.after() != null && row.kind() != Kind.CHANGED)
                 .sorted(Comparator.comparing(row -> row.after().path(), Bytes.ORDER))
@@ -287,6 +318,7 @@ public final class SubtreeRestore {
                 .forEach(row -> steps.add(new Step(row, r -> r.remove(row))));
         rows.stream().filter(row -> row.kind() == Kind.CREATED || !row.changes().isEmpty())
                 .forEach(row -> steps.add(new Step(row, r -> r.change(row))));
+        steps.addAll(extents);
         return steps;
     }
 
@@ -327,14 +359,14 @@ public final class SubtreeRestore {
     }
 
     /** Returns false if concurrent changes made a batch exceed a quota. The next pass then plans again. */
-    private boolean applyInBatches(List<Found> rows, TreeSide now, TreeSide then, boolean last) {
+    private boolean applyInBatches(List<Found> rows, List<Step> extents, TreeSide now, TreeSide then, boolean last) {
         int size = Math.max(1, atOnce / 4);
         RestoreJobs.Job running = Objects.requireNonNull(job);
         reservation = running.reservation();
         RestoreBatches batches = new RestoreBatches(reservation, size);
         boolean hasQuotas = !QuotaConfig.load(now.reads.view, now.reads.mount, 0).quotas.isEmpty();
         List<Step> steps = new ArrayList<>(hasQuotas ? freeingSteps(rows, now, then) : List.of());
-        steps.addAll(steps(rows));
+        steps.addAll(steps(rows, extents));
         List<List<Step>> chunks = steps.stream().gather(Gatherers.windowFixed(size)).toList();
         runTrial(chunks, now, then, batches);
         if (!recorded) {

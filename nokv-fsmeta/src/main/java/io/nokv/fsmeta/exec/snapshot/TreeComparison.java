@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.Difference.Change;
 import io.nokv.fsmeta.api.Difference.Kind;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.exec.content.StoredContent;
 import io.nokv.fsmeta.exec.read.RowPrefetch;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.Place;
 import io.nokv.fsmeta.exec.snapshot.TreeSide.State;
@@ -125,6 +126,8 @@ public final class TreeComparison {
         add(changes, Change.UID, a.uid() != b.uid());
         add(changes, Change.GID, a.gid() != b.gid());
         add(changes, Change.MTIME, a.mtimeNs() != b.mtimeNs());
+        add(changes, Change.CONTENT, (a.hasContent() || b.hasContent())
+                && !StoredContent.of(before.reads, inode, a).isSameAs(StoredContent.of(after.reads, inode, b)));
         add(changes, Change.XATTRS, (a.hasXattrs() || b.hasXattrs())
                 && !before.reads.storedXattrs(inode).equals(after.reads.storedXattrs(inode)));
         return changes;

@@ -29,7 +29,11 @@ public enum Topic {
     /** Never announced. Its mark moves only when the timestamp service restarts, that is, after an outage. Of mount 0. */
     RESTARTS(10, false),
     /** A new snapshot that expires. */
-    EXPIRING_SNAPSHOTS(20, true);
+    EXPIRING_SNAPSHOTS(20, true),
+    /** The versions of a mount whose blobs are kept. */
+    HORIZON(21, false),
+    /** The first upload of a mount, which starts its blob collector. */
+    FIRST_UPLOAD(22, true);
 
     private static final int CODE_BITS = 8;
     /** Sessions are spread over this many topics, so that the end of one disturbs few others. Their codes follow this number. */

@@ -11,7 +11,9 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.change.BatchPrefetch;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
+import io.nokv.fsmeta.exec.change.OpenFiles;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
+import io.nokv.fsmeta.exec.change.SessionFiles;
 import io.nokv.fsmeta.exec.mount.JobLeases;
 import io.nokv.fsmeta.exec.mount.LedMounts;
 import io.nokv.fsmeta.exec.mount.MountWorker;
@@ -27,8 +29,11 @@ import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
+import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -36,6 +41,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import java.util.stream.LongStream;
 
 /**
  * Gives back the space of removed trees and purged mounts in the background. What was long enough in the trash leaves it whole, in one step; then its entries
@@ -115,10 +122,16 @@ public final class Reclaimer {
     }
 
     /** Returns the name of a trash directory for a clone. Its lease keeps the directory until {@link #endCopy}; any other partial copy is garbage. */
-    public FileName beginCopy(Mounts.Registered mount) {
-        String name = leases.newName(CLONE_PREFIX);
+    public FileName beginCopy(Mounts.Registered mount, long sourceVersion) {
+        String name = leases.newName(CLONE_PREFIX + sourceVersion + "-");
         leases.acquire(mount.mount(), name, false);
         return FileName.of(name);
+    }
+
+    /** Returns the versions that the running clones of a mount read. */
+    public LongStream copiedVersions(View view, Mounts.Registered mount) {
+        return leases.held(view, mount.mount(), CLONE_PREFIX).stream().mapToLong(name -> Long
+                .parseLong(name.substring(CLONE_PREFIX.length(), name.indexOf('-', CLONE_PREFIX.length()))));
     }
 
     /** Deletes the copy unless it is complete, so that a failed clone leaves usage as it was. */
@@ -158,12 +171,31 @@ public final class Reclaimer {
         long due = NEVER;
         MountRecord settings = mounts.cachedState(runner.latest(), mount.mount(), mount.name()).record();
         if (settings.purged()) {
+            closeFiles(mount);
             List.of(Namespace.ROOT_INODE, Inodes.TRASH, Inodes.RECLAIMED).forEach(root -> reclaim(mount, root));
         } else if (settings.state() == Mount.State.ACTIVE) {
             due = expire(mount);
             reclaim(mount, Inodes.RECLAIMED);
         }
         return due == NEVER ? BackgroundRounds.NEVER : Math.min(due, MOST_MILLIS) * NANOS_PER_MILLI;
+    }
+
+    /** Closes the files of a purged mount. Its sessions no longer end, so these files would keep their blobs for ever. */
+    private void closeFiles(Mounts.Registered mount) {
+        List<RowKey.SessionFile> open = new ArrayList<>();
+        SessionFiles.forEach(runner.latest(), mount.mount(), open::add);
+        open.stream().gather(Gatherers.windowFixed(STEPS)).forEach(files -> {
+            ChangeSet[] changes = new ChangeSet[1];
+            attempts.run(txn -> {
+                changes[0] = changeSets.begin(txn).reclaiming();
+                for (RowKey.SessionFile file : files) {
+                    if (txn.get(Keys.openFile(file.mount(), file.inode(), file.session())) != null) {
+                        OpenFiles.release(changes[0].on(mount.name()), file.inode(), file.session());
+                    }
+                }
+                return null;
+            }, _ -> changes[0].commit());
+        });
     }
 
     private NamespaceReads latest(Mounts.Registered mount) {

@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
@@ -19,6 +23,7 @@ import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.proto.fsmeta.v1.InodeInfo;
 import io.nokv.proto.fsmeta.v1.MountInfo;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -198,5 +203,20 @@ class WireRoundTripTest {
         NewInode n = c.inode();
         return new Mutation.Create(c.mount(), c.parent(), c.name(),
                 new NewInode(n.type(), n.mode(), n.uid(), n.gid(), n.size(), n.rdev(), n.times(), null));
+    }
+
+    @Test
+    void changesOfContentSurvive() {
+        List<Extent> extents = List.of(new Extent(1, 2, new BlobId(-1, 2), 3));
+        for (ContentChange change : List.of(
+                new ContentChange.Replace(Content.ofLocation(4, "s3://b/k").withChecksum("c")),
+                new ContentChange.Replace(Content.inline(new byte[]{1})),
+                new ContentChange.Replace(Content.none(1)), new ContentChange.Write(extents),
+                new ContentChange.Append(extents), new ContentChange.Truncate(0),
+                new ContentChange.Punch(1, 2), new ContentChange.Compact(extents, List.of()),
+                new ContentChange.SetChecksum(""))) {
+            Mutation write = new Mutation.WriteContent("m", Mutation.resultOf(0), change);
+            assertEquals(write, WireRequests.operation(WireRequests.step(write), 1));
+        }
     }
 }

@@ -2,9 +2,13 @@ package io.nokv.server.docs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -216,6 +220,29 @@ class ReasonsTest {
         note("GetReadVersion", namespace::readVersion);
     }
 
+    private void contents() {
+        Contents contents = namespace.contents();
+        List<BlobId> aborted = contents.beginUploads("m", 0, 1, 0).blobs();
+        contents.abortUploads("m", aborted);
+        List<Extent> extents = List.of(new Extent(0, 1, aborted.getFirst(), 0));
+        for (String mount : MOUNTS) {
+            for (long inode : inodes) {
+                for (ContentChange change : List.of(new ContentChange.Write(extents), new ContentChange.Truncate(1_000),
+                        new ContentChange.Compact(extents, extents))) {
+                    change("WriteContent", new Mutation.WriteContent(mount, inode, change));
+                }
+                note("GetContent", () -> contents.read(mount, inode, 0, 0, 1, 0));
+                note("BatchGetContent", () -> contents.readAll(mount, List.of(inode), 0));
+            }
+            note("BeginUploads", () -> contents.beginUploads(mount, 0, 1, 0));
+            note("BeginUploads", () -> contents.adoptBlobs(mount, aborted, 0));
+            note("RenewUploads", () -> contents.renewUploads(mount, aborted, 0));
+            note("AbortUploads", () -> contents.abortUploads(mount, aborted));
+            note("ListReleasedBlobs", () -> contents.released(mount, null, 1));
+            note("AcknowledgeBlobs", () -> contents.acknowledge(mount, List.of(new BlobId(1, 2))));
+        }
+    }
+
     private void administration() {
         note("ListMounts", namespace::mounts);
         for (String mount : List.of("m", "retired", "none", "", "a/b", "a".repeat(300))) {
@@ -272,11 +299,12 @@ class ReasonsTest {
         changes();
         reads();
         administration();
+        contents();
         Page page = Page.of("docs/reference/grpc.md");
         Map<String, Set<Reason>> listed = listed(page);
         Map<String, Set<Reason>> anyCall = new TreeMap<>();
         for (String section : List.of("Changes", "Reads", "Mounts, quotas, snapshots", "Subtree authority",
-                "Sessions and open files")) {
+                "Uploads and released blobs", "Sessions and open files")) {
             Page part = page.section(section);
             Set<Reason> general = reasons(Page.code(part.line("Each of these calls can also fail with")));
             part.table("RPC", "request", "response", "reasons")
@@ -349,7 +377,7 @@ class ReasonsTest {
     private static Map<String, Set<Reason>> listed(Page page) {
         Map<String, Set<Reason>> listed = new TreeMap<>();
         for (String section : List.of("Changes", "Reads", "Mounts, quotas, snapshots",
-                "Subtree authority", "Sessions and open files", "Streams")) {
+                "Subtree authority", "Uploads and released blobs", "Sessions and open files", "Streams")) {
             for (List<String> row : page.section(section).table("RPC", "request", "response", "reasons")) {
                 listed.put(Page.plain(row.get(0)), reasons(Page.code(row.get(3))));
             }

@@ -45,6 +45,7 @@ public sealed interface NamespaceCall {
             case Mutation.RemoveDir m -> "rmdir " + m.parent() + "/" + m.name();
             case Mutation.RemoveSubtree m -> "rm -r " + m.parent() + "/" + m.name();
             case Mutation.SetXattr m -> "setxattr " + m.inode() + " " + m.name() + " " + m.mode();
+            case Mutation.WriteContent m -> "writecontent " + m.inode();
             case Mutation.RemoveXattr m -> "removexattr " + m.inode() + " " + m.name();
             case Mutation.Rename m -> "rename " + m.fromParent() + "/" + m.fromName() + " to " + m.toParent() + "/"
                     + m.toName() + " " + m.mode();

@@ -107,6 +107,7 @@ public final class NamespaceModel implements SequentialModel<Tree, NamespaceCall
             case Mutation.Create _ -> fresh;
             case Mutation.SetAttr set -> set.inode();
             case Mutation.SetXattr set -> set.inode();
+            case Mutation.WriteContent write -> write.inode();
             case Mutation.RemoveXattr remove -> remove.inode();
             case Mutation.Open open -> open.inode();
             case Mutation.Close close -> close.inode();
@@ -131,6 +132,7 @@ public final class NamespaceModel implements SequentialModel<Tree, NamespaceCall
             case Mutation.SetAttr m -> m.of(resolve(m.inode(), made));
             case Mutation.SetXattr m ->
                 new Mutation.SetXattr(m.mount(), resolve(m.inode(), made), m.name(), m.value(), m.mode());
+            case Mutation.WriteContent m -> m.of(resolve(m.inode(), made));
             case Mutation.RemoveXattr m ->
                 new Mutation.RemoveXattr(m.mount(), resolve(m.inode(), made), m.name());
             case Mutation.Open m -> new Mutation.Open(m.mount(), resolve(m.inode(), made), m.session());

@@ -85,6 +85,7 @@ final class NamespaceRules {
                     xattr(node, m.name(), out);
                 }
             }
+            case Mutation.WriteContent _ -> throw new UnsupportedOperationException("the model has no file contents");
             case Mutation.RemoveXattr m -> {
                 Tree.Node node = at.node(m.inode());
                 present(node, out);
@@ -202,6 +203,7 @@ final class NamespaceRules {
             case Mutation.RemoveSubtree m -> draft.toTrash(m.parent(), m.name());
             case Mutation.RemoveDir m -> remove(at, draft, m.parent(), m.name());
             case Mutation.SetXattr m -> draft.put(m.inode(), at.node(m.inode()).withXattr(m.name(), m.value()));
+            case Mutation.WriteContent _ -> throw new UnsupportedOperationException("the model has no file contents");
             case Mutation.RemoveXattr m -> draft.put(m.inode(), at.node(m.inode()).withXattr(m.name(), null));
             case Mutation.Rename m -> move(at, draft, m);
             case Mutation.Open _,Mutation.Close _ -> throw withoutSessions();
@@ -261,6 +263,7 @@ final class NamespaceRules {
             case Mutation.Create m -> entry(after, m.parent(), m.name(), result);
             case Mutation.SetAttr m -> same(after, m.inode(), result);
             case Mutation.SetXattr m -> same(after, m.inode(), result);
+            case Mutation.WriteContent m -> same(after, m.inode(), result);
             case Mutation.RemoveXattr m -> same(after, m.inode(), result);
             case Mutation.Link m -> entry(after, m.parent(), m.name(), result);
             case Mutation.Unlink m -> removed(before, after, m.parent(), m.name(), result);

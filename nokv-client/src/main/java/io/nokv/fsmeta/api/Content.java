@@ -1,0 +1,83 @@
+package io.nokv.fsmeta.api;
+
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of a file's bytes. Bytes below {@code size} that neither an extent nor the inline data covers are zeros.
+ *
+ * @param extents sorted and disjoint; empty unless the kind is EXTENTS
+ * @param location empty unless the kind is LOCATION
+ * @param data empty unless the kind is INLINE; not copied
+ * @param checksum text that NoKV does not interpret; empty if there is none
+ */
+@SuppressWarnings("ArrayRecordComponent") // Compared by its elements below.
+public record Content(Kind kind, long size, List<Extent> extents, String location, byte[] data, String checksum) {
+    public static final int MAX_INLINE_BYTES = 4_096;
+    public static final int MAX_LOCATION_BYTES = 4_096;
+    public static final int MAX_CHECKSUM_BYTES = 256;
+    /** The limit on the extents of one change or one page. A file can have any number. */
+    public static final int MAX_EXTENTS = 10_000;
+
+    private static final byte[] NO_DATA = {};
+
+    /** The kinds of content. */
+    public enum Kind {
+        /** NoKV does not know where the bytes are. */
+        NONE,
+        /** Ranges of blobs, whose references NoKV counts. */
+        EXTENTS,
+        /** An object that NoKV does not own, such as an S3 URI. */
+        LOCATION,
+        /** Bytes that are stored with the metadata. */
+        INLINE
+    }
+
+    public Content {
+        extents = List.copyOf(extents);
+    }
+
+    public static Content none(long size) {
+        return new Content(Kind.NONE, size, List.of(), "", NO_DATA, "");
+    }
+
+    public static Content ofExtents(long size, List<Extent> extents) {
+        return new Content(Kind.EXTENTS, size, extents, "", NO_DATA, "");
+    }
+
+    public static Content ofLocation(long size, String location) {
+        return new Content(Kind.LOCATION, size, List.of(), location, NO_DATA, "");
+    }
+
+    public static Content inline(byte[] data) {
+        return new Content(Kind.INLINE, data.length, List.of(), "", data, "");
+    }
+
+    public Content withChecksum(String newChecksum) {
+        return new Content(kind, size, extents, location, data, newChecksum);
+    }
+
+    public Content withExtents(List<Extent> newExtents) {
+        return new Content(kind, size, newExtents, location, data, checksum);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Content that && kind == that.kind && size == that.size && extents.equals(that.extents)
+                && location.equals(that.location) && Arrays.equals(data, that.data) && checksum.equals(that.checksum);
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(kind.name(), size, extents, location, Arrays.hashCode(data), checksum);
+    }
+
+    @Override
+    public String toString() {
+        return kind + " of " + size + " bytes " + (kind == Kind.EXTENTS ? extents : location)
+                + HexFormat.of().formatHex(data) + " " + checksum;
+    }
+}

@@ -1,0 +1,49 @@
+package io.nokv.fsmeta.api;
+
+import java.util.List;
+
+/**
+ * The change that {@link Mutation.WriteContent} makes. Lists of extents are sorted and disjoint. Changes of extents need a file whose kind is EXTENTS or
+ * NONE. A change clears the checksum and sets the mtime, unless its description says otherwise.
+ */
+public sealed interface ContentChange {
+    /** Returns the extents that this change adds. */
+    default List<Extent> added() {
+        return switch (this) {
+            case Replace replace -> replace.content.extents();
+            case Write write -> write.extents;
+            case Append append -> append.extents;
+            case Compact compact -> compact.replacement;
+            case Truncate _,Punch _,SetChecksum _ -> List.of();
+        };
+    }
+
+    /** Returns whether a reader of the file can see other bytes afterwards. */
+    default boolean changesBytes() {
+        return !(this instanceof Compact || this instanceof SetChecksum);
+    }
+
+    /** A replacement of the kind, size, references and checksum. */
+    record Replace(Content content) implements ContentChange {}
+
+    /** A write over the ranges of the extents. The file grows if it ends before them. */
+    record Write(List<Extent> extents) implements ContentChange {}
+
+    /** A write whose offsets count from the current size of the file. */
+    record Append(List<Extent> extents) implements ContentChange {}
+
+    /** A change of the size. It cuts extents and inline data. */
+    record Truncate(long size) implements ContentChange {}
+
+    /** A removal of the extents in a range, which then reads as zeros. The size stays. */
+    record Punch(long offset, long length) implements ContentChange {}
+
+    /**
+     * A move of bytes to other blobs. It replaces the range from the first to the last of {@code expected}, and fails with CONTENT_CHANGED unless that range
+     * still refers to the expected bytes. Size, times and checksum stay.
+     */
+    record Compact(List<Extent> expected, List<Extent> replacement) implements ContentChange {}
+
+    /** A change of the checksum alone; an empty one removes it. The mtime stays. */
+    record SetChecksum(String checksum) implements ContentChange {}
+}

@@ -1,0 +1,63 @@
+package io.nokv.fsmeta.api;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads of file contents, the upload leases and the release queue of a namespace. {@link Mutation.WriteContent} changes contents. Thread-safe.
+ *
+ * <p>A blob belongs to one mount. It is released when no file refers to it at the latest version, within the retention window, or in a snapshot of the mount.
+ * Reading extents at any other version can fail with VERSION_TOO_OLD.
+ */
+public interface Contents {
+    /** The number of extents that a batch or a listing returns for each file. */
+    int LISTED_EXTENTS = 32;
+
+    /**
+     * Returns the content of a regular file, with its extents clipped to a range.
+     *
+     * @param length 0 for the rest of the file
+     * @param limit the number of extents, 1 to {@link Content#MAX_EXTENTS}
+     * @throws NamespaceException NOT_FOUND, IS_A_DIRECTORY, PERMISSION_DENIED, VERSION_TOO_OLD
+     */
+    ContentPage read(String mount, long inode, long offset, long length, int limit, long version);
+
+    /**
+     * Returns the contents of the first of {@code inodes}, and of as many more as fit into about 1 MiB. An element is null if the inode is missing, is not
+     * a regular file, or may not be read.
+     */
+    List<@Nullable ContentPage> readAll(String mount, List<Long> inodes, long version);
+
+    /** Returns a page of {@link Namespace#readDirPlus} with the contents of its files. */
+    ContentDirPage readDirPlus(String mount, long directory, @Nullable FileName after, int limit, long version);
+
+    /**
+     * Generates 1 to {@link Uploads#MAX_BLOBS} blob ids. The first reference to a blob ends its lease.
+     *
+     * @param near the file or directory that will use the blobs, or 0. It only selects the region of their rows
+     * @param leaseMillis 0 for {@link Uploads#DEFAULT_LEASE_MILLIS}
+     */
+    Uploads beginUploads(String mount, long near, int count, long leaseMillis);
+
+    /**
+     * Begins uploads under the ids that another mount or database has generated, to load an export. This mount will release these blobs, so their former
+     * owner must not use them any more. Only for administrators.
+     */
+    Uploads adoptBlobs(String mount, List<BlobId> blobs, long leaseMillis);
+
+    /**
+     * Extends the leases of the blobs that no file has used yet, and returns the time until which they last at least.
+     *
+     * @throws NamespaceException BLOB_NOT_FOUND if one has expired; then none is extended
+     */
+    long renewUploads(String mount, List<BlobId> blobs, long leaseMillis);
+
+    /** Releases the blobs that no file has used yet, and ignores the others. */
+    void abortUploads(String mount, List<BlobId> blobs);
+
+    /** Returns at most {@code limit} (1 to {@link Namespace#MAX_PAGE}) blobs of the release queue, in the order of their ids. */
+    List<BlobId> released(String mount, @Nullable BlobId after, int limit);
+
+    /** Removes blobs from the release queue, after their bytes have been deleted. Ignores blobs that are not in it. */
+    void acknowledge(String mount, List<BlobId> blobs);
+}

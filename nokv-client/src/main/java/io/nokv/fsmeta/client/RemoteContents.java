@@ -1,0 +1,102 @@
+package io.nokv.fsmeta.client;
+
+import com.google.protobuf.ByteString;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.ContentDirPage;
+import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Uploads;
+import io.nokv.fsmeta.grpc.wire.Rpc;
+import io.nokv.fsmeta.grpc.wire.WireContents;
+import io.nokv.proto.fsmeta.v1.BatchGetContentRequest;
+import io.nokv.proto.fsmeta.v1.BatchGetContentResponse;
+import io.nokv.proto.fsmeta.v1.BeginUploadsRequest;
+import io.nokv.proto.fsmeta.v1.BlobsRequest;
+import io.nokv.proto.fsmeta.v1.EntryInfo;
+import io.nokv.proto.fsmeta.v1.GetContentRequest;
+import io.nokv.proto.fsmeta.v1.GetContentResponse;
+import io.nokv.proto.fsmeta.v1.ListReleasedBlobsRequest;
+import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
+import io.nokv.proto.fsmeta.v1.RenewUploadsRequest;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link Contents} of a server. */
+final class RemoteContents implements Contents {
+
+    private final ClientConnection connection;
+
+    RemoteContents(ClientConnection connection) {
+        this.connection = connection;
+    }
+
+    @Override
+    public ContentPage read(String mount, long inode, long offset, long length, int limit, long version) {
+        GetContentResponse response = connection.call(Rpc.GET_CONTENT, GetContentRequest.newBuilder().setMount(mount)
+                .setInode(inode).setOffset(offset).setLength(length).setLimit(limit).setVersion(version).build());
+        return WireContents.page(response.getContent(), response.getVersion());
+    }
+
+    @Override
+    public List<@Nullable ContentPage> readAll(String mount, List<Long> inodes, long version) {
+        BatchGetContentResponse response = connection.call(Rpc.BATCH_GET_CONTENT,
+                BatchGetContentRequest.newBuilder().setMount(mount).addAllInodes(inodes).setVersion(version).build());
+        List<@Nullable ContentPage> pages = new ArrayList<>();
+        for (BatchGetContentResponse.Found found : response.getAnswersList()) {
+            pages.add(found.hasContent() ? WireContents.page(found.getContent(), response.getVersion()) : null);
+        }
+        return pages;
+    }
+
+    @Override
+    public ContentDirPage readDirPlus(String mount, long directory, @Nullable FileName after, int limit, long version) {
+        ReadDirPlusResponse response = connection.call(Rpc.READ_DIR_PLUS,
+                Messages.readDir(mount, directory, after, limit, version).toBuilder().setWithContent(true).build());
+        List<@Nullable ContentPage> pages = new ArrayList<>();
+        for (EntryInfo entry : response.getEntriesList()) {
+            pages.add(entry.hasContent() ? WireContents.page(entry.getContent(), response.getVersion()) : null);
+        }
+        return new ContentDirPage(Messages.dirPage(directory, response), pages);
+    }
+
+    @Override
+    public Uploads beginUploads(String mount, long near, int count, long leaseMillis) {
+        return WireContents.uploads(connection.call(Rpc.BEGIN_UPLOADS, BeginUploadsRequest.newBuilder().setMount(mount)
+                .setNear(near).setCount(count).setLeaseMs(leaseMillis).build()));
+    }
+
+    @Override
+    public Uploads adoptBlobs(String mount, List<BlobId> blobs, long leaseMillis) {
+        return WireContents.uploads(connection.call(Rpc.BEGIN_UPLOADS, BeginUploadsRequest.newBuilder().setMount(mount)
+                .addAllAdopt(WireContents.blobBytes(blobs)).setLeaseMs(leaseMillis).build()));
+    }
+
+    @Override
+    public long renewUploads(String mount, List<BlobId> blobs, long leaseMillis) {
+        return connection.call(Rpc.RENEW_UPLOADS, RenewUploadsRequest.newBuilder().setMount(mount)
+                .addAllBlobs(WireContents.blobBytes(blobs)).setLeaseMs(leaseMillis).build()).getExpiresAtMs();
+    }
+
+    @Override
+    public void abortUploads(String mount, List<BlobId> blobs) {
+        connection.call(Rpc.ABORT_UPLOADS, request(mount, blobs));
+    }
+
+    @Override
+    public List<BlobId> released(String mount, @Nullable BlobId after, int limit) {
+        return WireContents.blobs(connection.call(Rpc.LIST_RELEASED_BLOBS, ListReleasedBlobsRequest.newBuilder()
+                .setMount(mount).setAfter(after == null ? ByteString.EMPTY : WireContents.blob(after)).setLimit(limit)
+                .build()).getBlobsList());
+    }
+
+    @Override
+    public void acknowledge(String mount, List<BlobId> blobs) {
+        connection.call(Rpc.ACKNOWLEDGE_BLOBS, request(mount, blobs));
+    }
+
+    private static BlobsRequest request(String mount, List<BlobId> blobs) {
+        return BlobsRequest.newBuilder().setMount(mount).addAllBlobs(WireContents.blobBytes(blobs)).build();
+    }
+}

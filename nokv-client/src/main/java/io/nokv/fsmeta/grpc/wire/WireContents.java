@@ -1,0 +1,141 @@
+package io.nokv.fsmeta.grpc.wire;
+
+import com.google.protobuf.ByteString;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.api.Uploads;
+import io.nokv.proto.fsmeta.v1.ByteRange;
+import io.nokv.proto.fsmeta.v1.Compaction;
+import io.nokv.proto.fsmeta.v1.ContentKind;
+import io.nokv.proto.fsmeta.v1.ExtentList;
+import io.nokv.proto.fsmeta.v1.UploadsResponse;
+import io.nokv.proto.fsmeta.v1.WriteContentRequest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The conversion of contents and blob ids to messages and back. */
+public final class WireContents {
+    private WireContents() {}
+
+    public static ByteString blob(BlobId blob) {
+        return WireValues.wrap(blob.bytes());
+    }
+
+    public static BlobId blob(ByteString bytes) {
+        return BlobId.of(bytes.toByteArray());
+    }
+
+    public static List<ByteString> blobBytes(List<BlobId> blobs) {
+        return blobs.stream().map(WireContents::blob).toList();
+    }
+
+    public static List<BlobId> blobs(List<ByteString> bytes) {
+        return bytes.stream().map(WireContents::blob).toList();
+    }
+
+    private static List<io.nokv.proto.fsmeta.v1.Extent> messages(List<Extent> extents) {
+        return extents.stream().map(e -> io.nokv.proto.fsmeta.v1.Extent.newBuilder().setOffset(e.offset())
+                .setLength(e.length()).setBlob(blob(e.blob())).setBlobOffset(e.blobOffset()).build()).toList();
+    }
+
+    private static List<Extent> extents(List<io.nokv.proto.fsmeta.v1.Extent> messages) {
+        return messages.stream()
+                .map(e -> new Extent(e.getOffset(), e.getLength(), blob(e.getBlob()), e.getBlobOffset()))
+                .toList();
+    }
+
+    public static io.nokv.proto.fsmeta.v1.Content content(ContentPage page) {
+        return content(page.content(), page.next());
+    }
+
+    private static io.nokv.proto.fsmeta.v1.Content content(Content content, long next) {
+        ContentKind kind = switch (content.kind()) {
+            case NONE -> ContentKind.CONTENT_KIND_NONE;
+            case EXTENTS -> ContentKind.CONTENT_KIND_EXTENTS;
+            case LOCATION -> ContentKind.CONTENT_KIND_LOCATION;
+            case INLINE -> ContentKind.CONTENT_KIND_INLINE;
+        };
+        return io.nokv.proto.fsmeta.v1.Content.newBuilder().setKind(kind).setSize(content.size())
+                .addAllExtents(messages(content.extents())).setLocation(content.location())
+                .setData(WireValues.wrap(content.data())).setChecksum(content.checksum()).setNext(next).build();
+    }
+
+    /** Converts a response. Throws UNSUPPORTED for a kind that this client does not know. */
+    public static ContentPage page(io.nokv.proto.fsmeta.v1.Content message, long version) {
+        return new ContentPage(content(message, Reason.UNSUPPORTED), message.getNext(), version);
+    }
+
+    private static Content content(io.nokv.proto.fsmeta.v1.Content message, Reason ofUnknownKind) {
+        Content.Kind kind = switch (message.getKind()) {
+            case CONTENT_KIND_NONE -> Content.Kind.NONE;
+            case CONTENT_KIND_EXTENTS -> Content.Kind.EXTENTS;
+            case CONTENT_KIND_LOCATION -> Content.Kind.LOCATION;
+            case CONTENT_KIND_INLINE -> Content.Kind.INLINE;
+            case CONTENT_KIND_UNSPECIFIED, UNRECOGNIZED -> throw new NamespaceException(ofUnknownKind,
+                    "content kind " + message.getKindValue() + " is not NONE, EXTENTS, LOCATION or INLINE");
+        };
+        return new Content(kind, message.getSize(), extents(message.getExtentsList()), message.getLocation(),
+                message.getData().toByteArray(), message.getChecksum());
+    }
+
+    public static WriteContentRequest write(Mutation.WriteContent m, @Nullable RequestId id) {
+        WriteContentRequest.Builder out = WriteContentRequest.newBuilder().setMount(m.mount()).setInode(m.inode());
+        switch (m.change()) {
+            case ContentChange.Replace c -> out.setReplace(content(c.content(), 0));
+            case ContentChange.Write c -> out.setWrite(ExtentList.newBuilder().addAllExtents(messages(c.extents())));
+            case ContentChange.Append c -> out.setAppend(ExtentList.newBuilder().addAllExtents(messages(c.extents())));
+            case ContentChange.Truncate c -> out.setTruncate(c.size());
+            case ContentChange.Punch c ->
+                out.setPunch(ByteRange.newBuilder().setOffset(c.offset()).setLength(c.length()));
+            case ContentChange.Compact c ->
+                out.setCompact(Compaction.newBuilder().addAllExpected(messages(c.expected()))
+                        .addAllReplacement(messages(c.replacement())));
+            case ContentChange.SetChecksum c -> out.setChecksum(c.checksum());
+        }
+        Long mtimeNs = m.mtimeNs();
+        if (mtimeNs != null) {
+            out.setMtimeNs(mtimeNs);
+        }
+        if (id != null) {
+            out.setRequestId(WireRequests.id(id));
+        }
+        return out.build();
+    }
+
+    public static Mutation.WriteContent write(WriteContentRequest q) {
+        if (q.getReplace().getNext() != 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the content continues at offset "
+                    + q.getReplace().getNext() + "; clear `next`, and write the further pages, too");
+        }
+        ContentChange change = switch (q.getChangeCase()) {
+            case REPLACE -> new ContentChange.Replace(content(q.getReplace(), Reason.INVALID_ARGUMENT));
+            case WRITE -> new ContentChange.Write(extents(q.getWrite().getExtentsList()));
+            case APPEND -> new ContentChange.Append(extents(q.getAppend().getExtentsList()));
+            case TRUNCATE -> new ContentChange.Truncate(q.getTruncate());
+            case PUNCH -> new ContentChange.Punch(q.getPunch().getOffset(), q.getPunch().getLength());
+            case COMPACT -> new ContentChange.Compact(extents(q.getCompact().getExpectedList()),
+                    extents(q.getCompact().getReplacementList()));
+            case CHECKSUM -> new ContentChange.SetChecksum(q.getChecksum());
+            case CHANGE_NOT_SET -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "WriteContent has no change, or one that this server does not know");
+        };
+        return new Mutation.WriteContent(WireRequests.mount(q.getMount()), q.getInode(), change,
+                q.hasMtimeNs() ? q.getMtimeNs() : null);
+    }
+
+    public static UploadsResponse uploads(Uploads uploads) {
+        return UploadsResponse.newBuilder().addAllBlobs(blobBytes(uploads.blobs()))
+                .setExpiresAtMs(uploads.expiresAtMillis()).build();
+    }
+
+    public static Uploads uploads(UploadsResponse response) {
+        return new Uploads(blobs(response.getBlobsList()), response.getExpiresAtMs());
+    }
+}

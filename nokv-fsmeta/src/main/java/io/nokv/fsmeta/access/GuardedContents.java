@@ -1,0 +1,104 @@
+package io.nokv.fsmeta.access;
+
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.ContentDirPage;
+import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Uploads;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@link Contents} for one user. A blob id cannot be guessed and only the readers of a file see it, so knowing it is the right to refer to it.
+ * Thread-safe.
+ */
+final class GuardedContents implements Contents {
+    private final LocalNamespace guarded;
+    private final LocalNamespace all;
+    private final Rights rights;
+
+    GuardedContents(LocalNamespace guarded, LocalNamespace all, Rights rights) {
+        this.guarded = guarded;
+        this.all = all;
+        this.rights = rights;
+    }
+
+    @Override
+    public ContentPage read(String mount, long inode, long offset, long length, int limit, long version) {
+        if (rights.requireRead(mount) == null) {
+            return all.contents().read(mount, inode, offset, length, limit, version);
+        }
+        try (NamespaceView view = guarded.view(version)) {
+            return view.content(mount, inode, offset, length, limit);
+        }
+    }
+
+    @Override
+    public List<@Nullable ContentPage> readAll(String mount, List<Long> inodes, long version) {
+        Set<Long> directories = rights.requireRead(mount);
+        if (directories == null) {
+            return all.contents().readAll(mount, inodes, version);
+        }
+        try (NamespaceView view = all.view(version)) {
+            SubtreeView part = new SubtreeView(view, mount, directories, rights.identity());
+            List<Long> visible = inodes.stream().map(inode -> part.has(inode) ? inode : Long.valueOf(0)).toList();
+            return rights.asUser(() -> all.contents().readAll(mount, visible, view.version()));
+        }
+    }
+
+    @Override
+    public ContentDirPage readDirPlus(String mount, long directory, @Nullable FileName after, int limit, long version) {
+        return ContentDirPage.of(guarded.readDirPlus(mount, directory, after, limit, version), this, mount);
+    }
+
+    @Override
+    public Uploads beginUploads(String mount, long near, int count, long leaseMillis) {
+        rights.requireWrite(mount);
+        return all.contents().beginUploads(mount, near, count, leaseMillis);
+    }
+
+    @Override
+    public Uploads adoptBlobs(String mount, List<BlobId> blobs, long leaseMillis) {
+        rights.requireRead(mount);
+        rights.requireAdministrator("adopt blobs");
+        return all.contents().adoptBlobs(mount, blobs, leaseMillis);
+    }
+
+    @Override
+    public long renewUploads(String mount, List<BlobId> blobs, long leaseMillis) {
+        rights.requireWrite(mount);
+        return all.contents().renewUploads(mount, blobs, leaseMillis);
+    }
+
+    @Override
+    public void abortUploads(String mount, List<BlobId> blobs) {
+        rights.requireWrite(mount);
+        all.contents().abortUploads(mount, blobs);
+    }
+
+    @Override
+    public List<BlobId> released(String mount, @Nullable BlobId after, int limit) {
+        requireWholeMount(mount);
+        return all.contents().released(mount, after, limit);
+    }
+
+    @Override
+    public void acknowledge(String mount, List<BlobId> blobs) {
+        requireWholeMount(mount);
+        all.contents().acknowledge(mount, blobs);
+    }
+
+    private void requireWholeMount(String mount) {
+        if (rights.changeable(mount) != null) {
+            throw new NamespaceException(Reason.NOT_PERMITTED,
+                    "the release queue of mount " + mount
+                            + " needs a user without a uid who may change the whole mount");
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.nokv.fsmeta.exec;
+
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.CallContext;
+import io.nokv.fsmeta.api.ContentDirPage;
+import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.Contents;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.Uploads;
+import io.nokv.fsmeta.exec.content.ContentReads;
+import io.nokv.fsmeta.exec.content.ReleaseQueue;
+import io.nokv.fsmeta.exec.mount.ViewTable;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link Contents} of an executor. Thread-safe. */
+final class ExecutorContents implements Contents {
+    private final Namespace namespace;
+    private final NamespaceParts parts;
+    private final ViewTable.Gate reading;
+    private final ViewTable.Gate changing;
+
+    ExecutorContents(Namespace namespace, NamespaceParts parts, ViewTable.Gate reading, ViewTable.Gate changing) {
+        this.namespace = namespace;
+        this.parts = parts;
+        this.reading = reading;
+        this.changing = changing;
+    }
+
+    private ContentReads reads(String mount, long version) {
+        boolean isLatest = version == 0 && CallContext.current().maxStalenessMillis() == 0;
+        return new ContentReads(parts.mounts.reads(parts.viewAt(version), mount), isLatest ? null : parts.horizons);
+    }
+
+    @Override
+    public ContentPage read(String mount, long inode, long offset, long length, int limit, long version) {
+        return reading.pass(() -> reads(mount, version).read(inode, offset, length, limit));
+    }
+
+    @Override
+    public List<@Nullable ContentPage> readAll(String mount, List<Long> inodes, long version) {
+        return reading.pass(() -> reads(mount, version).readAll(inodes));
+    }
+
+    @Override
+    public ContentDirPage readDirPlus(String mount, long directory, @Nullable FileName after, int limit, long version) {
+        return ContentDirPage.of(namespace.readDirPlus(mount, directory, after, limit, version), this, mount);
+    }
+
+    @Override
+    public Uploads beginUploads(String mount, long near, int count, long leaseMillis) {
+        return changing.pass(() -> parts.uploads.begin(mount, near, count, leaseMillis));
+    }
+
+    @Override
+    public Uploads adoptBlobs(String mount, List<BlobId> blobs, long leaseMillis) {
+        return changing.pass(() -> parts.uploads.adopt(mount, blobs, leaseMillis));
+    }
+
+    @Override
+    public long renewUploads(String mount, List<BlobId> blobs, long leaseMillis) {
+        return changing.pass(() -> parts.uploads.renew(mount, blobs, leaseMillis));
+    }
+
+    @Override
+    public void abortUploads(String mount, List<BlobId> blobs) {
+        changing.pass(() -> {
+            parts.uploads.abort(mount, blobs);
+            return mount;
+        });
+    }
+
+    @Override
+    public List<BlobId> released(String mount, @Nullable BlobId after, int limit) {
+        return reading.pass(() -> ReleaseQueue.list(parts.mounts.reads(parts.runner.latest(), mount), after, limit));
+    }
+
+    @Override
+    public void acknowledge(String mount, List<BlobId> blobs) {
+        changing.pass(
+                () -> parts.attempts.run(txn -> ReleaseQueue.acknowledge(txn, parts.mounts.number(txn, mount), blobs)));
+    }
+}

@@ -1,0 +1,94 @@
+package io.nokv.fsmeta.exec.change;
+
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** The validation of a {@link ContentChange} that needs no reads. */
+final class ContentChecks {
+    private ContentChecks() {}
+
+    static void check(ContentChange change) {
+        switch (change) {
+            case ContentChange.Replace(Content content) -> content(content);
+            case ContentChange.Write(List<Extent> extents) -> someExtents(extents);
+            case ContentChange.Append(List<Extent> extents) -> someExtents(extents);
+            case ContentChange.Truncate(long size) -> require(size >= 0, "negative size: " + size);
+            case ContentChange.Punch(long offset, long length) -> require(isRange(offset, length),
+                    "cannot punch " + length + " bytes at offset " + offset + "; " + RANGE_RULE);
+            case ContentChange.Compact(List<Extent> expected, List<Extent> replacement) -> {
+                someExtents(expected);
+                extents(replacement, expected.getFirst().offset(), expected.getLast().end());
+            }
+            case ContentChange.SetChecksum(String checksum) -> text("checksum", checksum, Content.MAX_CHECKSUM_BYTES);
+        }
+    }
+
+    private static final String RANGE_RULE = "lengths are positive, offsets are not negative, and their sum is below 2^63";
+
+    private static void content(Content content) {
+        Content.Kind kind = content.kind();
+        require(content.size() >= 0, "negative size: " + content.size());
+        require(kind == Content.Kind.EXTENTS || content.extents().isEmpty(),
+                "content of kind " + kind + " has no extents");
+        require(kind == Content.Kind.INLINE || content.data().length == 0,
+                "content of kind " + kind + " has no inline data");
+        require((kind == Content.Kind.LOCATION) != content.location().isEmpty(),
+                "content of kind " + kind + (content.location().isEmpty() ? " needs a location" : " has no location"));
+        text("location", content.location(), Content.MAX_LOCATION_BYTES);
+        text("checksum", content.checksum(), Content.MAX_CHECKSUM_BYTES);
+        requireAtMost(content.data().length, Content.MAX_INLINE_BYTES, "bytes of inline data; upload a blob instead");
+        require(content.data().length <= content.size(),
+                "the size " + content.size() + " is below the " + content.data().length + " bytes of inline data");
+        extents(content.extents(), 0, content.size());
+    }
+
+    private static void someExtents(List<Extent> extents) {
+        require(!extents.isEmpty(), "the change needs at least one extent");
+        extents(extents, 0, Long.MAX_VALUE);
+    }
+
+    private static void extents(List<Extent> extents, long from, long to) {
+        requireAtMost(extents.size(), Content.MAX_EXTENTS, "extents; write the rest in further changes");
+        long start = from;
+        for (int i = 0; i < extents.size(); i++) {
+            Extent extent = extents.get(i);
+            String problem = !isRange(extent.offset(), extent.length())
+                    || !isRange(extent.blobOffset(), extent.length())
+                            ? "is invalid; " + RANGE_RULE
+                            : extent.offset() < start
+                                    ? "starts before offset " + start + "; extents must be sorted and disjoint"
+                                    : extent.end() > to ? "ends after offset " + to : null;
+            if (problem != null) {
+                throw new NamespaceException(Reason.INVALID_ARGUMENT, "extent " + i + " (offset " + extent.offset()
+                        + ", length " + extent.length() + ", blob offset " + extent.blobOffset() + ") " + problem);
+            }
+            start = extent.end();
+        }
+    }
+
+    private static boolean isRange(long offset, long length) {
+        return offset >= 0 && length > 0 && length <= Long.MAX_VALUE - offset;
+    }
+
+    private static void text(String what, String text, int maxBytes) {
+        requireAtMost(text.getBytes(StandardCharsets.UTF_8).length, maxBytes, "bytes of a " + what);
+        require(text.indexOf('\0') < 0, "a " + what + " must not contain NUL");
+    }
+
+    private static void requireAtMost(int count, int limit, String what) {
+        if (count > limit) {
+            throw new NamespaceException(Reason.TOO_LARGE, count + " exceeds the limit of " + limit + " " + what);
+        }
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, message);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package io.nokv.fsmeta.exec.change;
+
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.exec.content.ContentReads;
+import io.nokv.fsmeta.exec.content.ExtentEdit;
+import io.nokv.fsmeta.exec.content.StoredContent;
+import io.nokv.fsmeta.record.ContentRecord;
+import io.nokv.fsmeta.record.InodeBody;
+import java.util.Arrays;
+import java.util.List;
+
+/** WriteContent, and the effects of other changes on a file's content. An inode's body says whether it has content, so other inodes pay nothing. */
+final class ContentPrimitive {
+    private final MountChanges m;
+    private final long inode;
+    private final StoredContent stored;
+    private final ExtentEdit edit;
+    private ContentRecord head;
+    private long size;
+
+    private ContentPrimitive(MountChanges m, long inode, InodeBody body) {
+        this.m = m;
+        this.inode = inode;
+        this.stored = StoredContent.of(m.reads, inode, body);
+        this.edit = new ExtentEdit(m.changes.shared.blobs, m.txn, stored);
+        this.head = stored.record();
+        this.size = body.size();
+    }
+
+    static MutationResult apply(MountChanges m, Mutation.WriteContent w) {
+        return SetAttrPrimitive.update(m,
+                new Mutation.SetAttr(w.mount(), w.inode(), null, null, null, null, null, null, null),
+                before -> changed(m, w, before));
+    }
+
+    private static InodeBody changed(MountChanges m, Mutation.WriteContent w, InodeBody b) {
+        ContentReads.requireFile(m.reads, w.inode(), b.type());
+        ContentPrimitive content = new ContentPrimitive(m, w.inode(), b);
+        content.change(w.change());
+        boolean hasContent = content.edit.finish(content.head);
+        Long givenMtime = w.mtimeNs();
+        long mtime = givenMtime != null ? givenMtime : w.change().changesBytes() ? m.present(b.mtimeNs()) : b.mtimeNs();
+        long ctime = w.change() instanceof ContentChange.Compact && givenMtime == null
+                ? b.ctimeNs()
+                : m.present(b.ctimeNs());
+        return new InodeBody(b.type(), b.mode(), b.uid(), b.gid(), content.size, b.rdev(), b.atimeNs(), mtime, ctime,
+                b.createdNs(), b.target(), b.hasXattrs(), hasContent);
+    }
+
+    /** Adapts the content of a file to a new size. Returns whether the file still has a content row. */
+    static boolean resize(MountChanges m, long inode, InodeBody body, long size) {
+        if (!body.hasContent() || size == body.size()) {
+            return body.hasContent();
+        }
+        ContentPrimitive content = new ContentPrimitive(m, inode, body);
+        content.truncate(size);
+        return content.edit.finish(content.head);
+    }
+
+    /** Drops the references of an inode that is deleted. */
+    static void remove(MountChanges m, long inode, InodeBody body) {
+        if (body.hasContent()) {
+            ExtentEdit edit = new ContentPrimitive(m, inode, body).edit;
+            edit.clear();
+            edit.finish(ContentRecord.NONE);
+        }
+    }
+
+    private void change(ContentChange change) {
+        switch (change) {
+            case ContentChange.Replace(Content content) -> {
+                edit.clear();
+                content.extents().forEach(edit::insert);
+                head = ContentRecord.of(content);
+                size = content.size();
+            }
+            case ContentChange.Write(List<Extent> extents) -> write(extents);
+            case ContentChange.Append(List<Extent> extents) -> {
+                if (extents.getLast().end() > Long.MAX_VALUE - size) {
+                    throw new NamespaceException(Reason.TOO_LARGE,
+                            "the append would grow inode " + inode + " beyond " + Long.MAX_VALUE + " bytes");
+                }
+                write(extents.stream().map(extent -> extent.at(size + extent.offset())).toList());
+            }
+            case ContentChange.Truncate(long newSize) -> truncate(newSize);
+            case ContentChange.Punch(long offset, long length) -> {
+                requireExtents();
+                edit.clear(offset, offset + length);
+                head = head.withChecksum("");
+            }
+            case ContentChange.Compact(List<Extent> expected, List<Extent> replacement) ->
+                compact(expected, replacement);
+            case ContentChange.SetChecksum(String checksum) -> head = head.withChecksum(checksum);
+        }
+    }
+
+    private void write(List<Extent> extents) {
+        requireExtents();
+        edit.write(extents);
+        size = Math.max(size, extents.getLast().end());
+        head = ContentRecord.of(Content.ofExtents(size, List.of()));
+    }
+
+    private void truncate(long newSize) {
+        if (newSize < size) {
+            edit.clear(newSize, Long.MAX_VALUE);
+        }
+        if (newSize != size) {
+            head = new ContentRecord(head.kind(), "", head.location(),
+                    Arrays.copyOf(head.data(), (int) Math.min(head.data().length, newSize)), List.of(), List.of());
+        }
+        size = newSize;
+    }
+
+    private void compact(List<Extent> expected, List<Extent> replacement) {
+        long from = expected.getFirst().offset();
+        long to = expected.getLast().end();
+        if (!StoredContent.referToSameBytes(expected.iterator(), stored.iterator(from, to))) {
+            throw new NamespaceException(Reason.CONTENT_CHANGED, "the extents of inode " + inode + " of mount "
+                    + m.reads.mountName + " between " + from + " and " + to
+                    + " are not the expected ones; read them again");
+        }
+        edit.clear(from, to);
+        replacement.forEach(edit::insert);
+    }
+
+    private void requireExtents() {
+        if (head.kind() != Content.Kind.EXTENTS && head.kind() != Content.Kind.NONE) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the content of inode " + inode + " of mount "
+                    + m.reads.mountName + " is of kind " + head.kind() + " and has no extents; replace it as a whole");
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package io.nokv.fsmeta.exec.content;
+
+import io.nokv.base.codec.CounterRecord;
+import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.exec.mount.Anchors;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.record.BlobRecord;
+import io.nokv.fsmeta.record.ContentKeys;
+import io.nokv.fsmeta.record.DropRecord;
+import io.nokv.fsmeta.record.MarkerRecord;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.txn.RemoteReads;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/** The writer's side of reference counting: it increments the counters of blobs, and records removed references as drop rows. Thread-safe. */
+public final class BlobReferences {
+    /** The blobs of one drop row. */
+    private static final int MAX_DROPPED_BLOBS = 1_000;
+
+    private final Ports ports;
+    private final Anchors anchors;
+
+    public BlobReferences(Ports ports, Anchors anchors) {
+        this.ports = ports;
+        this.anchors = anchors;
+    }
+
+    long newUniqueNumber() {
+        return ports.entropy().nextLong();
+    }
+
+    /** Applies the net change of a file's references by blob, and records the ranges that it has dropped. */
+    void update(Txn txn, long mount, long inode, Map<BlobId, Long> net, List<DropRecord> droppedRanges) {
+        List<BlobId> gained = net.entrySet().stream().filter(e -> e.getValue() > 0).map(Map.Entry::getKey).toList();
+        Map<BlobId, BlobRecord> records = read(txn, mount, gained);
+        for (BlobId blob : gained) {
+            BlobRecord record = require(records, blob, ports.clock().wallMillis());
+            CounterRecord.Delta more = CounterRecord.Delta.add(BlobRecord.REFERENCES, net.getOrDefault(blob, 0L));
+            // The delta fails if the collector deletes the row first. Each concurrent first use has read below the commits of all the others.
+            txn.add(ContentKeys.blob(mount, blob), record.isUpload()
+                    ? List.of(more, CounterRecord.Delta.set(BlobRecord.FIRST_USE, txn.version() + 1))
+                    : List.of(more));
+        }
+        List<DropRecord> drops = new ArrayList<>(droppedRanges);
+        net.entrySet().stream().filter(e -> e.getValue() < 0).gather(Gatherers.windowFixed(MAX_DROPPED_BLOBS))
+                .forEach(some -> {
+                    Map<BlobId, Long> lost = new TreeMap<>();
+                    some.forEach(e -> lost.put(e.getKey(), -e.getValue()));
+                    drops.add(new DropRecord.OfBlobs(lost));
+                });
+        for (DropRecord drop : drops) {
+            long anchor = anchors.of(txn, mount, ContentKeys.content(mount, inode));
+            txn.put(ContentKeys.drop(mount, anchor, txn.version(), newUniqueNumber()), drop.encode());
+        }
+    }
+
+    /** Reads the rows of blobs in one batch. Those without a row are left out. */
+    static Map<BlobId, BlobRecord> read(View view, long mount, Collection<BlobId> blobs) {
+        List<byte[]> keys = blobs.stream().map(blob -> ContentKeys.blob(mount, blob)).toList();
+        List<byte[]> rows = keys.isEmpty() ? List.of() : view.multiGet(keys);
+        Map<BlobId, BlobRecord> records = new TreeMap<>();
+        int i = 0;
+        for (BlobId blob : blobs) {
+            if (rows.get(i) != null) {
+                records.put(blob, NamespaceReads.decoded(keys.get(i), rows.get(i), BlobRecord::decode));
+            }
+            i++;
+        }
+        return records;
+    }
+
+    /** Returns the row of a blob that can be referred to. */
+    static BlobRecord require(Map<BlobId, BlobRecord> records, BlobId blob, long nowMillis) {
+        BlobRecord record = records.get(blob);
+        if (record == null || record.isExpired(nowMillis)) {
+            throw notFound(blob);
+        }
+        return record;
+    }
+
+    static NamespaceException notFound(BlobId blob) {
+        return new NamespaceException(Reason.BLOB_NOT_FOUND, "blob " + blob
+                + " has been released, its lease has expired, or it belongs to another mount; upload the bytes under a new id");
+    }
+
+    /** Moves a blob to the release queue. Deleting its row conflicts with every concurrent reference. */
+    static void release(Txn txn, long mount, BlobId blob) {
+        txn.delete(ContentKeys.blob(mount, blob));
+        txn.put(ContentKeys.released(mount, blob), MarkerRecord.encode(RowKind.RELEASED_BLOB));
+    }
+
+    /** Fetches the rows of the blobs of {@code extents}, if they are on other nodes. */
+    public static void prefetch(NamespaceReads reads, Stream<Extent> extents) {
+        RemoteReads remote = reads.remote();
+        List<byte[]> keys = remote == null
+                ? List.of()
+                : extents.map(Extent::blob).distinct().map(blob -> ContentKeys.blob(reads.mount, blob)).toList();
+        if (remote != null && !keys.isEmpty()) {
+            remote.prefetch(keys);
+        }
+    }
+}

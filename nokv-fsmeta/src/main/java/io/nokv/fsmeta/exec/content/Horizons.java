@@ -1,0 +1,98 @@
+package io.nokv.fsmeta.exec.content;
+
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.support.Topic;
+import io.nokv.fsmeta.exec.support.TopicCache;
+import io.nokv.fsmeta.record.ContentKeys;
+import io.nokv.fsmeta.record.HorizonRecord;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
+
+/**
+ * The {@link HorizonRecord}s of the mounts. Readers and the collector decide by this one row which versions still have their blobs. Thread-safe.
+ *
+ * <p>The store's safe point cannot serve for this: one old snapshot in any mount would keep every blob that was deleted after it.
+ */
+public final class Horizons {
+    private final TxnRunner runner;
+    private final Map<Long, TopicCache<Optional<HorizonRecord>>> caches = new ConcurrentHashMap<>();
+
+    public Horizons(TxnRunner runner) {
+        this.runner = runner;
+    }
+
+    /** Returns the row of a mount, or nothing if the mount has never had an upload. */
+    Optional<HorizonRecord> find(View view, long mount) {
+        return caches.computeIfAbsent(mount, _ -> new TopicCache<>(runner, Topic.HORIZON.of(mount))).get(view.version(),
+                () -> read(view, mount));
+    }
+
+    private static Optional<HorizonRecord> read(View view, long mount) {
+        byte[] key = ContentKeys.horizon(mount);
+        return Optional.ofNullable(view.get(key)).map(row -> NamespaceReads.decoded(key, row, HorizonRecord::decode));
+    }
+
+    /** Creates the row before a mount's first upload, which starts its collector. */
+    void ensure(Txn txn, long mount) {
+        if (find(txn, mount).isEmpty()) {
+            txn.insert(ContentKeys.horizon(mount), HorizonRecord.FIRST.encode());
+            Topic.HORIZON.announce(txn, mount);
+            Topic.FIRST_UPLOAD.announce(txn, mount);
+        }
+    }
+
+    /** Throws VERSION_TOO_OLD if blobs of the version that {@code reads} shows may have been released. */
+    public void requireKept(NamespaceReads reads) {
+        require(find(runner.latest(), reads.mount), reads.mountName, reads.view.version());
+    }
+
+    private static void require(Optional<HorizonRecord> record, String mount, long version) {
+        if (record.isPresent() && !record.get().keeps(version)) {
+            throw new NamespaceException(Reason.VERSION_TOO_OLD,
+                    "the blobs of mount " + mount + " at version " + version
+                            + " may have been released; use a snapshot of this mount, or a version from "
+                            + record.get().horizon() + " on");
+        }
+    }
+
+    /**
+     * Orders a transaction that pins a version with the moves of the horizon: a later move sees the pin, and after an earlier one the transaction runs
+     * again. A check of the row would not do, because a move that has already read the pins could still commit afterwards.
+     *
+     * @throws NamespaceException VERSION_TOO_OLD if the horizon has passed the version
+     */
+    public static void pin(Txn txn, NamespaceReads reads, long version) {
+        Optional<HorizonRecord> record = read(txn, reads.mount);
+        require(record, reads.mountName, version);
+        if (record.isPresent()) {
+            txn.put(ContentKeys.horizon(reads.mount), record.get().encode());
+        } else {
+            txn.check(ContentKeys.horizon(reads.mount));
+        }
+    }
+
+    /**
+     * Moves the horizon forward to {@code target}, and replaces the pinned versions below it. Returns the new row.
+     *
+     * @param pins the versions that are pinned at the transaction's version
+     */
+    HorizonRecord advance(Txn txn, long mount, long target, LongStream pins) {
+        HorizonRecord before = find(txn, mount).orElseThrow();
+        long horizon = Math.max(before.horizon(), Math.min(target, txn.version()));
+        HorizonRecord after = new HorizonRecord(horizon,
+                pins.filter(version -> version < horizon && before.keeps(version)).sorted().distinct().boxed()
+                        .toList());
+        if (!after.equals(before)) {
+            txn.put(ContentKeys.horizon(mount), after.encode());
+            Topic.HORIZON.announce(txn, mount);
+        }
+        return after;
+    }
+}

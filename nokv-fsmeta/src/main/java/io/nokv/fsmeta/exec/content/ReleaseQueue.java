@@ -1,0 +1,49 @@
+package io.nokv.fsmeta.exec.content;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.record.ContentKey;
+import io.nokv.fsmeta.record.ContentKeys;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The released blobs of a mount that the data plane has not acknowledged. It also works for a retired mount. */
+public final class ReleaseQueue {
+    private ReleaseQueue() {}
+
+    /** Returns a page of the queue. {@code reads} must show only durable commits, because the caller deletes the bytes. */
+    public static List<BlobId> list(NamespaceReads reads, @Nullable BlobId after, int limit) {
+        ContentReads.requireLimit(limit);
+        byte[] prefix = Keys.kindPrefix(reads.mount, Keys.MOUNT_GROUP, RowKind.RELEASED_BLOB);
+        byte[] from = after == null ? prefix : Bytes.concat(ContentKeys.released(reads.mount, after), new byte[1]);
+        List<BlobId> blobs = new ArrayList<>();
+        try (View.Rows rows = reads.view.scan(from, Bytes.prefixEnd(prefix), false)) {
+            while (blobs.size() < limit && rows.next()) {
+                blobs.add(((ContentKey.Released) RowKey.parse(rows.key())).blob());
+            }
+        }
+        return blobs;
+    }
+
+    /** Removes those of {@code blobs} that are in the queue, and returns their number. */
+    public static int acknowledge(Txn txn, long mount, List<BlobId> blobs) {
+        ContentReads.requireBatch(blobs.size());
+        List<byte[]> keys = blobs.stream().map(blob -> ContentKeys.released(mount, blob)).toList();
+        List<byte[]> rows = keys.isEmpty() ? List.of() : txn.multiGet(keys);
+        int removed = 0;
+        for (int i = 0; i < keys.size(); i++) {
+            if (rows.get(i) != null) {
+                txn.delete(keys.get(i));
+                removed++;
+            }
+        }
+        return removed;
+    }
+}

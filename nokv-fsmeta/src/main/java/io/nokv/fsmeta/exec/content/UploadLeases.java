@@ -1,0 +1,171 @@
+package io.nokv.fsmeta.exec.content;
+
+import io.nokv.base.codec.CounterRecord;
+import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Uploads;
+import io.nokv.fsmeta.exec.mount.Anchors;
+import io.nokv.fsmeta.exec.mount.Mounts;
+import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.record.BlobRecord;
+import io.nokv.fsmeta.record.ContentKey;
+import io.nokv.fsmeta.record.ContentKeys;
+import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.record.MarkerRecord;
+import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The blobs that no file has referred to yet. Each has a row in an index by expiry, which the collector removes when it is due. Thread-safe. */
+public final class UploadLeases {
+    private static final int BATCH = 1_000;
+
+    private final Ports ports;
+    private final Attempts attempts;
+    private final Mounts mounts;
+    private final Anchors anchors;
+    private final Horizons horizons;
+
+    public UploadLeases(Ports ports, Attempts attempts, Mounts mounts, Anchors anchors, Horizons horizons) {
+        this.ports = ports;
+        this.attempts = attempts;
+        this.mounts = mounts;
+        this.anchors = anchors;
+        this.horizons = horizons;
+    }
+
+    public Uploads begin(String name, long near, int count, long leaseMillis) {
+        requireCount(count);
+        if (near < 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "`near` is an inode or 0, not " + near);
+        }
+        long group = Math.max(Inodes.group(near), Inodes.ROOT_GROUP);
+        long end = leaseEnd(leaseMillis);
+        return attempts.run(txn -> {
+            long mount = activeMount(txn, name);
+            horizons.ensure(txn, mount);
+            List<BlobId> blobs = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                blobs.add(
+                        ContentKeys.newBlob(group, ports.entropy().nextSecretLong(), ports.entropy().nextSecretLong()));
+                insert(txn, mount, blobs.getLast(), end);
+            }
+            return new Uploads(blobs, end);
+        }).value();
+    }
+
+    public Uploads adopt(String name, List<BlobId> blobs, long leaseMillis) {
+        requireCount(blobs.size());
+        long end = leaseEnd(leaseMillis);
+        List<BlobId> distinct = blobs.stream().distinct().toList();
+        return attempts.run(txn -> {
+            long mount = activeMount(txn, name);
+            horizons.ensure(txn, mount);
+            Map<BlobId, BlobRecord> known = BlobReferences.read(txn, mount, distinct);
+            List<byte[]> queued = txn
+                    .multiGet(distinct.stream().map(blob -> ContentKeys.released(mount, blob)).toList());
+            for (int i = 0; i < distinct.size(); i++) {
+                BlobId blob = distinct.get(i);
+                BlobRecord record = known.get(blob);
+                if (queued.get(i) != null) {
+                    throw BlobReferences.notFound(blob);
+                } else if (record == null) {
+                    insert(txn, mount, blob, end);
+                } else {
+                    extend(txn, mount, blob, record, end);
+                }
+            }
+            return new Uploads(blobs, end);
+        }).value();
+    }
+
+    public long renew(String name, List<BlobId> blobs, long leaseMillis) {
+        requireCount(blobs.size());
+        long end = leaseEnd(leaseMillis);
+        return attempts.run(txn -> {
+            long mount = activeMount(txn, name);
+            Map<BlobId, BlobRecord> known = BlobReferences.read(txn, mount, blobs);
+            for (BlobId blob : blobs) {
+                extend(txn, mount, blob, BlobReferences.require(known, blob, ports.clock().wallMillis()), end);
+            }
+            return end;
+        }).value();
+    }
+
+    public void abort(String name, List<BlobId> blobs) {
+        requireCount(blobs.size());
+        attempts.run(txn -> {
+            long mount = mounts.number(txn, name);
+            BlobReferences.read(txn, mount, blobs).forEach((blob, record) -> {
+                if (record.isUpload()) {
+                    BlobReferences.release(txn, mount, blob);
+                }
+            });
+            return mount;
+        });
+    }
+
+    /** The commit does not depend on the mount's state: an upload that races with the retirement expires like any other. */
+    private long activeMount(Txn txn, String name) {
+        long mount = mounts.number(txn, name);
+        mounts.settings(txn, mount, name, false);
+        return mount;
+    }
+
+    private void insert(Txn txn, long mount, BlobId blob, long end) {
+        byte[] key = ContentKeys.blob(mount, blob);
+        txn.insert(key, new BlobRecord(0, 0, 0, end).encode());
+        txn.put(ContentKeys.upload(mount, anchors.of(txn, mount, key), end, blob), MarkerRecord.encode(RowKind.UPLOAD));
+    }
+
+    private static void extend(Txn txn, long mount, BlobId blob, BlobRecord record, long end) {
+        if (record.isUpload()) {
+            txn.add(ContentKeys.blob(mount, blob), List.of(CounterRecord.Delta.max(BlobRecord.LEASE_END, end)));
+        }
+    }
+
+    /** Removes a batch of due index rows. It releases the expired uploads and indexes the renewed ones again. Returns whether more may be due. */
+    boolean expire(Txn txn, long mount, long anchor) {
+        long now = ports.clock().wallMillis();
+        List<ContentKey.Upload> due = new ArrayList<>();
+        try (View.Rows rows = txn.scan(ContentKeys.uploads(mount, anchor, 0),
+                ContentKeys.uploads(mount, anchor, now + 1),
+                false)) {
+            while (due.size() < BATCH && rows.next()) {
+                due.add((ContentKey.Upload) RowKey.parse(rows.key()));
+            }
+        }
+        due.forEach(row -> txn.delete(row.encode()));
+        BlobReferences.read(txn, mount, due.stream().map(ContentKey.Upload::blob).toList()).forEach((blob, record) -> {
+            if (record.isExpired(now)) {
+                BlobReferences.release(txn, mount, blob);
+            } else if (record.isUpload()) {
+                txn.put(ContentKeys.upload(mount, anchor, record.leaseEndMillis(), blob),
+                        MarkerRecord.encode(RowKind.UPLOAD));
+            }
+        });
+        return due.size() == BATCH;
+    }
+
+    private long leaseEnd(long leaseMillis) {
+        long lease = leaseMillis == 0 ? Uploads.DEFAULT_LEASE_MILLIS : leaseMillis;
+        if (lease < Uploads.MIN_LEASE_MILLIS || lease > Uploads.MAX_LEASE_MILLIS) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the lease of an upload lasts "
+                    + Uploads.MIN_LEASE_MILLIS + " to " + Uploads.MAX_LEASE_MILLIS + " ms, not " + leaseMillis);
+        }
+        return ports.clock().wallMillis() + lease;
+    }
+
+    private static void requireCount(int count) {
+        if (count < 1 || count > Uploads.MAX_BLOBS) {
+            throw new NamespaceException(count == 0 ? Reason.INVALID_ARGUMENT : Reason.TOO_LARGE,
+                    "a call takes 1 to " + Uploads.MAX_BLOBS + " uploads, not " + Integer.toUnsignedString(count));
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.nokv.fsmeta.grpc;
+
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.ContentDirPage;
+import io.nokv.fsmeta.api.ContentPage;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.grpc.wire.WireContents;
+import io.nokv.fsmeta.grpc.wire.WireRequests;
+import io.nokv.fsmeta.grpc.wire.WireValues;
+import io.nokv.proto.fsmeta.v1.BatchGetContentRequest;
+import io.nokv.proto.fsmeta.v1.BatchGetContentResponse;
+import io.nokv.proto.fsmeta.v1.BeginUploadsRequest;
+import io.nokv.proto.fsmeta.v1.BlobsRequest;
+import io.nokv.proto.fsmeta.v1.BlobsResponse;
+import io.nokv.proto.fsmeta.v1.EntryInfo;
+import io.nokv.proto.fsmeta.v1.GetContentRequest;
+import io.nokv.proto.fsmeta.v1.GetContentResponse;
+import io.nokv.proto.fsmeta.v1.ListReleasedBlobsRequest;
+import io.nokv.proto.fsmeta.v1.ListReleasedBlobsResponse;
+import io.nokv.proto.fsmeta.v1.ReadDirPlusResponse;
+import io.nokv.proto.fsmeta.v1.ReadDirRequest;
+import io.nokv.proto.fsmeta.v1.RenewUploadsRequest;
+import io.nokv.proto.fsmeta.v1.UploadsResponse;
+import java.util.List;
+
+/** The handlers for reads of contents, upload leases and the release queue. */
+final class ContentCalls {
+    private static final int DEFAULT_LIMIT = 1_000;
+    /** The tag and length before an embedded message, at most. */
+    private static final int FRAME_BYTES = 4;
+
+    private final Namespace namespace;
+    private final int maxPageBytes;
+
+    ContentCalls(Namespace namespace, int maxPageBytes) {
+        this.namespace = namespace;
+        this.maxPageBytes = maxPageBytes;
+    }
+
+    private static int limit(int requested) {
+        return requested == 0 ? DEFAULT_LIMIT : ReadCalls.pageLimit(requested);
+    }
+
+    GetContentResponse get(GetContentRequest q) {
+        ContentPage page = namespace.contents().read(WireRequests.mount(q.getMount()), q.getInode(), q.getOffset(),
+                q.getLength(), limit(q.getLimit()), q.getVersion());
+        return GetContentResponse.newBuilder().setContent(WireContents.content(page)).setVersion(page.version())
+                .build();
+    }
+
+    BatchGetContentResponse batchGet(BatchGetContentRequest q) {
+        BatchGetContentResponse.Builder out = BatchGetContentResponse.newBuilder().setVersion(q.getVersion());
+        int bytes = 0;
+        for (ContentPage page : namespace.contents().readAll(WireRequests.mount(q.getMount()), q.getInodesList(),
+                q.getVersion())) {
+            if (bytes > maxPageBytes) {
+                break;
+            }
+            BatchGetContentResponse.Found.Builder found = out.addAnswersBuilder();
+            if (page != null) {
+                bytes += found.setContent(WireContents.content(page)).getContent().getSerializedSize();
+                out.setVersion(page.version());
+            }
+            bytes += 2 * FRAME_BYTES;
+        }
+        return out.build();
+    }
+
+    ReadDirPlusResponse readDirPlus(ReadDirRequest q) {
+        ContentDirPage found = namespace.contents().readDirPlus(WireRequests.mount(q.getMount()), q.getDirectory(),
+                WireValues.nameOrNull(q.getAfter()), Math.min(ReadCalls.pageLimit(q.getLimit()), ReadCalls.PAGE_PIECE),
+                q.getVersion());
+        List<Entry> entries = found.page().entries();
+        ReadDirPlusResponse.Builder out = ReadDirPlusResponse.newBuilder().setVersion(found.page().version());
+        int bytes = 0;
+        for (int i = 0; i < entries.size(); i++) {
+            EntryInfo info = WireValues.pageEntry(entries.get(i));
+            ContentPage content = found.contents().get(i);
+            info = content == null ? info : info.toBuilder().setContent(WireContents.content(content)).build();
+            bytes += info.getSerializedSize() + FRAME_BYTES;
+            if (i > 0 && bytes > maxPageBytes) {
+                return out.setNext(WireValues.name(entries.get(i - 1).name())).build();
+            }
+            out.addEntries(info);
+        }
+        return out.setNext(WireValues.name(found.page().next())).build();
+    }
+
+    UploadsResponse begin(BeginUploadsRequest q) {
+        String mount = WireRequests.mount(q.getMount());
+        if (q.getAdoptCount() == 0) {
+            return WireContents
+                    .uploads(namespace.contents().beginUploads(mount, q.getNear(), q.getCount(), q.getLeaseMs()));
+        }
+        if (q.getCount() != 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "BeginUploads takes `count` or `adopt`, not both");
+        }
+        return WireContents
+                .uploads(namespace.contents().adoptBlobs(mount, WireContents.blobs(q.getAdoptList()), q.getLeaseMs()));
+    }
+
+    UploadsResponse renew(RenewUploadsRequest q) {
+        return UploadsResponse.newBuilder().setExpiresAtMs(namespace.contents()
+                .renewUploads(WireRequests.mount(q.getMount()), WireContents.blobs(q.getBlobsList()), q.getLeaseMs()))
+                .build();
+    }
+
+    BlobsResponse abort(BlobsRequest q) {
+        namespace.contents().abortUploads(WireRequests.mount(q.getMount()), WireContents.blobs(q.getBlobsList()));
+        return BlobsResponse.getDefaultInstance();
+    }
+
+    ListReleasedBlobsResponse released(ListReleasedBlobsRequest q) {
+        List<BlobId> blobs = namespace.contents().released(WireRequests.mount(q.getMount()),
+                q.getAfter().isEmpty() ? null : WireContents.blob(q.getAfter()), limit(q.getLimit()));
+        return ListReleasedBlobsResponse.newBuilder().addAllBlobs(WireContents.blobBytes(blobs)).build();
+    }
+
+    BlobsResponse acknowledge(BlobsRequest q) {
+        namespace.contents().acknowledge(WireRequests.mount(q.getMount()), WireContents.blobs(q.getBlobsList()));
+        return BlobsResponse.getDefaultInstance();
+    }
+}

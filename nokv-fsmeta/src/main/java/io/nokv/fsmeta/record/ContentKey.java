@@ -1,0 +1,53 @@
+package io.nokv.fsmeta.record;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.fsmeta.api.BlobId;
+
+/** A parsed key of {@link ContentKeys}. */
+public sealed interface ContentKey extends RowKey {
+    record Head(long mount, long inode) implements ContentKey {}
+
+    record ListedExtent(long mount, long inode, long list, long end) implements ContentKey {}
+
+    record Blob(long mount, BlobId blob) implements ContentKey {}
+
+    record Upload(long mount, long anchor, long expiresAtMillis, BlobId blob) implements ContentKey {}
+
+    record Drop(long mount, long anchor, long readVersion, long unique) implements ContentKey {}
+
+    record Pinned(long mount, long version, BlobId blob) implements ContentKey {}
+
+    record Released(long mount, BlobId blob) implements ContentKey {}
+
+    record Horizon(long mount) implements ContentKey {}
+
+    /** Reads the part of a key after its kind. */
+    static ContentKey read(long mount, long group, RowKind kind, ByteReader in) {
+        return switch (kind) {
+            case CONTENT -> new Head(mount, Inodes.of(group, in.orderedUnsigned()));
+            case EXTENT ->
+                new ListedExtent(mount, Inodes.of(group, in.orderedUnsigned()), in.u64(), in.orderedUnsigned());
+            case BLOB -> new Blob(mount, ExtentRecord.readBlob(in));
+            case UPLOAD -> new Upload(mount, group, in.orderedUnsigned(), ExtentRecord.readBlob(in));
+            case DROP -> new Drop(mount, group, in.orderedUnsigned(), in.u64());
+            case PINNED_BLOB -> new Pinned(mount, in.orderedUnsigned(), ExtentRecord.readBlob(in));
+            case RELEASED_BLOB -> new Released(mount, ExtentRecord.readBlob(in));
+            case HORIZON -> new Horizon(group);
+            default -> throw new IllegalArgumentException(kind.name());
+        };
+    }
+
+    /** Returns the key that this was parsed from. */
+    default byte[] encode() {
+        return switch (this) {
+            case Head k -> ContentKeys.content(k.mount, k.inode);
+            case ListedExtent k -> ContentKeys.extent(k.mount, k.inode, k.list, k.end);
+            case Blob k -> ContentKeys.blob(k.mount, k.blob);
+            case Upload k -> ContentKeys.upload(k.mount, k.anchor, k.expiresAtMillis, k.blob);
+            case Drop k -> ContentKeys.drop(k.mount, k.anchor, k.readVersion, k.unique);
+            case Pinned k -> ContentKeys.pinned(k.mount, k.version, k.blob);
+            case Released k -> ContentKeys.released(k.mount, k.blob);
+            case Horizon k -> ContentKeys.horizon(k.mount);
+        };
+    }
+}

@@ -1,0 +1,49 @@
+package io.nokv.fsmeta.record;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/**
+ * The versions of a mount whose blobs are kept: all from {@code horizon} on, and the pinned ones below it. A mount has this row from its first upload on.
+ *
+ * @param pinned ascending
+ */
+public record HorizonRecord(long horizon, List<Long> pinned) {
+    public static final HorizonRecord FIRST = new HorizonRecord(0, List.of());
+
+    public boolean keeps(long version) {
+        return version >= horizon || Collections.binarySearch(pinned, version) >= 0;
+    }
+
+    /** Returns the highest pinned version that is at least {@code from} and below {@code to}, or 0. */
+    public long lastPinned(long from, long to) {
+        int found = Collections.binarySearch(pinned, to);
+        int below = (found >= 0 ? found : -found - 1) - 1;
+        return below >= 0 && pinned.get(below) >= from ? pinned.get(below) : 0;
+    }
+
+    public byte[] encode() {
+        ByteWriter out = ValueHeader.write(RowKind.HORIZON).varint(horizon).varint(pinned.size());
+        long last = 0;
+        for (long version : pinned) {
+            out.varint(version - last);
+            last = version;
+        }
+        return out.toBytes();
+    }
+
+    public static HorizonRecord decode(byte[] value) {
+        ByteReader in = new ByteReader(value);
+        int version = ValueHeader.read(in, RowKind.HORIZON);
+        long horizon = in.varint();
+        List<Long> pinned = new ArrayList<>();
+        for (int left = in.varint(in.remaining()); left > 0; left--) {
+            pinned.add(in.varint() + (pinned.isEmpty() ? 0 : pinned.getLast()));
+        }
+        ValueHeader.end(in, version);
+        return new HorizonRecord(horizon, List.copyOf(pinned));
+    }
+}
