@@ -284,4 +284,9 @@ final class NokvDatabaseMetaData extends AvaticaDatabaseMetaData {
     public boolean isWrapperFor(Class<?> type) throws SQLException {
         return type != null && super.isWrapperFor(type);
     }
+
+    @Override
+    public boolean supportsSelectForUpdate() {
+        return true;
+    }
 }

@@ -18,7 +18,32 @@ public interface NamespaceTxn extends NamespaceView {
     /** A mark for {@link #rollbackTo}: undoes the changes since, for a statement that fails half-way. */
     int mark();
 
+    /** Undoes the changes since the mark, and releases the row locks taken since. */
     void rollbackTo(int mark);
+
+    /**
+     * Locks inodes until the transaction ends.
+     *
+     * @return the outcomes for the first inodes of the request, at least one
+     */
+    default List<RowLockRequest.Outcome> lockRows(RowLockRequest request) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this transaction cannot lock rows");
+    }
+
+    /** Returns whether the transaction holds a SHARE or EXCLUSIVE lock. */
+    default boolean holdsRowLocks() {
+        return false;
+    }
+
+    /**
+     * Undoes the changes since the mark, and moves the transaction to the latest version. It keeps its earlier changes, its marks and all its locks.
+     * No scan may be open.
+     *
+     * @throws NamespaceException CONFLICT if a commit since the old version conflicts with the earlier changes
+     */
+    default void restartAt(int mark) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this transaction cannot change its version");
+    }
 
     /** Makes everything durable, or throws CONFLICT (retryable with a new transaction) and nothing happened. */
     long commit();

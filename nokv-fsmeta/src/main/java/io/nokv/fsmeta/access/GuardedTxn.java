@@ -7,6 +7,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RowLockRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -82,6 +83,42 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
         all.rollbackTo(mark);
         steps.invalidate();
         invalidate();
+    }
+
+    /** Locks only inodes that the user may change. A WRITE lock on another one is left out, because the change that follows reports the error. */
+    @Override
+    public List<RowLockRequest.Outcome> lockRows(RowLockRequest request) {
+        String mount = request.mount();
+        if (rights.changeable(mount) == null) {
+            return all.lockRows(request);
+        }
+        List<Long> permitted = request.inodes().stream().takeWhile(inode -> steps.mayChange(all, mount, inode))
+                .toList();
+        if (!permitted.isEmpty()) {
+            return all.lockRows(
+                    new RowLockRequest(mount, permitted, request.mode(), request.policy(), request.wanted()));
+        }
+        if (request.mode() != RowLockRequest.Mode.WRITE) {
+            steps.requireWrite(all, mount, request.inodes().getFirst());
+        }
+        return List.of(RowLockRequest.Outcome.LOCKED);
+    }
+
+    @Override
+    public boolean holdsRowLocks() {
+        return all.holdsRowLocks();
+    }
+
+    @Override
+    public void restartAt(int mark) {
+        try {
+            all.restartAt(mark);
+        } catch (NamespaceException e) {
+            throw StepRights.shown(rights, changed, e);
+        } finally {
+            steps.invalidate();
+            invalidate();
+        }
     }
 
     @Override

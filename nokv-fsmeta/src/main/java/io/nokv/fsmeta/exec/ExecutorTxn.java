@@ -8,9 +8,12 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.Quota;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.fsmeta.exec.change.BatchPrefetch;
 import io.nokv.fsmeta.exec.change.ChangeSet;
 import io.nokv.fsmeta.exec.change.ChangeSets;
+import io.nokv.fsmeta.exec.lock.RowLocks;
+import io.nokv.fsmeta.exec.lock.TransactionLocks;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.txn.CommitOutcome;
@@ -20,15 +23,22 @@ import java.util.List;
 
 /** A transaction held by the caller. */
 final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
+    private record Mark(ChangeSet.Mark changes, int locks) {}
+
     private final Txn txn;
     private final ChangeSet changes;
-    private final List<ChangeSet.Mark> marks = new ArrayList<>();
+    private final RowLocks rowLocks;
+    private final List<Mark> marks = new ArrayList<>();
+    /** Null until the first lock request. */
+    private TransactionLocks locks;
+    private long commitVersion;
     private boolean outcomeUnknown;
     private Runnable beforeWrite = () -> {};
 
-    ExecutorTxn(ViewSources sources, ChangeSets changeSets, Txn txn) {
+    ExecutorTxn(ViewSources sources, ChangeSets changeSets, RowLocks rowLocks, Txn txn) {
         super(sources, txn, null);
         this.txn = txn;
+        this.rowLocks = rowLocks;
         this.changes = changeSets.begin(txn);
         changes.usage.setInteractive();
     }
@@ -74,7 +84,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     @Override
     public int mark() {
         return call(() -> {
-            marks.add(changes.mark());
+            marks.add(new Mark(changes.mark(), locks == null ? 0 : locks.count()));
             return marks.size() - 1;
         });
     }
@@ -82,13 +92,44 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     @Override
     public void rollbackTo(int mark) {
         call(() -> {
-            if (mark < 0 || mark >= marks.size()) {
-                throw new NamespaceException(Reason.INVALID_ARGUMENT, "no mark " + mark + " in this transaction");
+            undo(mark);
+            if (locks != null) {
+                locks.releaseSince(marks.get(mark).locks);
             }
-            changes.rollbackTo(marks.get(mark));
-            marks.subList(mark + 1, marks.size()).clear();
             return null;
         });
+    }
+
+    private void undo(int mark) {
+        if (mark < 0 || mark >= marks.size()) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "no mark " + mark + " in this transaction");
+        }
+        changes.rollbackTo(marks.get(mark).changes);
+        marks.subList(mark + 1, marks.size()).clear();
+    }
+
+    @Override
+    public void restartAt(int mark) {
+        call(() -> {
+            undo(mark);
+            changes.advance();
+            return null;
+        });
+    }
+
+    @Override
+    public List<RowLockRequest.Outcome> lockRows(RowLockRequest request) {
+        return call(() -> {
+            if (locks == null) {
+                locks = rowLocks.begin(txn);
+            }
+            return locks.acquire(sources.mounts().number(txn, request.mount()), request);
+        });
+    }
+
+    @Override
+    public boolean holdsRowLocks() {
+        return locks != null && locks.hasExplicitLocks();
     }
 
     @Override
@@ -97,11 +138,15 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             try {
                 if (!txn.isReadOnly()) {
                     beforeWrite.run();
+                    if (locks != null) {
+                        locks.prepareCommit();
+                    }
                 }
                 CommitOutcome outcome = changes.commit();
                 if (outcome instanceof CommitOutcome.Committed committed) {
                     changes.shared.counters.changes.increment();
-                    return committed.version();
+                    commitVersion = committed.version();
+                    return commitVersion;
                 }
                 throw Attempts.conflict(outcome, 1);
             } catch (NokvException e) {
@@ -123,6 +168,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         if (!isClosed()) {
             super.close();
             txn.close();
+            if (locks != null) {
+                locks.releaseAll(commitVersion);
+            }
             if (!outcomeUnknown) {
                 changes.ended();
             }

@@ -50,6 +50,7 @@ import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.fsmeta.exec.auth.Authorities;
 import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.index.XattrIndexes;
+import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.DirectoryListing;
 import io.nokv.fsmeta.exec.read.EntryBatch;
@@ -419,8 +420,12 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public NamespaceTxn begin(long version) {
-        return call(() -> new ExecutorTxn(parts.viewSources, parts.changeSets,
+        return call(() -> new ExecutorTxn(parts.viewSources, parts.changeSets, parts.rowLocks,
                 version == 0 ? parts.runner.begin() : parts.runner.begin(version)).beforeWrite(startup::finish));
+    }
+
+    public RowLocks rowLocks() {
+        return parts.rowLocks;
     }
 
     @Override
@@ -676,6 +681,7 @@ public final class NamespaceExecutor implements LocalNamespace {
             closed = true;
             parts.asynchronous.await();
             parts.lockWaits.close();
+            parts.rowLocks.close();
             sessions.close();
             parts.led.close();
             parts.leases.close();

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.exec.content.BlobCollector;
 import io.nokv.fsmeta.exec.content.Horizons;
 import io.nokv.fsmeta.exec.content.UploadLeases;
 import io.nokv.fsmeta.exec.index.XattrIndexes;
+import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.mount.InodeNumbers;
 import io.nokv.fsmeta.exec.mount.JobLeases;
 import io.nokv.fsmeta.exec.mount.LedMounts;
@@ -64,6 +65,7 @@ final class NamespaceParts {
     final EarlierAnswers earlierAnswers;
     final UserTable users;
     final LockWaits lockWaits;
+    final RowLocks rowLocks;
     final AsynchronousChanges asynchronous;
     final ChangeFeed feed;
     final ViewSources viewSources;
@@ -94,6 +96,7 @@ final class NamespaceParts {
         users = new UserTable(runner, ports, attempts, mounts);
         TrashKnowledge trash = new TrashKnowledge(runner);
         lockWaits = new LockWaits(ports.scheduler());
+        rowLocks = new RowLocks(runner, ports, attempts);
         asynchronous = new AsynchronousChanges(ports.scheduler());
         feed = new ChangeFeed(runner, ports, options.watchEvents(), options.watchBytes());
         changeSets = new ChangeSets(runner, ports, options, counters, settings, mounts, numbers, usageCommits, quotas,

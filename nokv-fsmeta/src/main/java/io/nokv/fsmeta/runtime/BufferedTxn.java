@@ -22,7 +22,9 @@ import java.util.TreeSet;
 
 /** A view, and a buffer of writes laid over it, which nobody commits. Not thread-safe. */
 class BufferedTxn implements Txn {
-    private final View view;
+    private static final int VALIDATION_BATCH = 1_024;
+
+    private View view;
     final WriteBuffer buffer = new WriteBuffer();
     private final Set<Long> announced = new TreeSet<>();
     private final Map<Long, Timestamp> required = new TreeMap<>();
@@ -78,6 +80,29 @@ class BufferedTxn implements Txn {
     @Override
     public RemoteReads remote() {
         return view.remote();
+    }
+
+    /** Takes over the view of {@code newer}. Returns as {@link #advanceTo}. Deltas commute, so their keys may have changed. */
+    final byte[] takeViewOf(BufferedTxn newer) {
+        requireOpen();
+        var own = buffer.up(Bytes.EMPTY, true);
+        while (own != null) {
+            List<byte[]> keys = new ArrayList<>();
+            for (; own != null && keys.size() < VALIDATION_BATCH; own = buffer.up(own.getKey(), false)) {
+                if (own.getValue().replaces() || own.getValue().checked()) {
+                    keys.add(own.getKey());
+                }
+            }
+            List<Versioned> before = view.multiGetVersioned(keys);
+            List<Versioned> after = newer.view.multiGetVersioned(keys);
+            for (int i = 0; i < keys.size(); i++) {
+                if (after.get(i) == null ? before.get(i) != null : after.get(i).version() > version()) {
+                    return keys.get(i);
+                }
+            }
+        }
+        view = newer.view;
+        return null;
     }
 
     final Topics topics() {

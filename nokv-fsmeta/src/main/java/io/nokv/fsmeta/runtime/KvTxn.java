@@ -2,6 +2,7 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.client.CommitAnswer;
@@ -15,7 +16,7 @@ import java.util.function.LongConsumer;
 /** A transaction that can be committed. Holds the safe point until it ends. Not thread-safe. */
 final class KvTxn extends BufferedTxn {
     private final TransactionalStore kv;
-    private final SafePoint.Hold hold;
+    private SafePoint.Hold hold;
     private Annotation annotation;
     private Consumer<Timestamp> ordered;
 
@@ -34,6 +35,18 @@ final class KvTxn extends BufferedTxn {
     @Override
     public void whenOrdered(LongConsumer told) {
         ordered = version -> told.accept(version.value());
+    }
+
+    @Override
+    public byte[] advanceTo(Txn newer) {
+        KvTxn other = (KvTxn) newer;
+        byte[] changed = takeViewOf(other);
+        if (changed == null) {
+            SafePoint.Hold old = hold;
+            hold = other.hold;
+            other.hold = old;
+        }
+        return changed;
     }
 
     @Override

@@ -72,15 +72,15 @@ final class WriteBuffer {
         }
     }
 
-    /** The stored row under deltas: read once, for it stays the same as long as the transaction. */
+    /** The stored row under deltas: read once, for it stays the same as long as the version of the transaction. */
     static final class Beneath {
-        private boolean read;
+        private View readFrom;
         private byte[] value;
 
         byte[] value(View stored, byte[] key) {
-            if (!read) {
+            if (readFrom != stored) {
                 value = stored.get(key);
-                read = true;
+                readFrom = stored;
             }
             return value;
         }

@@ -58,6 +58,16 @@ public interface Txn extends View, AutoCloseable {
 
     void rollbackTo(int mark);
 
+    /**
+     * Moves this transaction to the version of {@code newer}, an unused transaction of the same store, which the caller then closes. No scan may be
+     * open.
+     *
+     * @return null, or a written or checked key that has changed between the two versions; the transaction has then not moved
+     */
+    default byte[] advanceTo(Txn newer) {
+        throw new UnsupportedOperationException("this transaction cannot change its version");
+    }
+
     /** Invalidates all marks, so that the memory for rolling back can be freed. */
     default void releaseMarks() {}
 

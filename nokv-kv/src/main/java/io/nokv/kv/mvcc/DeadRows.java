@@ -6,6 +6,7 @@ import io.nokv.kv.layout.WriteRecord;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
@@ -28,10 +29,43 @@ public final class DeadRows implements WriteObserver {
     /** After so many times {@link #leastRows} deletions somebody is asked to scan where they were, before a reader has to. */
     private static final int DELETIONS_PER_ROW = 128;
 
-    /** @param rows how many were passed, roughly: what forgetting it would cost */
-    record Run(byte[] from, byte[] to, long since, long rows) {
+    /**
+     * @param rows how many were passed, roughly: what forgetting it would cost
+     * @param earlier parts of it that hold from older versions on, newest first. The run at the head of a queue grows all the time, and a reader
+     *        that is a moment behind would otherwise walk through all of it.
+     */
+    record Run(byte[] from, byte[] to, long since, long rows, List<Run> earlier) {
+        Run(byte[] from, byte[] to, long since, long rows) {
+            this(from, to, since, rows, List.of());
+        }
+
         private Run between(byte[] lower, byte[] upper) {
-            return new Run(lower, upper, since, rows);
+            List<Run> parts = new ArrayList<>(earlier.size());
+            for (Run part : earlier) {
+                byte[] first = Bytes.ORDER.compare(part.from, lower) > 0 ? part.from : lower;
+                byte[] end = Bytes.ORDER.compare(part.to, upper) < 0 ? part.to : upper;
+                if (Bytes.ORDER.compare(first, end) < 0) {
+                    parts.add(new Run(first, end, part.since, part.rows));
+                }
+            }
+            return new Run(lower, upper, since, rows, parts);
+        }
+
+        /** Returns this run with the history of one that it replaces. The gaps between the parts grow with their age, so they stay few. */
+        private Run after(Run replaced) {
+            List<Run> parts = new ArrayList<>(replaced.earlier);
+            parts.addFirst(replaced);
+            parts.removeIf(part -> part.since >= since);
+            for (int i = 1; i + 1 < parts.size(); i++) {
+                if (parts.get(i - 1).since - parts.get(i + 1).since <= since - parts.get(i - 1).since) {
+                    parts.remove(i);
+                }
+            }
+            return new Run(from, to, since, rows, parts).between(from, to);
+        }
+
+        private boolean covers(byte[] stored, long timestamp) {
+            return since <= timestamp && Bytes.ORDER.compare(stored, from) >= 0 && Bytes.ORDER.compare(stored, to) < 0;
         }
     }
 
@@ -76,7 +110,15 @@ public final class DeadRows implements WriteObserver {
     Run around(byte[] stored, long timestamp) {
         Map.Entry<byte[], Run> before = runs.floorEntry(stored);
         Run run = before == null ? null : before.getValue();
-        return run != null && run.since <= timestamp && Bytes.ORDER.compare(stored, run.to) < 0 ? run : null;
+        if (run == null || run.covers(stored, timestamp)) {
+            return run;
+        }
+        for (Run part : run.earlier) {
+            if (part.covers(stored, timestamp)) {
+                return part;
+            }
+        }
+        return null;
     }
 
     // ---- learning ------------------------------------------------------------------------------------------------
@@ -125,6 +167,8 @@ public final class DeadRows implements WriteObserver {
             TreeSet<byte[]> holes = new TreeSet<>(Bytes.ORDER);
             lesson.missed.forEach(key -> addIfWithin(run, key, holes));
             underWay.forEach(batch -> forEachRow(batch, key -> addIfWithin(run, key, holes)));
+            Run longest = runs.subMap(run.from, run.to).values().stream().max(Comparator.comparingLong(Run::rows))
+                    .orElse(null);
             // Runs never overlap: whoever cuts one has cut all.
             Map.Entry<byte[], Run> before = runs.lowerEntry(run.from);
             if (before != null && Bytes.ORDER.compare(before.getValue().to, run.from) > 0) {
@@ -137,7 +181,7 @@ public final class DeadRows implements WriteObserver {
                 remember(last.getValue().between(run.to, last.getValue().to));
             }
             List.copyOf(runs.subMap(run.from, run.to).values()).forEach(this::forget);
-            rememberBeside(run, holes);
+            rememberBeside(longest == null ? run : run.after(longest), holes);
         } finally {
             guard.unlock();
         }
@@ -151,7 +195,7 @@ public final class DeadRows implements WriteObserver {
 
     /** Remembers what {@code holes}, which lie in {@code run}, leave of it. */
     private void rememberBeside(Run run, TreeSet<byte[]> holes) {
-        Run share = new Run(run.from, run.to, run.since, run.rows / (holes.size() + 1));
+        Run share = new Run(run.from, run.to, run.since, run.rows / (holes.size() + 1), run.earlier);
         byte[] from = run.from;
         for (byte[] hole : holes) {
             remember(share.between(from, hole));

@@ -68,6 +68,22 @@ class DeadRowsTest {
 
     /** Its cursor may have been opened before: from when it was, until the run is remembered, nothing is missed. */
     @Test
+    void aReaderBehindAGrowingRunSkipsMostOfIt() {
+        DeadRows dead = new DeadRows(2, _ -> {});
+        for (int version = 1_000; version < 9_000; version++) {
+            DeadRows.Lesson lesson = dead.begin(dead.position());
+            dead.learned(lesson, new DeadRows.Run(prefix("0"), prefix("" + version), version, version));
+            dead.end(lesson);
+        }
+        assertTrue(dead.around(stored("1", 5), 9_000).earlier().size() < 40);
+        for (int behind : new int[]{1, 10, 100, 1_000}) {
+            DeadRows.Run part = dead.around(stored("1", 5), 8_999 - behind);
+            assertTrue(part.since() <= 8_999 - behind && part.since() >= 8_999 - 3 * behind, "behind by " + behind);
+            assertArrayEquals(prefix("" + part.since()), part.to());
+        }
+    }
+
+    @Test
     void whatIsWrittenWhileAScanLearnsIsLeftOut() {
         DeadRows dead = new DeadRows(2, _ -> {});
         WriteBatch before = write("c");

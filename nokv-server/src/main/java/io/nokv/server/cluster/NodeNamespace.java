@@ -4,17 +4,22 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.control.node.GatewayLeases;
+import io.nokv.control.route.Router;
+import io.nokv.control.rpc.Call;
+import io.nokv.control.rpc.Codec;
 import io.nokv.control.rpc.Patience;
 import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.exec.lock.RowLocks;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.forward.ForwardingNamespace;
 import io.nokv.fsmeta.forward.Leaders;
 import io.nokv.fsmeta.runtime.ClusterTxnRunner;
 import io.nokv.kv.cluster.KvNode;
+import io.nokv.kv.layout.VersionedKey;
 import io.nokv.proto.cluster.v1.LookAtUsersRequest;
 import io.nokv.server.access.FirstUser;
 import io.nokv.server.config.Exposure;
@@ -32,6 +37,8 @@ import java.util.stream.Stream;
 final class NodeNamespace implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(NodeNamespace.class.getName());
     private static final long RETRY_NANOS = 50_000_000L;
+
+    private static final Call<byte[], byte[]> ROW_LOCKS = new Call<>(63, "row locks", Codec.BYTES, Codec.BYTES);
 
     private final KvNode kv;
     private final NokvConfig config;
@@ -63,6 +70,8 @@ final class NodeNamespace implements AutoCloseable {
      * @param cutOff whether the root's leader is out of reach, so that the users must count as they were last read
      */
     void start(Supplier<DatabaseCopy> copies, BooleanSupplier cutOff) {
+        Router.Endpoint<byte[], byte[]> rowLocks = kv.router().endpoint(ROW_LOCKS, this::serveRowLocks);
+        byte[] lockLeader = VersionedKey.escapedBeginning(RowLocks.leaderKey());
         ExecutorOptions options = DatabaseOptions.of(config).namespace();
         Consumer<NamespaceExecutor> prepare = opened -> {
             opened.copyWith(copies);
@@ -70,9 +79,19 @@ final class NodeNamespace implements AutoCloseable {
         };
         executor.start(new ClusterTxnRunner(kv.store(), false), options, prepare.andThen(opened -> {
             opened.whenUsersChange(this::tellOfUsers);
+            opened.rowLocks().connect(
+                    request -> rowLocks.call(lockLeader, request, Patience.ofClient(ports, nodes::isIsolated)));
             found(opened);
         }));
         readOnly.start(new ClusterTxnRunner(kv.store(), true), options, prepare.andThen(_ -> executor.get()));
+    }
+
+    private byte[] serveRowLocks(long region, long version, byte[] request) {
+        NamespaceExecutor opened = executor.ifOpen();
+        if (opened == null) {
+            throw Router.notLeader(region);
+        }
+        return opened.rowLocks().serve(request);
     }
 
     /** Waits until a new cluster has its first user and mount. The root's leader makes them, the mount last. */

@@ -16,6 +16,7 @@ public final class ActiveNamespace implements AutoCloseable {
     private final PeerOptions options;
     private final PeerPort port;
     private volatile @Nullable PeerCalls calls;
+    private volatile @Nullable RowLockCalls rowLocks;
 
     /**
      * Starts to listen for the other servers.
@@ -36,6 +37,9 @@ public final class ActiveNamespace implements AutoCloseable {
     public LocalNamespace serve(SharedPostgresKv kv, NamespaceExecutor executor, Ports ports) {
         PeerCalls peers = new PeerCalls(kv, executor, options.connecting(), ports);
         calls = peers;
+        RowLockCalls locks = new RowLockCalls(kv, executor.rowLocks(), options.connecting(), ports);
+        rowLocks = locks;
+        executor.rowLocks().connect(locks::call);
         kv.marks().listen(peers::disconnectDeparted);
         kv.protectSnapshots(() -> oldestSnapshot(executor));
         executor.whenUsersChange(peers::reportChangedUsers);
@@ -57,6 +61,10 @@ public final class ActiveNamespace implements AutoCloseable {
         PeerCalls peers = calls;
         if (peers != null) {
             peers.close();
+        }
+        RowLockCalls locks = rowLocks;
+        if (locks != null) {
+            locks.close();
         }
         port.close();
     }

@@ -43,6 +43,9 @@ final class PeerPort implements AutoCloseable {
                     .directExecutor()
                     .addService(ServerInterceptors.intercept(calls.service(),
                             ServerIdHeader.require(this::id)))
+                    .addService(ServerInterceptors.intercept(
+                            RowLockCalls.service(() -> Objects.requireNonNull(served).executor.rowLocks()),
+                            ServerIdHeader.require(this::id)))
                     .build().start();
         } catch (IOException e) {
             calls.close();

@@ -243,6 +243,11 @@ final class ObservedSqlEngine implements SqlEngine {
         }
 
         @Override
+        public boolean holdsRowLocks() {
+            return session.holdsRowLocks();
+        }
+
+        @Override
         public boolean inTransaction() {
             return session.inTransaction();
         }

@@ -38,6 +38,12 @@ public interface Backend {
      */
     String set(String name, @Nullable String value, boolean local);
 
+    /** Returns the setting {@code lock_timeout}; 0 for no limit. */
+    long lockTimeoutMillis();
+
+    /** Returns whether the current transaction has requested REPEATABLE READ by name. Only the executing thread may call it. */
+    boolean requestedRepeatableRead();
+
     /** Cancels the running statement, if there is one. Does not wait. */
     void cancel();
 

@@ -51,6 +51,11 @@ public interface PreparedSql {
         return false;
     }
 
+    /** Returns whether it has a FOR UPDATE or FOR SHARE clause, so that it needs a writable transaction. */
+    default boolean locksRows() {
+        return false;
+    }
+
     /** Returns PostgreSQL's command tag, or null if it follows from the first word of the statement. */
     default String tag(long count) {
         return null;

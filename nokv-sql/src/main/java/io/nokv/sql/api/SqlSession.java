@@ -110,6 +110,11 @@ public interface SqlSession extends AutoCloseable {
     /** Whether a transaction has begun that is not of one statement only; one that only read has a version to keep to. */
     boolean inTransaction();
 
+    /** Returns whether the open transaction holds locks of FOR UPDATE or FOR SHARE. */
+    default boolean holdsRowLocks() {
+        return false;
+    }
+
     String mount();
 
     /** Returns whether the user is a superuser, or the database has no users. */

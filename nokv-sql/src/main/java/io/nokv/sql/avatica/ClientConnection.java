@@ -7,6 +7,7 @@ import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.limit.SharedLimit;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * One client connection: its session, its statements, its recent answers. Everything but {@link #cancel} is used by the
@@ -26,6 +27,8 @@ final class ClientConnection {
     final FairMutex turns;
     final SharedLimit keptFrames;
     final ReplayCache replay;
+    /** The number of open sockets on which NoKV's driver has named this connection. */
+    final AtomicInteger sockets = new AtomicInteger();
 
     private final MetaOptions limits;
     private final Clock clock;

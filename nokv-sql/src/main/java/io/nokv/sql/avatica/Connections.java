@@ -14,6 +14,7 @@ import org.apache.calcite.avatica.remote.AvaticaRuntimeException;
  */
 final class Connections {
     private static final int MAX_TOMBSTONES = 4_096;
+    private static final long RECONNECT_NANOS = 2_000_000_000L;
 
     /**
      * @param idleSeconds after which the connection was closed, or -1: it is of a life of the server before this one
@@ -145,6 +146,25 @@ final class Connections {
                 c.turns.release();
             }
         }
+    }
+
+    /**
+     * Closes a connection that holds row locks, unless its client reconnects soon. The client has closed its socket, and NoKV's driver does so
+     * only to reconnect at once.
+     */
+    void socketClosed(ClientConnection c) {
+        scheduler.after(RECONNECT_NANOS, "jdbc-socket-closed", () -> {
+            c.turns.acquire();
+            try {
+                if (c.sockets.get() == 0 && !c.closed() && c.session.holdsRowLocks() && open.remove(c.id, c)) {
+                    bury(c);
+                    release();
+                    c.close();
+                }
+            } finally {
+                c.turns.release();
+            }
+        });
     }
 
     private void bury(ClientConnection c) {

@@ -95,6 +95,26 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         connections.abandon(context);
     }
 
+    /** A socket of a connection. */
+    public interface Socket {
+        /** Does not wait. {@code byClient} is false if the server has closed the socket. */
+        void closed(boolean byClient);
+    }
+
+    /** Registers a socket on which the driver has named a connection. Returns null if the connection is not open. */
+    public Socket socketOf(String connectionId, String principal) {
+        ClientConnection c = connections.find(connectionId, principal);
+        if (c == null) {
+            return null;
+        }
+        c.sockets.incrementAndGet();
+        return byClient -> {
+            if (c.sockets.decrementAndGet() == 0 && byClient) {
+                connections.socketClosed(c);
+            }
+        };
+    }
+
     /**
      * Whether {@code request} is over after some microseconds of work, so that it may run where others wait for its end. A
      * hint: what it looks at may change before the request has its turn.

@@ -161,6 +161,11 @@ public enum NamespaceTable {
         return this == ENTRIES || this == DENTRIES;
     }
 
+    /** Returns whether each row belongs to an inode that a transaction can lock. */
+    public boolean hasRowLocks() {
+        return hasEntries() || this == FILES || this == INODES || this == XATTRS;
+    }
+
     /** Whether a change of a row takes effect by itself and at once, outside of transactions. */
     public boolean changesAtOnce() {
         return this == MOUNTS || this == QUOTAS || this == OWNER_QUOTAS || this == SESSIONS;

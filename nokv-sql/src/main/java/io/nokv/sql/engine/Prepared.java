@@ -55,12 +55,17 @@ record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect diale
 
     @Override
     public boolean isBrief() {
-        return plan.brief() && views.isEmpty() && !isSessionLocal();
+        return plan.brief() && !plan.locks() && views.isEmpty() && !isSessionLocal();
     }
 
     @Override
     public boolean isSessionLocal() {
         return plan.change() != null && plan.change().temporary() != null;
+    }
+
+    @Override
+    public boolean locksRows() {
+        return plan.locks();
     }
 
     @Override

@@ -1,7 +1,24 @@
 package io.nokv.sql.engine;
 
+import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.plan.PlannedStatement;
+import org.jspecify.annotations.Nullable;
 
-/** The arguments of one execution of a plan. */
+/**
+ * The arguments of one execution of a plan.
+ *
+ * @param locks null if the statement locks no rows
+ */
 @SuppressWarnings("ArrayRecordComponent")
-record Run(PlannedStatement plan, Object[] parameters, long statementId, long maxRows, long timeoutMillis) {}
+record Run(PlannedStatement plan, Object[] parameters, long statementId, long maxRows, long timeoutMillis,
+        @Nullable StatementLocks locks) {
+    Run(PlannedStatement plan, Object[] parameters, long statementId, long maxRows, long timeoutMillis) {
+        this(plan, parameters, statementId, maxRows, timeoutMillis, null);
+    }
+
+    /** Returns the arguments of an attempt that starts when earlier ones have used a part of the time limit. */
+    Run with(StatementLocks ofAttempt, long spentMillis) {
+        return new Run(plan, parameters, statementId, maxRows, timeoutMillis > 0 ? timeoutMillis - spentMillis : 0,
+                ofAttempt);
+    }
+}

@@ -1,6 +1,7 @@
 package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
@@ -121,7 +122,9 @@ final class Session implements SqlSession {
         }
         Run run = new Run(plan, bound, statementId, maxRows, timeoutMillis);
         return StatementTime.limit(engine.ports().clock(), timeoutMillis,
-                () -> plan.change() == null ? query(run) : changes.change(run));
+                () -> plan.change() != null
+                        ? changes.change(run)
+                        : plan.locks() ? changes.lockingQuery(run) : query(run));
     }
 
     private SqlResult query(Run run) {
@@ -196,7 +199,7 @@ final class Session implements SqlSession {
 
     private void control(ControlStatement statement) {
         switch (statement) {
-            case BEGIN, BEGIN_READ_ONLY -> transaction.beginBlock(statement == ControlStatement.BEGIN_READ_ONLY);
+            case BEGIN, BEGIN_READ_ONLY, BEGIN_REPEATABLE_READ -> transaction.beginBlock(statement);
             case COMMIT -> {
                 if (!transaction.inBlock()) {
                     throw SqlState.NO_ACTIVE_TRANSACTION.failure("no transaction is in progress");
@@ -300,6 +303,12 @@ final class Session implements SqlSession {
     @Override
     public boolean inTransaction() {
         return transaction.isInProgress();
+    }
+
+    @Override
+    public boolean holdsRowLocks() {
+        NamespaceTxn txn = transaction.ifBegun();
+        return txn != null && txn.holdsRowLocks();
     }
 
     @Override

@@ -12,17 +12,22 @@ import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.lock.WriteLocks;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
 import io.nokv.sql.temp.TempWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The execution of INSERT, UPDATE, DELETE and COPY in one session. A statement that fails has changed nothing. */
+/** The execution of INSERT, UPDATE, DELETE, COPY and locking queries in one session. A statement that fails has changed nothing. */
 final class SessionChanges {
     /** An autocommitted change that conflicts with others is run at most this many times. */
     private static final int MAX_ATTEMPTS = 10;
@@ -32,12 +37,14 @@ final class SessionChanges {
     private final SessionTransaction transaction;
     private final TempTables temporary;
     private final Ports ports;
+    private final LockingAttempts attempts;
 
     SessionChanges(SessionContext context) {
         this.context = context;
         this.transaction = context.transaction;
         this.temporary = context.temporary;
         this.ports = context.engine.ports();
+        this.attempts = new LockingAttempts(context);
     }
 
     SqlResult change(Run run) {
@@ -45,18 +52,49 @@ final class SessionChanges {
         if (change.temporary() != null) {
             return changeTemporary(run, change, run.plan().operator(), temporary.current().rows(change.tableName()));
         }
-        transaction.requireWritable(change.tableName());
+        transaction.requireWritable("change " + change.tableName());
         if (!Changes.isTransactional(change)) {
             return changeRegistry(run);
         }
         return transaction.inBlock() ? changeInBlock(run) : changeAlone(run);
     }
 
+    /** Runs a query with a locking clause. It is read to its end at once, because it may have to start again. */
+    SqlResult lockingQuery(Run run) {
+        transaction.requireWritable("lock rows");
+        return locking(run, (attempt, txn) -> {
+            Execution execution = context.start(attempt, txn);
+            try (Cursor cursor = run.plan().operator().open(execution)) {
+                List<Object[]> rows = new ArrayList<>();
+                for (Object[] row = cursor.next(); row != null; row = rows.size() == run.maxRows()
+                        ? null
+                        : cursor.next()) {
+                    execution.budget().charge(MemoryBudget.weight(row));
+                    rows.add(row);
+                }
+                return context.active.result(run, execution, Cursor.of(rows), null);
+            } catch (RuntimeException | AssertionError | StackOverflowError e) {
+                context.active.ended(run.statementId(), execution);
+                throw e;
+            }
+        });
+    }
+
+    /** Runs a statement that locks rows of the namespace, but changes none. */
+    private SqlResult locking(Run run, BiFunction<Run, NamespaceTxn, SqlResult> statement) {
+        if (transaction.inBlock()) {
+            return inBlock(run, statement);
+        }
+        try (NamespaceTxn alone = context.namespace.begin()) {
+            return attempts.run(run, alone, alone.mark(), attempt -> statement.apply(attempt, alone));
+        }
+    }
+
     private SqlResult changeAlone(Run run) {
         for (int attempt = 1;; attempt++) {
             SqlResult result = null;
             try (NamespaceTxn alone = context.namespace.begin()) {
-                result = apply(run, alone);
+                result = attempts.run(run, alone, alone.mark(), each -> apply(each, alone));
                 alone.commit();
                 return result;
             } catch (RuntimeException e) {
@@ -74,13 +112,16 @@ final class SessionChanges {
     }
 
     private SqlResult changeInBlock(Run run) {
-        NamespaceTxn txn = transaction.begin();
-        context.active.detachResults();
+        SqlResult result = inBlock(run, this::apply);
+        transaction.changed(result.updateCount());
+        return result;
+    }
+
+    private SqlResult inBlock(Run run, BiFunction<Run, NamespaceTxn, SqlResult> statement) {
+        NamespaceTxn txn = attempts.join(run);
         int mark = txn.mark();
         try {
-            SqlResult result = apply(run, txn);
-            transaction.changed(result.updateCount());
-            return result;
+            return attempts.run(run, txn, mark, attempt -> statement.apply(attempt, txn));
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             txn.rollbackTo(mark);
             throw e;
@@ -88,7 +129,8 @@ final class SessionChanges {
     }
 
     private SqlResult apply(Run run, NamespaceTxn into) {
-        return returning(run, into, execution -> Changes.apply(run.plan().change(), run.plan().operator(),
+        Change change = run.plan().change();
+        return returning(run, into, execution -> Changes.apply(change, WriteLocks.around(change, run.plan().operator()),
                 run.plan().returning(), execution, into, ports.clock()));
     }
 
@@ -112,7 +154,7 @@ final class SessionChanges {
 
     private SqlResult changeRegistry(Run run) {
         Change change = run.plan().change();
-        if (transaction.inBlock()) {
+        if (transaction.inBlock() || run.plan().locks()) {
             throw SqlState.ACTIVE_TRANSACTION
                     .failure(change.tableName() + " changes at once and cannot be part of a transaction");
         }
@@ -163,16 +205,27 @@ final class SessionChanges {
     }
 
     SqlResult changeTemporary(Run run, Change change, Operator query, TempRows target) {
-        List<SqlResult> result = new ArrayList<>(1);
+        AtomicReference<SqlResult> result = new AtomicReference<>();
+        AtomicReference<TempRows> written = new AtomicReference<>();
+        BiFunction<Run, NamespaceView, SqlResult> statement = (attempt, view) -> {
+            TempWriter writer = new TempWriter(target);
+            SqlResult done = returning(attempt, view,
+                    execution -> new TempChanges(change, writer, run.plan().returning(), execution).apply(query));
+            written.set(writer.finish());
+            return done;
+        };
         changeTemporary(() -> {
-            boolean throughTransaction = run.plan().brief() && transaction.ifBegun() != null && !context.pin.isSet();
-            try (NamespaceView own = throughTransaction ? null : context.ownView()) {
-                TempWriter writer = new TempWriter(target);
-                result.add(returning(run, own == null ? transaction.begin() : own,
-                        execution -> new TempChanges(change, writer, run.plan().returning(), execution).apply(query)));
-                return temporary.current().with(writer.finish());
+            if (run.plan().locks()) {
+                transaction.requireWritable("lock rows");
+                result.set(locking(run, statement::apply));
+            } else {
+                boolean inTransaction = run.plan().brief() && transaction.ifBegun() != null && !context.pin.isSet();
+                try (NamespaceView own = inTransaction ? null : context.ownView()) {
+                    result.set(statement.apply(run, own == null ? transaction.begin() : own));
+                }
             }
+            return temporary.current().with(Objects.requireNonNull(written.get()));
         });
-        return result.getFirst();
+        return Objects.requireNonNull(result.get());
     }
 }

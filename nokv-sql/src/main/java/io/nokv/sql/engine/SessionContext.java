@@ -63,14 +63,19 @@ final class SessionContext {
 
     /** Starts the execution of a plan. The caller ends it through {@link #active}. */
     Execution start(Run run, NamespaceView view) {
-        return active.started(run.statementId(), new Execution(namespace, view, engine.ports(),
-                terms(run.timeoutMillis()), run.parameters(), run.plan().outerSlots()));
+        Execution execution = new Execution(namespace, view, engine.ports(),
+                terms(run.timeoutMillis(), run.plan().locks()), run.parameters(), run.plan().outerSlots());
+        if (run.locks() != null) {
+            run.locks().attachTo(execution);
+        }
+        return active.started(run.statementId(), execution);
     }
 
     /** Starts an execution without a plan, which only checks for cancellation and the time limit. */
     Execution start(long statementId, long timeoutMillis, NamespaceView view) {
         return active.started(statementId,
-                new Execution(namespace, view, engine.ports(), terms(timeoutMillis), new Object[0], OuterSlots.NONE));
+                new Execution(namespace, view, engine.ports(), terms(timeoutMillis, false), new Object[0],
+                        OuterSlots.NONE));
     }
 
     /** Opens the view that a query reads. Returns null if it must read through the transaction. */
@@ -88,10 +93,19 @@ final class SessionContext {
         return CallContext.current().withMaxStalenessMillis(options.maxStalenessMillis()).call(() -> namespace.view(0));
     }
 
-    private Execution.Terms terms(long timeoutMillis) {
+    /** Returns whether the transaction must stay at its version, so that a locked row that has changed since is an error. */
+    boolean keepsSnapshot() {
+        return transaction.requestedRepeatableRead() || (backend != null && backend.requestedRepeatableRead());
+    }
+
+    long lockTimeoutMillis() {
+        return backend == null ? 0 : backend.lockTimeoutMillis();
+    }
+
+    private Execution.Terms terms(long timeoutMillis, boolean locks) {
         SqlFailure effectsRefused = transaction.isReadOnly()
                 ? SqlState.READ_ONLY_TRANSACTION.failure("snapshots cannot change in a read-only transaction")
-                : transaction.inBlock()
+                : transaction.inBlock() || locks
                         ? SqlState.ACTIVE_TRANSACTION
                                 .failure("snapshots are published and retired outside of transactions")
                         : null;

@@ -3,6 +3,7 @@ package io.nokv.sql.engine;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.parse.ControlStatement;
 import org.jspecify.annotations.Nullable;
 
 /** The transaction state of one session: its modes, and the transaction of the namespace, which begins when it is first needed. */
@@ -15,6 +16,7 @@ final class SessionTransaction {
     private boolean readOnly;
     private boolean block;
     private boolean blockReadOnly;
+    private boolean repeatableRead;
     private @Nullable NamespaceTxn txn;
     private boolean dirty;
 
@@ -60,12 +62,18 @@ final class SessionTransaction {
         dirty |= count != 0;
     }
 
-    void beginBlock(boolean onlyReads) {
+    void beginBlock(ControlStatement begin) {
         if (isInProgress()) {
             throw SqlState.ACTIVE_TRANSACTION.failure("a transaction is in progress already");
         }
         block = true;
-        blockReadOnly = onlyReads;
+        blockReadOnly = begin == ControlStatement.BEGIN_READ_ONLY;
+        repeatableRead = begin == ControlStatement.BEGIN_REPEATABLE_READ;
+    }
+
+    /** Returns whether BEGIN has named REPEATABLE READ. */
+    boolean requestedRepeatableRead() {
+        return block && repeatableRead;
     }
 
     void end(boolean commit) {
@@ -141,17 +149,17 @@ final class SessionTransaction {
         return readOnly || pin.isSet() || (block && blockReadOnly) || namespace.isReadOnly();
     }
 
-    /** Fails with 25006 if the session cannot change {@code what}. */
-    void requireWritable(String what) {
+    /** Fails with 25006 if the session is read-only. The action completes "cannot". */
+    void requireWritable(String action) {
         if (isReadOnly()) {
-            throw SqlState.READ_ONLY_TRANSACTION.failure("cannot change " + what
+            throw SqlState.READ_ONLY_TRANSACTION.failure("cannot " + action
                     + (pin.isSet() ? " in a session that is pinned to a snapshot" : " in a read-only transaction"));
         }
     }
 
     /** Checks that a change which is not part of transactions is possible now. */
     void requireImmediate(String what) {
-        requireWritable(what);
+        requireWritable("change " + what);
         if (inBlock()) {
             throw SqlState.ACTIVE_TRANSACTION.failure(what + " change at once and cannot be part of a transaction");
         }

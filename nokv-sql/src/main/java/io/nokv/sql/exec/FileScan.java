@@ -21,7 +21,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A scan of the table {@code files}, mount by mount. Rows come in the order of their paths unless they are found by inode. */
+/** A scan of the table {@code files}, mount by mount. Rows come in the order of their paths unless they are found by inode or by an index. */
 public final class FileScan implements Operator {
     private static final int FIRST_BATCH = 16;
     private static final int MAX_BATCH = 512;
@@ -52,14 +52,20 @@ public final class FileScan implements Operator {
     private final TableScan.Way way;
     private final KeyBounds key;
     private final Bounds bounds;
+    private final List<FilesByXattr> indexed;
     private final Output output;
     private final @Nullable Expr asOf;
     private final TableColumn.Reader[] readers;
     private final boolean withXattrs;
     private final boolean withAttributes;
 
-    /** @param key the mounts, and optionally the paths or inodes to look up */
-    public FileScan(TableScan.Way way, KeyBounds key, Bounds bounds, Output output, @Nullable Expr asOf) {
+    /**
+     * @param key the mounts, and optionally the paths or inodes to look up
+     * @param indexed conditions of which the first that has an index replaces the walk
+     */
+    public FileScan(TableScan.Way way, KeyBounds key, Bounds bounds, List<FilesByXattr> indexed, Output output,
+            @Nullable Expr asOf) {
+        this.indexed = indexed;
         this.way = way;
         this.key = key;
         this.bounds = bounds;
@@ -161,6 +167,12 @@ public final class FileScan implements Operator {
             }
             if (key.parts().size() > 1) {
                 return batched(KeyRanges.texts(key, 1, null, x), reader::lookUp);
+            }
+            for (FilesByXattr condition : indexed) {
+                Rows<FileRow> found = condition.open(x, view, mount, reader);
+                if (found != null) {
+                    return found;
+                }
             }
             PathGlob glob = value(bounds.glob) instanceof String pattern ? new PathGlob(pattern) : null;
             long depth = value(bounds.maxDepth) instanceof Number limit ? limit.longValue() : Long.MAX_VALUE;

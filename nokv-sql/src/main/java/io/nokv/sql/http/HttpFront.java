@@ -29,6 +29,7 @@ import io.nokv.fsmeta.api.CommonName;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.sql.avatica.Failures;
+import io.nokv.sql.avatica.NokvMeta;
 import io.nokv.sql.avatica.ReplayCache;
 import io.nokv.sql.avatica.RequestContext;
 import java.net.InetSocketAddress;
@@ -63,6 +64,9 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
     private String user;
     /** What is being served; null: nothing. */
     private RequestDesk.Served served;
+    /** Null unless NoKV's driver uses this channel for an open connection. */
+    private NokvMeta.Socket socket;
+    private boolean closedForIdleness;
 
     HttpFront(AvaticaEndpoint endpoint) {
         this.endpoint = endpoint;
@@ -81,6 +85,9 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         if (served != null) {
             served.clientGone();
         }
+        if (socket != null) {
+            socket.closed(!closedForIdleness);
+        }
         dropBody();
         for (HttpObject waiting = backlog.poll(); waiting != null; waiting = backlog.poll()) {
             ReferenceCountUtil.release(waiting);
@@ -91,6 +98,7 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (event instanceof IdleStateEvent && served == null) {
+            closedForIdleness = true;
             ctx.close();
         }
     }
@@ -326,6 +334,9 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         }
         RequestDesk.Envelope envelope = new RequestDesk.Envelope(context, headers.get("X-Nokv-Connection"),
                 headers.get("X-Nokv-Request-Id"), bytes);
+        if (socket == null && keepAlive) {
+            socket = endpoint.desk().socketOf(envelope);
+        }
         serve(ctx, keepAlive, bytes, true, answered -> endpoint.desk().serve(envelope, answered));
     }
 

@@ -70,6 +70,11 @@ final class RequestDesk {
         return exchange;
     }
 
+    /** See {@link NokvMeta#socketOf}. */
+    NokvMeta.Socket socketOf(Envelope envelope) {
+        return meta.socketOf(envelope.connectionId(), envelope.context().principal());
+    }
+
     /** One request. */
     private final class Exchange implements Served {
         private final Envelope envelope;

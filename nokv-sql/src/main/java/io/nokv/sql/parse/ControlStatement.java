@@ -5,7 +5,7 @@ import java.util.Locale;
 
 /** The transaction control statements that the engine executes. The PostgreSQL endpoint builds the others on top of these. */
 public enum ControlStatement {
-    BEGIN, BEGIN_READ_ONLY, COMMIT, ROLLBACK, DISCARD_TEMP;
+    BEGIN, BEGIN_READ_ONLY, BEGIN_REPEATABLE_READ, COMMIT, ROLLBACK, DISCARD_TEMP;
 
     /** Returns the statement for a command. Fails with 0A000 for the commands that only the PostgreSQL endpoint executes. */
     public static ControlStatement of(SessionCommand command) {
@@ -46,6 +46,11 @@ public enum ControlStatement {
                 readOnly = mode.values().contains("on");
             }
         }
-        return readOnly ? BEGIN_READ_ONLY : BEGIN;
+        if (readOnly) {
+            return BEGIN_READ_ONLY;
+        }
+        return begin.modes().stream().anyMatch(mode -> mode.values().contains("repeatable read"))
+                ? BEGIN_REPEATABLE_READ
+                : BEGIN;
     }
 }

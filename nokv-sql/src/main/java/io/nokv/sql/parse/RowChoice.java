@@ -70,6 +70,10 @@ public final class RowChoice {
         if (!ties && !distinct) {
             return ordered;
         }
+        if (!LockingClauses.of(ordered.fetch).isEmpty()) {
+            throw SqlState.NOT_SUPPORTED.failure(LockingClauses.of(ordered.fetch).getFirst().words()
+                    + " is not allowed with " + (distinct ? "DISTINCT clause" : "WITH TIES") + at(ordered));
+        }
         int keys = 0;
         if (distinct) {
             SqlSelect select = (SqlSelect) ordered.query;

@@ -111,7 +111,7 @@ public final class SqlGrammar {
             validateCount(select.getOffset());
             validateCount(select.getFetch() instanceof SqlCall choice && choice.getOperator() == RowChoice.OF_SORTED
                     ? choice.operand(2)
-                    : select.getFetch());
+                    : LockingClauses.rows(select.getFetch()));
             super.validateWhereClause(select);
         }
 

@@ -5,6 +5,7 @@ import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.exec.BlockConditions;
 import io.nokv.sql.exec.EntryColumn;
 import io.nokv.sql.exec.FileScan;
+import io.nokv.sql.exec.FilesByXattr;
 import io.nokv.sql.exec.FunctionScans;
 import io.nokv.sql.exec.IndexChoice;
 import io.nokv.sql.exec.KeyBounds;
@@ -37,6 +38,8 @@ import org.apache.calcite.util.Sarg;
 /** Access to tables and table functions: bounds from conditions, only the columns that are needed, the rest as residual. */
 final class LeafLowering {
     private static final int PARENT = 1;
+    /** The order of the extended attributes of one mount and name, with or without an index. */
+    private static final RowOrdering BY_INODE = new RowOrdering(List.of(0, 1), ImmutableBitSet.of(0, 2));
 
     private final RelDataTypeFactory types;
     private final boolean plain;
@@ -69,11 +72,21 @@ final class LeafLowering {
         };
     }
 
+    /** Lowers the candidates of a claim without ORDER BY. An index of {@code files} then avoids the walk over the finished items. */
+    PlanNode lowerInAnyOrder(LeafQuery query) {
+        if (plain || !(query.leaf() instanceof LeafQuery.TableLeaf leaf) || leaf.table() != NamespaceTable.FILES) {
+            return lower(query);
+        }
+        ExprText text = ExprText.of(leaf.rowType().getFieldNames());
+        KeyAccess access = anyAccess(leaf.table(), query.conditions(), 0, text);
+        return files(query, leaf, access, text, access.parts() > 1 ? List.of() : XattrConditions.in(access.residual()));
+    }
+
     private PlanNode table(LeafQuery query, LeafQuery.TableLeaf leaf) {
         ExprText text = ExprText.of(leaf.rowType().getFieldNames());
         KeyAccess access = anyAccess(leaf.table(), query.conditions(), 0, text);
         if (leaf.table() == NamespaceTable.FILES) {
-            return files(query, leaf, access, text);
+            return files(query, leaf, access, text, List.of());
         }
         if (!plain && leaf.table().hasEntries() && access.way() == TableScan.Way.KEY) {
             access = RowKeys.refine(access, query.conditions(),
@@ -88,7 +101,8 @@ final class LeafLowering {
         return byValue == null ? node : choice(node, table(query, leaf, byValue, text), byValue.bounds(), leaf);
     }
 
-    private PlanNode files(LeafQuery query, LeafQuery.TableLeaf leaf, KeyAccess access, ExprText text) {
+    private PlanNode files(LeafQuery query, LeafQuery.TableLeaf leaf, KeyAccess access, ExprText text,
+            List<FilesByXattr> indexed) {
         List<RexNode> residual = access.residual();
         int[] columns = columns(query, residual);
         ImmutableBitSet read = read(query, residual, columns);
@@ -96,18 +110,18 @@ final class LeafLowering {
         Map<Boolean, List<RexNode>> late = residual.stream().collect(Collectors
                 .partitioningBy(each -> !read.get(xattrs) || RelOptUtil.InputFinder.bits(each).get(xattrs)));
         PathConditions walk = new PathConditions(plain || access.parts() > 1 ? List.of() : residual, 0);
-        Operator scan = new FileScan(access.way(), access.bounds(), walk.bounds(),
+        Operator scan = new FileScan(access.way(), access.bounds(), walk.bounds(), indexed,
                 new FileScan.Output(masked(columns, read), residual(late.get(false), columns),
                         residual(late.get(true), columns)),
                 leaf.asOf() == null ? null : ExprCompiler.plain().compile(leaf.asOf()));
         boolean bounded = !walk.used().isEmpty();
         PlanNode node = new PlanNode(bounded ? "RangeScan" : accessName(leaf.table(), access),
-                detail(leaf.table().tableName() + (bounded ? " walk[" + text.all(walk.used(), " and ") + "]" : ""),
-                        leaf,
+                detail(leaf.table().tableName() + (bounded ? " walk[" + text.all(walk.used(), " and ") + "]" : "")
+                        + (indexed.isEmpty() ? "" : " or by an index"), leaf,
                         access, "", read.toArray(), text),
                 List.of(), shape(leaf.rowType(), columns),
                 Math.max(1, access.rows() / (bounded ? 64 : residual.isEmpty() ? 1 : 4)),
-                access.way() == TableScan.Way.KEY
+                access.way() == TableScan.Way.KEY && indexed.isEmpty()
                         ? new RowOrdering(List.of(0, 1), access.single()).project(columns)
                         : RowOrdering.NONE,
                 scan);
@@ -155,11 +169,16 @@ final class LeafLowering {
         ImmutableBitSet constants = access.single();
         RowOrdering ordering = access.way() == TableScan.Way.KEY
                 ? new RowOrdering(IntStream.range(0, table.keyColumns()).boxed().toList(), constants).project(columns)
-                : RowOrdering.NONE;
+                : isOneIndexedValue(access) ? BY_INODE.project(columns) : RowOrdering.NONE;
         double rows = Math.max(1, access.rows() * (access.residual().isEmpty() ? 1 : 0.25));
         PlanNode node = new PlanNode(accessName(table, access), detail, List.of(), shape(leaf.rowType(), columns), rows,
                 ordering, unportable == null ? scan : RowOperators.filter(scan, unportable));
         return projected(node, query, columns, text);
+    }
+
+    private static boolean isOneIndexedValue(KeyAccess access) {
+        return access.way() == TableScan.Way.VALUE && access.points() == access.parts()
+                && access.bounds().parts().stream().allMatch(part -> part.spans().size() == 1);
     }
 
     private static String detail(String name, LeafQuery.TableLeaf leaf, KeyAccess access, String names, int[] columns,

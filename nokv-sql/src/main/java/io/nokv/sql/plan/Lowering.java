@@ -168,6 +168,7 @@ final class Lowering {
                 new PlanNode("Unnest", ExprText.of(List.of()).all(call.getOperands(), ", "), List.of(),
                         scan.getRowType(), SET_ROWS, RowOrdering.NONE,
                         unnest.scan(compiler().compileAll(call.getOperands())));
+            case LockingRel locking -> locking.lower(this);
             case RandomColumns random -> random.lower(this, needed);
             case TableScan scan when TempLowering.applies(scan) -> TempLowering.lower(scan, List.of(), needed);
             case RepeatUnion recursion -> recursion(recursion);

@@ -35,8 +35,9 @@ record PlanNode(String name, String detail, List<PlanNode> inputs, RelDataType t
         return ScopedValue.where(MEASURED, true).call(planning::get);
     }
 
+    /** Both plans must have the ordering of the first. */
     static PlanNode choice(PlanNode byIndex, PlanNode otherwise, IndexChoice operator) {
-        return new PlanNode(CHOICE, "", List.of(byIndex, otherwise), byIndex.type, byIndex.rows, RowOrdering.NONE,
+        return new PlanNode(CHOICE, "", List.of(byIndex, otherwise), byIndex.type, byIndex.rows, byIndex.ordering,
                 operator);
     }
 

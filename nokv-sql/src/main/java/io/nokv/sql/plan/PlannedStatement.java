@@ -16,20 +16,21 @@ import java.util.List;
  * @param change null unless it is one
  * @param returning the query of one changed row by its key, which its last parameters are; null: the change returns nothing
  * @param control null unless it is one
+ * @param locks whether it executes a FOR UPDATE or FOR SHARE clause
  * @param brief see {@link io.nokv.sql.api.PreparedSql#isBrief}
  */
 public record PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
         OuterSlots outerSlots, Change change, Operator returning, ControlStatement control,
-        boolean brief, StatementFragments fragments) {
+        boolean brief, boolean locks, StatementFragments fragments) {
     /** Creates a statement whose fragments are added later. */
     PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
             OuterSlots outerSlots, Change change,
             Operator returning, ControlStatement control, boolean brief) {
-        this(sql, columns, parameters, operator, outerSlots, change, returning, control, brief, null);
+        this(sql, columns, parameters, operator, outerSlots, change, returning, control, brief, false, null);
     }
 
-    PlannedStatement with(StatementFragments all) {
+    PlannedStatement with(StatementFragments all, boolean locksRows) {
         return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, returning, control, brief,
-                all);
+                locksRows, all);
     }
 }

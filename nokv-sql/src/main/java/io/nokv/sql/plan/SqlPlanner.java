@@ -87,7 +87,8 @@ public final class SqlPlanner {
             StatementFragments fragments = new StatementFragments(
                     new StatementFragments.Text(sql, declared, Dialect.of(grammar.types())), relations::areBuiltIn);
             PlannedStatement planned = LargeStack
-                    .call(() -> plain ? statement.plan() : fragments.collect(statement::plan)).with(fragments);
+                    .call(() -> plain ? statement.plan() : fragments.collect(statement::plan))
+                    .with(fragments, statement.locks);
             if (planned.control() == null) {
                 warm = true;
             }
@@ -144,6 +145,7 @@ public final class SqlPlanner {
 
         private final StatementRelations relations;
         private final SqlGrammar grammar;
+        private boolean locks;
 
         OneStatement(String sql, List<Column.Type> declared, StatementRelations relations, BooleanSupplier cancelled) {
             this.relations = relations;
@@ -215,6 +217,7 @@ public final class SqlPlanner {
                         "EXPLAIN ANALYZE runs queries, and no changes; explain the SELECT that finds the rows");
             }
             Converted converted = options.analyze() ? PlanNode.measured(() -> planned(rewritten)) : planned(rewritten);
+            locks &= options.analyze();
             String first = change == null
                     ? null
                     : "Change " + change.verb().name().toLowerCase(java.util.Locale.ROOT) + " "
@@ -276,9 +279,10 @@ public final class SqlPlanner {
             RelOptCluster cluster = RelOptCluster.create(planner,
                     new TimedConverter.Expressions(grammar.types(), deadline::check));
             cluster.setMetadataQuerySupplier(MetadataHandlers::query);
-            SqlToRelConverter converter = new TimedConverter(validator, grammar.catalog(), cluster,
+            TimedConverter converter = new TimedConverter(validator, grammar.catalog(), cluster,
                     (into, schema) -> new ConversionBuilder(into, schema, plain), deadline::check);
             RelRoot converted = convert(validated, converter);
+            locks |= converter.locksRows();
             MountScope.Scoped scoped = rewritten.change() != null && rewritten.change().temporary() != null
                     ? MountScope.apply(converted.rel, null, null, grammar.catalog())
                     : MountScope.apply(converted.rel, rewritten.change(), rewritten.rows(), grammar.catalog());

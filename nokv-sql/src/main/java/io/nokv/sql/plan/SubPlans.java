@@ -16,6 +16,7 @@ import org.apache.calcite.rel.logical.LogicalCorrelate;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalJoin;
 import org.apache.calcite.rel.logical.LogicalProject;
+import org.apache.calcite.rel.logical.LogicalSort;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeField;
 import org.apache.calcite.rex.RexBuilder;
@@ -52,6 +53,9 @@ final class SubPlans {
         }
         List<RelNode> inputs = rel.getInputs().stream().map(input -> lift(input, outer)).toList();
         RelNode lifted = inputs.equals(rel.getInputs()) ? rel : rel.copy(rel.getTraitSet(), inputs);
+        if (lifted instanceof LogicalSort sort && sort.fetch instanceof LockingFetch locking) {
+            return LockingRel.of(sort, locking);
+        }
         return withoutVariables(lifted.accept(new RexShuttle() {
             @Override
             public RexNode visitSubQuery(RexSubQuery subQuery) {

@@ -4,6 +4,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parameter.ParameterTypes;
 import io.nokv.sql.parameter.ParameterValidator;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.parse.LockingClauses;
 import io.nokv.sql.parse.RowChoice;
 import io.nokv.sql.parse.RowCounts;
 import io.nokv.sql.typing.Coercions;
@@ -14,12 +15,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.apache.calcite.plan.RelOptCluster;
+import org.apache.calcite.plan.RelOptTable;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.prepare.CalciteCatalogReader;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelRoot;
 import org.apache.calcite.rel.core.RepeatUnion;
 import org.apache.calcite.rel.core.SetOp;
+import org.apache.calcite.rel.hint.RelHint;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
@@ -35,6 +38,7 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlOperator;
+import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
@@ -57,6 +61,9 @@ final class TimedConverter extends SqlToRelConverter {
     private final Set<SqlNode> converting = new HashSet<>();
     private final Runnable deadline;
     private final ParameterTypes parameters;
+    private final LockedTables lockedTables;
+    /** The lock for the item of FROM that is being converted, or null. */
+    private LockedTables.Table lockOfItem;
     private int choices;
 
     /** @param deadline throws when the statement has had its time */
@@ -67,6 +74,30 @@ final class TimedConverter extends SqlToRelConverter {
         }, validator, catalog, cluster, TypedCall.CONVERTLETS, CONFIG.withRelBuilderFactory(builders));
         this.deadline = deadline;
         this.parameters = validator.parameters();
+        this.lockedTables = new LockedTables(validator);
+    }
+
+    /** Returns whether the converted statement locks rows of the namespace. */
+    boolean locksRows() {
+        return !lockedTables.isEmpty();
+    }
+
+    @Override
+    protected void convertSelectImpl(Blackboard blackboard, Blackboard measures, SqlSelect select) {
+        lockedTables.resolve(select);
+        super.convertSelectImpl(blackboard, measures, select);
+    }
+
+    @Override
+    protected void convertFrom(Blackboard blackboard, SqlNode from, List<String> fieldNames) {
+        lockOfItem = lockedTables.named(from);
+        super.convertFrom(blackboard, from, fieldNames);
+    }
+
+    /** Marks the scan of a locked table with a hint, by which {@link LockingRel} finds it. */
+    @Override
+    public RelNode toRel(RelOptTable table, List<RelHint> hints) {
+        return super.toRel(table, lockOfItem == null ? hints : List.of(RelHint.builder(lockOfItem.id()).build()));
     }
 
     @Override
@@ -121,6 +152,12 @@ final class TimedConverter extends SqlToRelConverter {
     public RexNode convertExpression(SqlNode node) {
         if (node instanceof SqlCall count && count.getOperator() == RowCounts.COMPUTED) {
             return new ComputedCount(choices++, super.convertExpression(count.operand(0)));
+        }
+        if (!LockingClauses.of(node).isEmpty()) {
+            SqlNode count = LockingClauses.rows(node);
+            return new LockingFetch(typeFactory.createSqlType(SqlTypeName.BIGINT), choices++,
+                    LockingClauses.of(node).getFirst().words(), lockedTables.of(node),
+                    count == null ? null : convertExpression(count));
         }
         if (!(node instanceof SqlCall choice) || choice.getOperator() != RowChoice.OF_SORTED) {
             return super.convertExpression(node);

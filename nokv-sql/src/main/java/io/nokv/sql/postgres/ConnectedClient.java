@@ -38,6 +38,16 @@ record ConnectedClient(PostgresEndpoint endpoint, ClientHandler handler, Postgre
     }
 
     @Override
+    public long lockTimeoutMillis() {
+        return session.transaction().settings().lockTimeoutMillis();
+    }
+
+    @Override
+    public boolean requestedRepeatableRead() {
+        return session.transaction().requestedRepeatableRead();
+    }
+
+    @Override
     public void cancel() {
         handler.cancel();
     }

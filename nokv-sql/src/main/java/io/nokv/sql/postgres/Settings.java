@@ -35,6 +35,7 @@ final class Settings {
     private final ZoneId zone;
     private final boolean readOnly;
     private final long timeoutMillis;
+    private final long lockTimeoutMillis;
     private final long idleInTransactionMillis;
     private final long idleSessionMillis;
 
@@ -44,6 +45,7 @@ final class Settings {
         this.zone = zone;
         readOnly = get(READ_ONLY).equals("on");
         timeoutMillis = SettingRules.millis("statement_timeout", get("statement_timeout"));
+        lockTimeoutMillis = SettingRules.millis("lock_timeout", get("lock_timeout"));
         idleInTransactionMillis = SettingRules.millis("idle_in_transaction_session_timeout",
                 get("idle_in_transaction_session_timeout"));
         idleSessionMillis = SettingRules.millis("idle_session_timeout", get("idle_session_timeout"));
@@ -178,6 +180,10 @@ final class Settings {
     /** Returns the statement timeout, or 0 for none. */
     long timeoutMillis() {
         return timeoutMillis;
+    }
+
+    long lockTimeoutMillis() {
+        return lockTimeoutMillis;
     }
 
     /** Returns how long the client may stay idle, or 0 for no limit. */

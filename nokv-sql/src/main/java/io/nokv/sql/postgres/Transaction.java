@@ -54,6 +54,8 @@ final class Transaction {
     private SettingState atStart;
     /** Whether a query has fixed the modes of the transaction. */
     private boolean queried;
+    /** Whether BEGIN or SET TRANSACTION has named an isolation level. */
+    private boolean namedIsolation;
     /** Whether an Execute message has run in this transaction. */
     private boolean pipelined;
 
@@ -90,6 +92,10 @@ final class Transaction {
 
     Listeners listeners() {
         return listeners;
+    }
+
+    boolean requestedRepeatableRead() {
+        return namedIsolation && settings.current.requestedIsolation().equals("repeatable read");
     }
 
     boolean isFailed() {
@@ -196,7 +202,10 @@ final class Transaction {
      */
     void start(Portal portal, boolean last) {
         requireNotFailed();
-        if (portal.statement.changes()) {
+        if (locksRows(portal)) {
+            requireWritable(portal.statement.changes() ? portal.statement.verb() : "SELECT FOR UPDATE");
+            prepareChange(last);
+        } else if (portal.statement.changes()) {
             if (!Objects.requireNonNull(portal.statement.prepared()).isSessionLocal()) {
                 requireWritable(portal.statement.verb());
             }
@@ -205,6 +214,10 @@ final class Transaction {
             beginEngine();
         }
         engine.start(portal, settings.current);
+    }
+
+    private static boolean locksRows(Portal portal) {
+        return Objects.requireNonNull(portal.statement.prepared()).locksRows();
     }
 
     /** Inserts a batch of rows for COPY, and returns their number. */
@@ -230,10 +243,10 @@ final class Transaction {
         }
     }
 
-    /** Starts the queries that are bound but not yet executed, because a portal must not see changes made after its Bind. */
+    /** Starts the queries that are bound but not yet executed, because a portal must not see changes made after its Bind. Locks wait for Execute. */
     private void startBoundQueries() {
         for (Portal portal : portals.all()) {
-            if (portal.statement.isQuery() && portal.runnable && !portal.isStarted()) {
+            if (portal.statement.isQuery() && portal.runnable && !portal.isStarted() && !locksRows(portal)) {
                 try {
                     engine.start(portal, settings.current);
                     portal.pause();
@@ -305,6 +318,7 @@ final class Transaction {
             warn("25P01", "there is no transaction in progress");
         }
         boolean commit = end.commit() && state != State.FAILED;
+        boolean chainsIsolation = namedIsolation;
         Settings modes = commit || savepoints.isEmpty() ? settings.current : savepoints.getFirst().settings.current;
         if (commit) {
             commit();
@@ -314,6 +328,7 @@ final class Transaction {
         if (end.chain()) {
             settings = new SettingState(settings.current.withModesOf(modes), settings.afterCommit);
             atStart = settings;
+            namedIsolation = chainsIsolation;
             state = State.OPEN;
         }
         return commit;
@@ -370,6 +385,7 @@ final class Transaction {
         }
         savepoints.clear();
         queried = false;
+        namedIsolation = false;
         pipelined = false;
         state = State.DEFAULT;
     }
@@ -451,6 +467,7 @@ final class Transaction {
         }
         if (Settings.isMode(name)) {
             checkMode(name, next);
+            namedIsolation |= name.equals(Settings.ISOLATION);
         }
         settings = new SettingState(next,
                 local || Settings.isMode(name) ? settings.afterCommit : settings.afterCommit.withValueOf(name, next));

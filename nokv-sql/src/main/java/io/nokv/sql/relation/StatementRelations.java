@@ -8,6 +8,7 @@ import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.parse.LockingClauses;
 import io.nokv.sql.parse.ParsedStatement;
 import io.nokv.sql.parse.RelationResolver;
 import io.nokv.sql.parse.RelationStatement;
@@ -83,6 +84,10 @@ public final class StatementRelations implements RelationResolver {
         ((ParsedStatement.Planned) StatementParser.parse(query)).tree().accept(new SqlBasicVisitor<@Nullable Void>() {
             @Override
             public @Nullable Void visit(SqlCall call) {
+                if (!LockingClauses.of(call).isEmpty()) {
+                    throw SqlState.NOT_SUPPORTED.failure("a view cannot lock rows; move "
+                            + LockingClauses.of(call).getFirst().words() + " into the query that reads the view");
+                }
                 String name = Trees.name(call);
                 FunctionOperator own = FunctionOperator.find(name);
                 if (SESSION_EFFECTS.contains(name) || (own != null

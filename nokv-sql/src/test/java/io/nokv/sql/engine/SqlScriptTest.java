@@ -50,7 +50,7 @@ final class SqlScriptTest {
             "rows.iq",
             "clauses.iq", "recursive.iq", "xattrs.iq",
             "indexes.iq", "quotas.iq", "origins.iq", "grammar.iq", "calcite.iq", "files.iq", "temporary.iq",
-            "upserts.iq", "samples.iq", "views.iq"})
+            "upserts.iq", "samples.iq", "views.iq", "locks.iq"})
     void answersAsWritten(String script) throws IOException {
         String wanted = Files.readString(SCRIPTS.resolve(script));
         StringBuilder actual = new StringBuilder();
@@ -102,7 +102,7 @@ final class SqlScriptTest {
     /** What only reads gives the same rows when it runs as it is written; which rows a LIMIT takes may be open. */
     private static void sameWithoutRewriting(SqlUnderTest sql, SqlSession plain, String statement, List<String> rows) {
         boolean reads = Pattern.compile("^(SELECT|WITH|VALUES)").matcher(statement).find()
-                && !Pattern.compile("SNAPSHOT\\(|SNAPSHOT_SUBTREE\\(").matcher(statement).find();
+                && !Pattern.compile("SNAPSHOT\\(|SNAPSHOT_SUBTREE\\(|RETURNING").matcher(statement).find();
         if (reads && !sql.session.inTransaction()) {
             List<String> asWritten = answer(sql, plain, statement);
             // A plan may leave out what fails: LATERAL over rows that WHERE drops.

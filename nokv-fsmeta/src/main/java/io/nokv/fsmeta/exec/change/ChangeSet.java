@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.mount.InodeAllocation;
 import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
+import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Inodes;
@@ -210,6 +211,26 @@ public final class ChangeSet {
         events.subList(mark.events, events.size()).clear();
         usage.rollbackTo(mark.usage);
         mounts.values().forEach(MountChanges::rolledBack);
+    }
+
+    /** Moves the transaction to the latest version. Fails with CONFLICT if its changes could not be committed any more. */
+    public void advance() {
+        try (Txn newer = shared.runner.begin()) {
+            if (newer.version() == txn.version()) {
+                return;
+            }
+            for (MountChanges m : mounts.values()) {
+                if (!txn.isReadOnly()
+                        && shared.mounts.cachedState(newer, m.mount, m.reads.mountName).version() > txn.version()) {
+                    throw Attempts.conflict(new CommitOutcome.Conflict(Keys.mount(m.mount)), 1);
+                }
+            }
+            byte[] changed = txn.advanceTo(newer);
+            if (changed != null) {
+                throw Attempts.conflict(new CommitOutcome.Conflict(changed), 1);
+            }
+            mounts.values().forEach(MountChanges::advanced);
+        }
     }
 
     /** Reports only the removal of directories, to their own watches, and not that of each entry. A purged mount accepts these changes. */

@@ -303,6 +303,13 @@ public final class MountChanges {
         quotas = null;
     }
 
+    /** Forgets what was read at the transaction's former version. */
+    void advanced() {
+        rolledBack();
+        emptyInStore.clear();
+        batched = null;
+    }
+
     /** Notes that the store has no entries in {@code directory} at this transaction's version. */
     void emptyInStore(long directory) {
         emptyInStore.add(directory);

@@ -1,18 +1,28 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.fsmeta.api.RowLockRequest.Mode;
+import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import io.nokv.sql.parse.LockingClauses;
 import io.nokv.sql.parse.RowChoice;
 import io.nokv.sql.parse.RowCounts;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlOrderBy;
 import org.apache.calcite.sql.SqlSelect;
+import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.jspecify.annotations.Nullable;
 
 /** The parser for the clauses after ORDER BY: LIMIT, OFFSET, FETCH and row locks. */
 final class LimitParser {
+    private static final List<String[]> LOCK_STRENGTHS = List.of(new String[]{"FOR", "UPDATE"},
+            new String[]{"FOR", "NO", "KEY", "UPDATE"}, new String[]{"FOR", "SHARE"},
+            new String[]{"FOR", "KEY", "SHARE"});
+
     private final TokenStream in;
     private final ExpressionParser expressions;
 
@@ -30,6 +40,7 @@ final class LimitParser {
         boolean hasOffset;
         boolean hasRows;
         boolean withTies;
+        final List<LockingClauses.Clause> locks = new ArrayList<>();
     }
 
     /** Reads the clauses, and applies them and the sort keys to a query. As in PostgreSQL, they merge with those of a query in parentheses. */
@@ -39,31 +50,37 @@ final class LimitParser {
         boolean braces = in.isAhead("{", "LIMIT") && in.accept("{");
         boolean found = true;
         while (found) {
-            rejectLocks();
-            found = (!limits.hasRows && (limit(limits) || fetch(limits))) || (!limits.hasOffset && offset(limits));
+            in.acceptUnlisted("FOR", "READ", "ONLY");
+            found = lock(limits) || (!limits.hasRows && (limit(limits) || fetch(limits)))
+                    || (!limits.hasOffset && offset(limits));
         }
         if (braces) {
             in.expect("}");
         }
-        if (order.isEmpty() && limits.offset == null && limits.rows == null) {
+        if (order.isEmpty() && limits.offset == null && limits.rows == null && limits.locks.isEmpty()) {
             return query;
         }
         SqlNode body = query;
         List<SqlNode> keys = new ArrayList<>(order);
         if (query instanceof SqlOrderBy inner) {
             body = inner.query;
+            SqlNode innerRows = LockingClauses.rows(inner.fetch);
+            limits.locks.addAll(LockingClauses.of(inner.fetch));
             if (!keys.isEmpty() && !inner.orderList.isEmpty()) {
                 throw in.invalid("multiple ORDER BY clauses are not allowed", order.getParserPosition());
             }
-            if ((inner.offset != null && limits.offset != null) || (inner.fetch != null && limits.rows != null)) {
+            if ((inner.offset != null && limits.offset != null) || (innerRows != null && limits.rows != null)) {
                 throw in.invalid("multiple LIMIT or OFFSET clauses are not allowed", start);
             }
             keys.addAll(inner.orderList);
             limits.offset = limits.offset == null ? inner.offset : limits.offset;
-            limits.rows = limits.rows == null ? inner.fetch : limits.rows;
+            limits.rows = limits.rows == null ? innerRows : limits.rows;
         }
         if (!keys.isEmpty() && body instanceof SqlSelect select && select.hasByClause()) {
             throw in.invalid("SELECT BY cannot be combined with ORDER BY", start);
+        }
+        if (!limits.locks.isEmpty()) {
+            requireLockable(body, limits, start);
         }
         if (limits.withTies) {
             if (keys.isEmpty()) {
@@ -73,15 +90,32 @@ final class LimitParser {
         }
         return new SqlOrderBy(in.span(query.getParserPosition()), body,
                 keys.isEmpty() ? SqlNodeList.EMPTY : new SqlNodeList(keys, SqlParserPos.sum(keys)), limits.offset,
-                limits.rows);
+                LockingClauses.fetch(limits.locks, limits.rows, start));
     }
 
-    private void rejectLocks() {
-        in.reject("FOR", "UPDATE");
-        in.reject("FOR", "NO", "KEY", "UPDATE");
-        in.reject("FOR", "SHARE");
-        in.reject("FOR", "KEY", "SHARE");
-        in.acceptUnlisted("FOR", "READ", "ONLY");
+    /** Reads one locking clause. The weaker modes of PostgreSQL, which concern foreign keys, take the next stronger lock. */
+    private boolean lock(Limits limits) {
+        for (String[] words : LOCK_STRENGTHS) {
+            if (in.acceptUnlisted(words)) {
+                List<SqlIdentifier> tables = in.accept("OF") ? in.list(in::identifier) : List.of();
+                Policy policy = in.accept("NOWAIT")
+                        ? Policy.NOWAIT
+                        : in.accept("SKIP", "LOCKED") ? Policy.SKIP : Policy.WAIT;
+                limits.locks.add(new LockingClauses.Clause(String.join(" ", words),
+                        words[words.length - 1].equals("UPDATE") ? Mode.EXCLUSIVE : Mode.SHARE, policy, tables));
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void requireLockable(SqlNode query, Limits limits, SqlParserPos position) {
+        String words = limits.locks.getFirst().words();
+        SqlNode body = query instanceof SqlWith with ? with.body : query;
+        if (!(body instanceof SqlSelect)) {
+            throw in.unsupported(words + (body.isA(SqlKind.SET_QUERY) ? " with UNION/INTERSECT/EXCEPT" : " of VALUES"),
+                    position);
+        }
     }
 
     private boolean limit(Limits limits) {

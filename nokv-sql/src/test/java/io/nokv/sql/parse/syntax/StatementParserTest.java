@@ -62,8 +62,6 @@ class StatementParserTest {
             INSERT INTO t DEFAULT VALUES => DEFAULT VALUES
             DELETE FROM t WHERE CURRENT OF c => WHERE CURRENT OF
             WITH d AS (DELETE FROM t RETURNING a) SELECT 1 => DELETE in WITH
-            SELECT a FROM t LIMIT 1 FOR UPDATE SKIP LOCKED => FOR UPDATE
-            SELECT a FROM t FOR KEY SHARE => FOR KEY SHARE
             SELECT a INTO u FROM t => SELECT INTO
             SELECT * FROM ROWS FROM (f(), g()) => ROWS FROM
             SELECT * FROM f() AS x (a int) => a column definition list

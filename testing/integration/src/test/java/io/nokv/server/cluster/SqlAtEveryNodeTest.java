@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.proto.cluster.v1.DrainMemberRequest;
+import io.nokv.server.queue.QueueWorkers;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
@@ -376,5 +377,11 @@ class SqlAtEveryNodeTest {
             }
         }
         assertEquals(said.get(0), said.get(1));
+    }
+
+    @Test
+    void aRowLockHoldsAtEveryNode() throws SQLException {
+        QueueWorkers.requireSharedLocks("jdbc:nokv://" + cluster.follower().jdbcAddress() + "/default",
+                QueueWorkers.urls("", cluster.node(cluster.leader()).postgresAddress()).getLast(), () -> {});
     }
 }

@@ -55,7 +55,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Starts three nodes whose links can be {@linkplain #cut cut}. */
     static TestCluster withLinks(Path directory) {
-        return new TestCluster(directory, config -> config, 0, true);
+        return new TestCluster(directory, config -> config.withPostgresPort(0), 0, true);
     }
 
     private TestCluster(Path directory, UnaryOperator<NokvConfig> settings, long replaceAfterMillis, boolean hasLinks) {

@@ -25,6 +25,7 @@ import io.nokv.server.config.ConfigException;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Closer;
+import io.nokv.server.queue.QueueWorkers;
 import io.nokv.server.tls.Certificates;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
@@ -86,6 +87,10 @@ class ActiveServersTest {
         return FileLock.flock(file, session, 1, FileLock.Type.WRITE);
     }
 
+    private static List<String> urls(StoreServer server) {
+        return QueueWorkers.urls(server.serving().join().jdbcAddress(), server.serving().join().postgresAddress());
+    }
+
     private static String metrics(StoreServer server) throws IOException {
         try (InputStream in = URI.create("http://" + server.httpAddress() + "/metrics").toURL().openStream()) {
             return new String(in.readAllBytes(), UTF_8);
@@ -119,7 +124,10 @@ class ActiveServersTest {
         FileLock held = openForLock(namespaces.get(1), file);
         FileLock wanted = openForLock(namespaces.get(2), file);
         assertEquals(LockResult.Outcome.GRANTED, namespaces.get(1).setLock(MOUNT, held, 0).outcome());
-        servers.getFirst().close();
+        namespaces.get(1).setQuota(MOUNT, ROOT, 0, 4);
+        QueueWorkers.requireSharedLocks(urls(servers.get(1)).getFirst(), urls(servers.get(2)).getLast(),
+                servers.getFirst()::close);
+        namespaces.get(1).setQuota(MOUNT, ROOT, 0, 3);
         assertEquals(LockResult.Outcome.HELD, namespaces.get(2).setLock(MOUNT, wanted, 0).outcome());
         assertEquals(wanted.session(), namespaces.get(2).renewSession(MOUNT, wanted.session()).id());
         namespaces.get(2).destroySession(MOUNT, held.session());
@@ -157,6 +165,20 @@ class ActiveServersTest {
         Await.until("the server to join again",
                 () -> postgres.count(database.database(), "SELECT count(*) FROM nokv.servers") == 2);
         assertFalse(follower.ended().isDone());
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    void workersOnAllServersClaimEachItemOnceWhileTheLeaderStops() throws Exception {
+        PostgresAddress database = InstalledPostgres.shared().database();
+        List<StoreServer> servers = new ArrayList<>();
+        List<String> urls = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            servers.add(start(config(database, true)));
+            urls.addAll(urls(servers.get(i)));
+        }
+        new QueueWorkers(urls, Integer.getInteger("nokv.items", 3_000)).run(24, urls.subList(0, 2),
+                servers.getFirst()::close);
     }
 
     @Test

@@ -1,0 +1,298 @@
+package io.nokv.fsmeta.exec.lock;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Ports;
+import io.nokv.base.port.Promise;
+import io.nokv.base.port.Scheduler;
+import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.RowLockRequest.Mode;
+import io.nokv.fsmeta.api.RowLockRequest.Outcome;
+import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/** The row locks of a database, with their waiters, in memory. Thread-safe. */
+final class LockTable implements LockService {
+    /** The longest wait of one request. Between two requests the caller checks for cancellation. */
+    static final long WAIT_NANOS = 100_000_000L;
+    static final int MAX_LOCKS = 500_000;
+    private static final int RECENT_COMMITS = 8_192;
+
+    private record Row(long mount, long inode) {
+        static Row of(Lock lock) {
+            return new Row(lock.mount(), lock.inode());
+        }
+    }
+
+    private record Holder(Owner owner, Mode mode) {}
+
+    private static final class Owner {
+        final Set<Lock> held = new HashSet<>();
+        long renewedNanos;
+        @Nullable
+        Lock awaited;
+    }
+
+    private final Ports ports;
+    private final long leaseNanos;
+    /** Guards the fields below. */
+    private final ReentrantLock mutex = new ReentrantLock();
+    private final Map<Long, Owner> owners = new HashMap<>();
+    private final Map<Row, List<Holder>> holders = new HashMap<>();
+    private final Map<Row, List<Promise<Void>>> waiters = new HashMap<>();
+    /** The commit version of the last holder. It spares SKIP LOCKED a read of each row that was finished a moment ago. */
+    private final LinkedHashMap<Row, Long> recentCommits = new LinkedHashMap<>();
+    private int size;
+    private long sweptNanos;
+
+    /** @param leaseNanos the time after which an owner without a request loses its locks; {@link Long#MAX_VALUE} for never */
+    LockTable(Ports ports, long leaseNanos) {
+        this.ports = ports;
+        this.leaseNanos = leaseNanos;
+        this.sweptNanos = ports.clock().monotonicNanos();
+    }
+
+    @Override
+    public List<Outcome> acquire(Request request) {
+        List<Outcome> outcomes = new ArrayList<>();
+        long end = ports.clock().monotonicNanos() + WAIT_NANOS;
+        while (true) {
+            Promise<Void> released = ports.scheduler().promise();
+            Owner owner;
+            Lock busy;
+            long left = end - ports.clock().monotonicNanos();
+            mutex.lock();
+            try {
+                owner = owner(request.owner());
+                busy = grant(owner, request, outcomes);
+                if (busy == null) {
+                    return outcomes;
+                }
+                boolean waits = request.policy() == Policy.WAIT && left > 0;
+                if (!waits || closesCycle(owner, busy)) {
+                    outcomes.add(waits ? Outcome.DEADLOCK : Outcome.BUSY);
+                    return outcomes;
+                }
+                owner.awaited = busy;
+                waiters.computeIfAbsent(Row.of(busy), _ -> new ArrayList<>()).add(released);
+            } finally {
+                forgetIfEmpty(request.owner());
+                mutex.unlock();
+            }
+            await(owner, Row.of(busy), released, left);
+        }
+    }
+
+    /** Continues a request after its {@code outcomes}. Returns the lock at which it stops, or null if it is complete. */
+    private @Nullable Lock grant(Owner owner, Request request, List<Outcome> outcomes) {
+        boolean skips = request.policy() == Policy.SKIP;
+        int granted = 0;
+        while (outcomes.size() < request.inodes().size() && !(skips && granted == request.wanted())) {
+            Lock lock = new Lock(request.mount(), request.inodes().get(outcomes.size()), request.mode());
+            if (isBlocked(owner, lock)) {
+                if (!skips) {
+                    return lock;
+                }
+                outcomes.add(Outcome.BUSY);
+            } else if (skips && recentCommits.getOrDefault(Row.of(lock), 0L) > request.version()
+                    && !owner.held.contains(lock)) {
+                outcomes.add(Outcome.CHANGED);
+            } else {
+                hold(owner, lock);
+                outcomes.add(Outcome.LOCKED);
+                granted++;
+            }
+        }
+        return null;
+    }
+
+    private boolean isBlocked(Owner owner, Lock lock) {
+        for (Holder holder : holders.getOrDefault(Row.of(lock), List.of())) {
+            if (blocks(holder, owner, lock)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean blocks(Holder holder, Owner owner, Lock lock) {
+        return !holder.owner.equals(owner) && holder.mode.conflictsWith(lock.mode());
+    }
+
+    private void hold(Owner owner, Lock lock) {
+        if (owner.held.contains(lock)
+                || (lock.mode() == Mode.WRITE
+                        && (size >= MAX_LOCKS || owner.held.size() >= RowLockRequest.MAX_WRITE_LOCKS))) {
+            return;
+        }
+        if (size >= MAX_LOCKS) {
+            throw new NokvException(FailureCode.TOO_LARGE, "the transactions of the database hold " + MAX_LOCKS
+                    + " row locks, which is the limit; lock fewer rows at a time");
+        }
+        owner.held.add(lock);
+        holders.computeIfAbsent(Row.of(lock), _ -> new ArrayList<>(1)).add(new Holder(owner, lock.mode()));
+        size++;
+    }
+
+    private boolean closesCycle(Owner owner, Lock wanted) {
+        Set<Owner> seen = new HashSet<>();
+        Deque<Map.Entry<Owner, Lock>> waits = new ArrayDeque<>(List.of(Map.entry(owner, wanted)));
+        while (!waits.isEmpty()) {
+            Map.Entry<Owner, Lock> wait = waits.remove();
+            for (Holder holder : holders.getOrDefault(Row.of(wait.getValue()), List.of())) {
+                if (blocks(holder, wait.getKey(), wait.getValue())) {
+                    if (holder.owner.equals(owner)) {
+                        return true;
+                    }
+                    if (holder.owner.awaited != null && seen.add(holder.owner)) {
+                        waits.add(Map.entry(holder.owner, holder.owner.awaited));
+                    }
+                }
+            }
+        }
+        return false;
+    }
+
+    private void await(Owner owner, Row row, Promise<Void> released, long nanos) {
+        Scheduler.Timer timer = ports.scheduler().after(nanos, "row-lock-wait", () -> released.complete(null));
+        try {
+            released.await();
+        } finally {
+            timer.cancel();
+            mutex.lock();
+            try {
+                owner.awaited = null;
+                List<Promise<Void>> others = waiters.get(row);
+                if (others != null && others.remove(released) && others.isEmpty()) {
+                    waiters.remove(row);
+                }
+            } finally {
+                mutex.unlock();
+            }
+        }
+    }
+
+    /** Returns an owner with a renewed lease. Now and then it removes the owners whose lease has expired. */
+    private Owner owner(long id) {
+        long now = ports.clock().monotonicNanos();
+        Owner owner = owners.computeIfAbsent(id, _ -> new Owner());
+        owner.renewedNanos = now;
+        if (now - sweptNanos > leaseNanos / 8) {
+            sweptNanos = now;
+            for (long other : List.copyOf(owners.keySet())) {
+                if (now - Objects.requireNonNull(owners.get(other)).renewedNanos > leaseNanos) {
+                    releaseAll(other, 0);
+                }
+            }
+        }
+        return owner;
+    }
+
+    private void forgetIfEmpty(long id) {
+        owners.computeIfPresent(id, (_, owner) -> owner.held.isEmpty() ? null : owner);
+    }
+
+    @Override
+    public boolean reclaim(long id, List<Lock> locks) {
+        mutex.lock();
+        try {
+            Owner owner = owner(id);
+            boolean complete = true;
+            for (Lock lock : locks) {
+                if (!isBlocked(owner, lock)) {
+                    hold(owner, lock);
+                } else if (lock.mode() != Mode.WRITE) {
+                    complete = false;
+                }
+            }
+            return complete;
+        } finally {
+            forgetIfEmpty(id);
+            mutex.unlock();
+        }
+    }
+
+    @Override
+    public void release(long id, List<Lock> locks) {
+        mutex.lock();
+        try {
+            Owner owner = owners.get(id);
+            for (Lock lock : locks) {
+                if (owner != null && owner.held.remove(lock)) {
+                    drop(owner, lock);
+                }
+            }
+            forgetIfEmpty(id);
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    @Override
+    public void releaseAll(long id, long commitVersion) {
+        mutex.lock();
+        try {
+            Owner owner = owners.remove(id);
+            if (owner == null) {
+                return;
+            }
+            for (Lock lock : owner.held) {
+                drop(owner, lock);
+                if (commitVersion != 0 && lock.mode() == Mode.WRITE) {
+                    recentCommits.putLast(Row.of(lock), commitVersion);
+                    if (recentCommits.size() > RECENT_COMMITS) {
+                        recentCommits.pollFirstEntry();
+                    }
+                }
+            }
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    private void drop(Owner owner, Lock lock) {
+        Row row = Row.of(lock);
+        List<Holder> all = Objects.requireNonNull(holders.get(row));
+        all.remove(new Holder(owner, lock.mode()));
+        if (all.isEmpty()) {
+            holders.remove(row);
+        }
+        size--;
+        List<Promise<Void>> woken = waiters.remove(row);
+        if (woken != null) {
+            woken.forEach(waiter -> waiter.complete(null));
+        }
+    }
+
+    @Override
+    public List<Long> renew(Map<Long, Integer> held) {
+        List<Long> incomplete = new ArrayList<>();
+        mutex.lock();
+        try {
+            long now = ports.clock().monotonicNanos();
+            held.forEach((id, count) -> {
+                Owner owner = owners.get(id);
+                if (owner != null) {
+                    owner.renewedNanos = now;
+                }
+                if ((owner == null ? 0 : owner.held.size()) < count) {
+                    incomplete.add(id);
+                }
+            });
+            return incomplete;
+        } finally {
+            mutex.unlock();
+        }
+    }
+}

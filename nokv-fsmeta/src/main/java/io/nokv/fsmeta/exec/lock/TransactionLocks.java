@@ -1,0 +1,192 @@
+package io.nokv.fsmeta.exec.lock;
+
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.RowLockRequest.Mode;
+import io.nokv.fsmeta.api.RowLockRequest.Outcome;
+import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import io.nokv.fsmeta.exec.lock.LockService.Lock;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.record.InodeRecord;
+import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.View;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
+
+/** The row locks of one transaction. It is used by the thread of the transaction, and read by the renewal of leases. */
+public final class TransactionLocks {
+    private final RowLocks locks;
+    private final TxnRunner runner;
+    private final Txn txn;
+    private final long owner;
+    /** Guards changes of {@link #held}, and reads by other threads. */
+    private final ReentrantLock mutex = new ReentrantLock();
+    /** In the order of acquisition. */
+    private final LinkedHashSet<Lock> held = new LinkedHashSet<>();
+    /** The key of the row with the attributes, for each lock other than WRITE. */
+    private final Map<Lock, byte[]> guarded = new HashMap<>();
+    /** Whether the table may have a lock of this owner. */
+    private boolean registered;
+    private volatile boolean lost;
+
+    TransactionLocks(RowLocks locks, TxnRunner runner, Txn txn, long owner) {
+        this.locks = locks;
+        this.runner = runner;
+        this.txn = txn;
+        this.owner = owner;
+    }
+
+    /** See {@link io.nokv.fsmeta.api.NamespaceTxn#lockRows}. */
+    public List<Outcome> acquire(long mount, RowLockRequest request) {
+        requireNotLost();
+        boolean wasRegistered = registered;
+        registered = true;
+        List<Outcome> outcomes = new ArrayList<>(locks.acquire(new LockService.Request(owner, txn.version(), mount,
+                request.inodes(), request.mode(), request.policy(), request.wanted())));
+        if (outcomes.isEmpty()) {
+            registered = wasRegistered;
+            return Collections.nCopies(request.inodes().size(), Outcome.LOCKED);
+        }
+        locks.keepAlive(owner, this);
+        List<Integer> granted = IntStream.range(0, outcomes.size()).filter(i -> outcomes.get(i) == Outcome.LOCKED)
+                .boxed().toList();
+        List<Lock> all = granted.stream().map(i -> new Lock(mount, request.inodes().get(i), request.mode())).toList();
+        int before = held.size();
+        List<Lock> added = add(all);
+        if (request.mode() != Mode.WRITE && guarded.size() + added.size() > RowLockRequest.MAX_LOCKS) {
+            releaseSince(before);
+            throw new NamespaceException(Reason.TOO_LARGE, "a transaction locks at most " + RowLockRequest.MAX_LOCKS
+                    + " rows; add a LIMIT, and commit after each batch");
+        }
+        if (!all.isEmpty() && (request.mode() != Mode.WRITE || request.policy() == Policy.WAIT)) {
+            List<Lock> skipped = new ArrayList<>();
+            for (int i : findChanged(all)) {
+                outcomes.set(granted.get(i), Outcome.CHANGED);
+                if (request.policy() == Policy.SKIP && added.contains(all.get(i))) {
+                    skipped.add(all.get(i));
+                }
+            }
+            release(skipped);
+        }
+        return outcomes;
+    }
+
+    /** Records granted locks, and returns those that are new. */
+    private List<Lock> add(List<Lock> granted) {
+        List<Lock> added = new ArrayList<>();
+        mutex.lock();
+        try {
+            for (Lock lock : granted) {
+                if ((lock.mode() != Mode.WRITE || held.size() < RowLockRequest.MAX_WRITE_LOCKS) && held.add(lock)) {
+                    added.add(lock);
+                }
+            }
+        } finally {
+            mutex.unlock();
+        }
+        return added;
+    }
+
+    /** Returns the positions of the inodes that others have changed after the transaction's version. Every such change writes the attributes. */
+    private List<Integer> findChanged(List<Lock> granted) {
+        List<byte[]> keys = new ArrayList<>(
+                granted.stream().map(lock -> Keys.inode(lock.mount(), lock.inode())).toList());
+        List<byte[]> rows = txn.multiGet(keys);
+        for (int i = 0; i < keys.size(); i++) {
+            Lock lock = granted.get(i);
+            if (rows.get(i) != null && NamespaceReads.decoded(keys.get(i), rows.get(i),
+                    InodeRecord::decode) instanceof InodeRecord.Located at) {
+                keys.set(i, Keys.dentry(lock.mount(), at.parent(), at.name()));
+            }
+            if (lock.mode() != Mode.WRITE) {
+                guarded.put(lock, keys.get(i));
+            }
+        }
+        View latest = runner.latest();
+        if (latest.version() == txn.version()) {
+            return List.of();
+        }
+        List<View.Versioned> now = latest.multiGetVersioned(keys);
+        // The commit validates the rows that this transaction has written.
+        return IntStream.range(0, keys.size())
+                .filter(i -> rows.get(i) != null && txn.written(keys.get(i)) == null
+                        && (now.get(i) == null || now.get(i).version() > txn.version()))
+                .boxed().toList();
+    }
+
+    /** Returns the number of locks, which is a mark for {@link #releaseSince}. */
+    public int count() {
+        mutex.lock();
+        try {
+            return held.size();
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    /** Returns whether the transaction holds a lock other than WRITE. */
+    public boolean hasExplicitLocks() {
+        return !guarded.isEmpty();
+    }
+
+    List<Lock> all() {
+        mutex.lock();
+        try {
+            return List.copyOf(held);
+        } finally {
+            mutex.unlock();
+        }
+    }
+
+    public void releaseSince(int mark) {
+        release(held.reversed().stream().limit(Math.max(0, held.size() - mark)).toList());
+    }
+
+    private void release(List<Lock> some) {
+        if (some.isEmpty()) {
+            return;
+        }
+        mutex.lock();
+        try {
+            some.forEach(held::remove);
+        } finally {
+            mutex.unlock();
+        }
+        some.forEach(guarded::remove);
+        locks.release(owner, some);
+    }
+
+    void lost() {
+        lost = true;
+    }
+
+    private void requireNotLost() {
+        if (lost) {
+            throw new NamespaceException(Reason.CONFLICT,
+                    "the transaction lost a row lock while this node was out of reach; run it again");
+        }
+    }
+
+    /** Makes the commit fail if a locked row has been changed nevertheless: by a client that takes no locks, or after the loss of a lock. */
+    public void prepareCommit() {
+        requireNotLost();
+        guarded.values().forEach(txn::check);
+    }
+
+    /** Releases all locks. The version is 0 unless the transaction has committed changes. */
+    public void releaseAll(long commitVersion) {
+        if (registered) {
+            registered = false;
+            locks.releaseAll(owner, commitVersion);
+        }
+    }
+}

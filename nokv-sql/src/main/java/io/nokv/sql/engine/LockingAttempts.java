@@ -1,0 +1,70 @@
+package io.nokv.sql.engine;
+
+import io.nokv.base.port.Clock;
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.lock.StatementLocks;
+import io.nokv.sql.lock.WriteLocks;
+import java.util.function.Function;
+
+/**
+ * The execution of a statement that locks rows. It reads the latest version, and starts again at a later one if a row has changed before it was
+ * locked. This gives the results of PostgreSQL's READ COMMITTED level. Each restart follows another transaction's commit.
+ */
+final class LockingAttempts {
+    /** SKIP LOCKED looks at changed rows again at most this many times. After that they count as locked. */
+    private static final int MAX_REREADS = 3;
+
+    private final SessionContext context;
+    private final Clock clock;
+
+    LockingAttempts(SessionContext context) {
+        this.context = context;
+        this.clock = context.engine.ports().clock();
+    }
+
+    /** Returns the transaction of the block for a statement. One with a locking clause moves it to the latest version. */
+    NamespaceTxn join(Run run) {
+        boolean isOlder = context.transaction.ifBegun() != null;
+        NamespaceTxn txn = context.transaction.begin();
+        context.active.detachResults();
+        if (isOlder && run.plan().locks() && !context.keepsSnapshot()) {
+            txn.restartAt(txn.mark());
+        }
+        return txn;
+    }
+
+    /**
+     * Runs {@code attempt} until it succeeds or fails for good. After a failure the caller rolls back to the mark.
+     *
+     * @param mark the start of the statement in the transaction
+     */
+    SqlResult run(Run run, NamespaceTxn txn, int mark, Function<Run, SqlResult> attempt) {
+        if (!run.plan().locks() && !WriteLocks.areNeeded(run.plan().change())) {
+            return attempt.apply(run);
+        }
+        long start = clock.monotonicNanos();
+        int rereads = 0;
+        for (long spentMillis = 0;; spentMillis = (clock.monotonicNanos() - start) / 1_000_000L) {
+            if (run.timeoutMillis() > 0 && spentMillis >= run.timeoutMillis()) {
+                throw SqlState.CANCELLED
+                        .failure("the statement took longer than its limit of " + run.timeoutMillis() + " ms");
+            }
+            StatementLocks locks = new StatementLocks(txn, clock, context.lockTimeoutMillis(), rereads < MAX_REREADS);
+            try {
+                return attempt.apply(run.with(locks, spentMillis));
+            } catch (SqlFailure e) {
+                if (locks.restart() == StatementLocks.Restart.NONE || context.keepsSnapshot()) {
+                    throw e;
+                }
+            }
+            if (locks.restart() == StatementLocks.Restart.RELEASING_LOCKS) {
+                rereads++;
+                txn.rollbackTo(mark);
+            }
+            txn.restartAt(mark);
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package io.nokv.sql.lock;
+
+import io.nokv.base.port.Clock;
+import io.nokv.fsmeta.api.NamespaceTxn;
+import io.nokv.fsmeta.api.RowLockRequest;
+import io.nokv.fsmeta.api.RowLockRequest.Mode;
+import io.nokv.fsmeta.api.RowLockRequest.Outcome;
+import io.nokv.fsmeta.api.RowLockRequest.Policy;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.Execution;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The row locks of one attempt to run a statement. If a row that the statement needs has changed after its version, the attempt fails with 40001,
+ * and {@link #restart} tells the session how to run it again. Used by one thread.
+ */
+public final class StatementLocks {
+    /** The action that an attempt needs after it has failed. */
+    public enum Restart {
+        NONE,
+        /** A locked row has changed. The statement keeps its locks, so the row cannot change again. */
+        KEEPING_LOCKS,
+        /** SKIP LOCKED has skipped changed rows, and found too few others. */
+        RELEASING_LOCKS
+    }
+
+    /** A lock on the inode of a row. */
+    record InodeLock(String mount, long inode, Mode mode) {}
+
+    private final NamespaceTxn txn;
+    private final Clock clock;
+    private final long timeoutMillis;
+    private final boolean rereadsSkipped;
+    /** Whether each inode was locked or skipped. A subquery that is evaluated again thus returns the same rows. */
+    private final Map<InodeLock, Boolean> decided = new HashMap<>();
+    private boolean skippedChanged;
+    private Restart restart = Restart.NONE;
+
+    /**
+     * @param timeoutMillis the limit for the wait for one lock; 0 for none
+     * @param rereadsSkipped whether {@link Restart#RELEASING_LOCKS} is possible
+     */
+    public StatementLocks(NamespaceTxn txn, Clock clock, long timeoutMillis, boolean rereadsSkipped) {
+        this.txn = txn;
+        this.clock = clock;
+        this.timeoutMillis = timeoutMillis;
+        this.rereadsSkipped = rereadsSkipped;
+    }
+
+    /** Makes these the locks of an execution. */
+    public void attachTo(Execution execution) {
+        execution.stateOf(StatementLocks.class, () -> this);
+    }
+
+    static StatementLocks of(Execution execution) {
+        return execution.stateOf(StatementLocks.class, () -> {
+            throw new IllegalStateException("the statement locks rows outside a transaction");
+        });
+    }
+
+    public Restart restart() {
+        return restart;
+    }
+
+    /** Returns true if the statement has locked the inode, false if it has skipped it, and otherwise null. */
+    @Nullable
+    Boolean decision(InodeLock key) {
+        return decided.get(key);
+    }
+
+    /**
+     * Locks or skips the first of some undecided inodes. All have the same mount and mode.
+     *
+     * @param wanted with {@link Policy#SKIP}, the number of locks after which it stops
+     */
+    void decide(Execution execution, List<InodeLock> keys, Policy policy, int wanted) {
+        String mount = keys.getFirst().mount;
+        Mode mode = keys.getFirst().mode;
+        List<Long> inodes = keys.stream().map(InodeLock::inode).toList();
+        if (policy != Policy.SKIP) {
+            lockAll(execution, mount, inodes, mode, policy);
+            keys.forEach(key -> decided.put(key, true));
+            return;
+        }
+        List<Outcome> outcomes = txn.lockRows(new RowLockRequest(mount, inodes, mode, policy, wanted));
+        for (int i = 0; i < outcomes.size(); i++) {
+            decided.put(keys.get(i), outcomes.get(i) == Outcome.LOCKED);
+            skippedChanged |= outcomes.get(i) == Outcome.CHANGED;
+        }
+    }
+
+    /** Ends the attempt if a row that was skipped for having changed may belong to the result. */
+    void inputExhausted() {
+        if (skippedChanged && rereadsSkipped) {
+            throw concurrentUpdate(Restart.RELEASING_LOCKS);
+        }
+    }
+
+    /** Locks inodes for a plain change. Only a change that has to wait needs to know whether its rows are current. */
+    void lockForWrite(Execution execution, String mount, List<Long> inodes) {
+        for (int done = 0; done < inodes.size();) {
+            List<Outcome> outcomes = txn.lockRows(
+                    new RowLockRequest(mount, inodes.subList(done, inodes.size()), Mode.WRITE, Policy.NOWAIT, 0));
+            done += outcomes.size();
+            if (outcomes.getLast() == Outcome.BUSY) {
+                lockAll(execution, mount, inodes.subList(done - 1, inodes.size()), Mode.WRITE, Policy.WAIT);
+                return;
+            }
+        }
+    }
+
+    private void lockAll(Execution execution, String mount, List<Long> inodes, Mode mode, Policy policy) {
+        boolean changed = false;
+        long since = clock.monotonicNanos();
+        for (int done = 0; done < inodes.size();) {
+            List<Outcome> outcomes = txn
+                    .lockRows(new RowLockRequest(mount, inodes.subList(done, inodes.size()), mode, policy, 0));
+            changed |= outcomes.contains(Outcome.CHANGED);
+            Outcome last = outcomes.getLast();
+            int locked = outcomes.size() - (last == Outcome.BUSY || last == Outcome.DEADLOCK ? 1 : 0);
+            done += locked;
+            since = locked > 0 ? clock.monotonicNanos() : since;
+            if (locked < outcomes.size()) {
+                requireWaiting("inode " + inodes.get(done) + " of mount " + mount, last, policy, since);
+            }
+            execution.tickOfWait();
+        }
+        if (changed) {
+            throw concurrentUpdate(Restart.KEEPING_LOCKS);
+        }
+    }
+
+    private void requireWaiting(String row, Outcome outcome, Policy policy, long sinceNanos) {
+        if (outcome == Outcome.DEADLOCK) {
+            throw SqlState.DEADLOCK.failure("deadlock detected: the holder of the lock on " + row
+                    + " waits for this transaction; roll back and run it again");
+        }
+        if (policy == Policy.NOWAIT) {
+            throw SqlState.LOCK_NOT_AVAILABLE
+                    .failure("could not obtain lock on " + row + ": another transaction holds it");
+        }
+        if (timeoutMillis > 0 && clock.monotonicNanos() - sinceNanos >= timeoutMillis * 1_000_000L) {
+            throw SqlState.LOCK_NOT_AVAILABLE.failure(
+                    "canceling statement due to lock timeout: " + row + " was locked for " + timeoutMillis + " ms");
+        }
+    }
+
+    private SqlFailure concurrentUpdate(Restart how) {
+        restart = how;
+        return SqlState.CONFLICT.failure("could not serialize access due to concurrent update; run the transaction"
+                + " again, or begin it without ISOLATION LEVEL REPEATABLE READ");
+    }
+}

@@ -1,0 +1,104 @@
+package io.nokv.sql.lock;
+
+import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.parse.Change;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The operator that locks the existing inodes in the rows of a change. The change thus waits for FOR UPDATE, and SKIP LOCKED skips its rows. */
+public final class WriteLocks implements Operator {
+    private static final int BATCH = 256;
+
+    private final Operator input;
+    /** Negative for the session's mount. */
+    private final int mountField;
+    private final int inodeField;
+
+    private WriteLocks(Operator input, int mountField, int inodeField) {
+        this.input = input;
+        this.mountField = mountField;
+        this.inodeField = inodeField;
+    }
+
+    /** Returns whether the rows of a change can name existing inodes. */
+    public static boolean areNeeded(Change change) {
+        if (change.table() == null || !change.table().hasRowLocks()) {
+            return false;
+        }
+        if (change.verb() != Change.Verb.INSERT) {
+            return true;
+        }
+        return change.table() == NamespaceTable.XATTRS
+                ? change.given().contains("inode")
+                : change.conflict() != null && change.conflict().update() != null;
+    }
+
+    /** Returns the query of a change, with locks if it needs any. */
+    public static Operator around(Change change, Operator query) {
+        if (!areNeeded(change)) {
+            return query;
+        }
+        if (change.verb() != Change.Verb.INSERT) {
+            return new WriteLocks(query, change.known().indexOf("mount"), change.known().indexOf("inode"));
+        }
+        if (change.table() == NamespaceTable.XATTRS) {
+            return new WriteLocks(query, change.given().indexOf("mount"), change.given().indexOf("inode"));
+        }
+        List<String> known = change.conflict().update().known();
+        int offset = change.given().size();
+        return new WriteLocks(query, offset + known.indexOf("mount"), offset + known.indexOf("inode"));
+    }
+
+    @Override
+    public Cursor open(Execution x) {
+        StatementLocks locks = StatementLocks.of(x);
+        Cursor rows = input.open(x);
+        return new Cursor() {
+            private final ArrayDeque<Object[]> batch = new ArrayDeque<>();
+            private boolean exhausted;
+
+            @Override
+            public Object @Nullable [] next() {
+                if (batch.isEmpty()) {
+                    while (!exhausted && batch.size() < BATCH) {
+                        Object[] row = rows.next();
+                        exhausted = row == null;
+                        if (row != null) {
+                            batch.add(row);
+                        }
+                    }
+                    lock(x, locks, batch);
+                }
+                return batch.poll();
+            }
+
+            @Override
+            public void close() {
+                rows.close();
+            }
+        };
+    }
+
+    /** A row without a mount or an inode is new, or the change rejects it. */
+    private void lock(Execution x, StatementLocks locks, Iterable<Object[]> rows) {
+        String current = x.mount();
+        List<Long> inodes = new ArrayList<>();
+        for (Object[] row : rows) {
+            if ((mountField < 0 ? x.mount() : row[mountField]) instanceof String mount
+                    && row[inodeField] instanceof Number inode) {
+                if (!mount.equals(current)) {
+                    locks.lockForWrite(x, current, inodes);
+                    inodes = new ArrayList<>();
+                    current = mount;
+                }
+                inodes.add(inode.longValue());
+            }
+        }
+        locks.lockForWrite(x, current, inodes);
+    }
+}
