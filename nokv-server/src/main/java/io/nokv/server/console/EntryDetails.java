@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that the file browser shows about one entry.
  *
+ * @param content null unless the entry is a regular file
  * @param moreXattrs whether the inode has more extended attributes than are listed
  */
-record EntryDetails(String path, Stat stat, List<ExtendedAttribute> xattrs, boolean moreXattrs) {
+record EntryDetails(String path, Stat stat, @Nullable ContentReference content, List<ExtendedAttribute> xattrs,
+        boolean moreXattrs) {
     private static final int MAX_XATTRS = 100;
     private static final int MAX_PREVIEW_BYTES = 1_024;
 
@@ -47,7 +49,8 @@ record EntryDetails(String path, Stat stat, List<ExtendedAttribute> xattrs, bool
             for (; row != null && xattrs.size() < MAX_XATTRS; row = rows.next()) {
                 xattrs.add(new ExtendedAttribute(row.xattr().name().escaped(), Preview.of(row.xattr().value())));
             }
-            return new EntryDetails(path, Stat.of(attributes), xattrs, row != null);
+            return new EntryDetails(path, Stat.of(attributes), ContentReference.of(view, mount, attributes), xattrs,
+                    row != null);
         }
     }
 }

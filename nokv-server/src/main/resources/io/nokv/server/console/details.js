@@ -1,6 +1,6 @@
 // The attributes of one entry.
 
-import { icon, name, typeName } from './controls.js';
+import { grid, icon, name, typeName } from './controls.js';
 import { el } from './page.js';
 import { bytes, exact, instant, permissions } from './text.js';
 
@@ -22,6 +22,24 @@ function xattrs(entry) {
     entry.more_xattrs ? el('p', { class: 'quiet' }, `Only the first ${entry.xattrs.length} are shown. The SQL table xattrs has all of them.`) : null];
 }
 
+function extents(content) {
+  return [grid('Extents', [['Offset', 'number'], ['Length', 'number'], ['Blob'], ['Offset in the blob', 'number']],
+    content.extents.map((one) => [exact(one.offset), exact(one.length), el('code', { class: 'copy' }, one.blob), exact(one.blob_offset)])),
+  content.more_extents ? el('p', { class: 'quiet' }, `Only the first ${content.extents.length} extents are shown.`) : null];
+}
+
+/** A location is any text that a client stored, so it is never a link. */
+function reference({ content }) {
+  if (content === null) {
+    return [];
+  }
+  const kinds = { NONE: 'not recorded', EXTENTS: 'extents', INLINE: 'inline' };
+  return [el('h3', {}, 'Content'), content.problem !== null ? el('p', { class: 'quiet' }, name(content.problem))
+    : el('div', { class: 'content' }, facts(content.kind === 'LOCATION' ? ['Location', name(content.location)] : ['Kind', kinds[content.kind]],
+      content.data === null ? null : ['Data', preview(content.data)], content.checksum === '' ? null : ['Checksum', name(content.checksum)]),
+    ...(content.extents.length === 0 ? [] : extents(content)))];
+}
+
 /** Returns the elements of the details panel. */
 export function details(entry) {
   const { stat } = entry;
@@ -31,5 +49,5 @@ export function details(entry) {
       ['Mode', el('code', {}, permissions(stat)), ` (${stat.mode.toString(8).padStart(4, '0')})`], ['Owner', `uid ${stat.uid}, gid ${stat.gid}`],
       ['Links', stat.links], ['Inode', stat.inode], ['Version', stat.version], ['Modified', instant(stat.mtime_ns)],
       ['Changed', instant(stat.ctime_ns)], ['Accessed', instant(stat.atime_ns)], ['Created', instant(stat.created_ns)]),
-    ...xattrs(entry)].filter((part) => part !== null);
+    ...reference(entry), ...xattrs(entry)].filter((part) => part !== null);
 }

@@ -4,6 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -27,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleScreenshotsTest {
     private static final Path ALL = Path.of("target/screenshots");
     private static final Path MANUAL = Path.of("../../docs/images");
-    private static final long MAX_BYTES = 200_000;
+    private static final long MAX_BYTES = 300_000;
     private static final String RUN = "/checkpoints/llm-7b";
 
     @RegisterExtension
@@ -60,7 +63,7 @@ class ConsoleScreenshotsTest {
                 + files("/datasets/medical-scans/series-#.dcm", 1500, 45)
                 + files("/datasets/lidar/sweep-#.bin", 800, 34)
                 + files("/datasets/evals/suite-#.jsonl", 90, 120) + files("/scratch/job-4711/spill-#.tmp", 120, 64)
-                + files(RUN + "/model-#.safetensors", 6, 4600) + files(RUN + "/optimizer-#.pt", 3, 9100));
+                + files(RUN + "/model-#.safetensors", 8, 4600) + files(RUN + "/optimizer-#.pt", 3, 9100));
         requests.write("""
                 INSERT INTO files (path, size, uid, gid) VALUES ('@/config.json', 1204, 1000, 100),
                     ('@/logs/train.log', 48211934, 1000, 100), ('@/tokenizer/vocab.json', 2776833, 1000, 100);
@@ -76,6 +79,11 @@ class ConsoleScreenshotsTest {
                 """.replace("@", RUN));
         namespace.apply(new Mutation.RemoveSubtree("default", inode(namespace, "/scratch"), FileName.of("job-4711")),
                 null);
+        Attributes model = namespace.getAttr("default", inode(namespace, RUN + "/model-00002.safetensors"), 0);
+        namespace.apply(new Mutation.WriteContent("default", model.inode(),
+                new ContentChange.Replace(Content.ofLocation(model.size(), "s3://ml-artifacts/llm-7b/48000/00002")
+                        .withChecksum("crc32c:8a9136aa")),
+                model.mtimeNs()), null);
         long session = namespace.createSession("default", "trainer on gpu-17", 600_000).id();
         long log = inode(namespace, RUN + "/logs/train-1.log");
         namespace.apply(new Mutation.Open("default", log, session), null);
@@ -90,13 +98,14 @@ class ConsoleScreenshotsTest {
                 NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0))) {
             createExampleData(new ConsoleRequests(server.httpAddress(), null), server.database().namespace());
             String console = "http://" + server.httpAddress() + "/console/#";
-            browser.look(1200, 700, "light");
+            browser.look(1200, 790, "light");
             browser.open(console + "files?path=" + RUN + "&select=model-00002.safetensors");
             browser.await(".xattrs", "user.step");
             shoot("files", true);
             browser.choose("#since", "step-40000");
             browser.await(".differences h2", "differences");
             shoot("differences", false);
+            browser.look(1200, 700, "light");
             browser.open(console + "space?path=/datasets");
             browser.await(".tile", "imagenet");
             shoot("space", true);

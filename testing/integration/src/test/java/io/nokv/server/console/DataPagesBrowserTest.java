@@ -4,6 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -16,6 +20,7 @@ import io.nokv.testing.Tier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -187,6 +192,27 @@ class DataPagesBrowserTest {
         browser.click(".crumbs a", "in");
         browser.await(".listing", "old name");
         browser.await("#version :checked", "first");
+    }
+
+    @Test
+    void aFileShowsWhereItsBytesAre() throws Exception {
+        requests.write("INSERT INTO files (path) VALUES ('/bytes/blocks'), ('/bytes/object'), ('/bytes/small')");
+        BlobId blob = namespace.contents().beginUploads("default", 0, 1, 0).blobs().getFirst();
+        Map.of("blocks", Content.ofExtents(LARGE + 1, List.of(new Extent(LARGE, 1, blob, 7))), "object",
+                Content.ofLocation(1, "javascript:alert(1)").withChecksum(MARKUP), "small",
+                Content.inline(new byte[]{'a', (byte) 0xff}))
+                .forEach((name, content) -> namespace.apply(
+                        new Mutation.WriteContent("default", inode("/bytes/" + name),
+                                new ContentChange.Replace(content)),
+                        null));
+        open("files?path=/bytes&select=blocks");
+        browser.await(".content tr", "9,007,199,254,740,9931" + blob + "7");
+        assertFitsAPhone();
+        browser.click(".listing a", "object");
+        browser.await(".content", "javascript:alert(1)Checksum" + MARKUP);
+        assertFalse(browser.value("document.querySelector('.content a') !== null").asBoolean());
+        browser.click(".listing a", "small");
+        browser.await(".content", "a\\xff");
     }
 
     @Test

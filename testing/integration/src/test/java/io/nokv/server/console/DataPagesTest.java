@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -182,15 +184,21 @@ class DataPagesTest {
     }
 
     @Test
-    void aUserWithAUidCannotListADirectoryThatItsModeProtects() {
+    void aUserWithAUidCannotReadWhatModesProtect() {
         root.write("""
                 INSERT INTO files (path, type, mode) VALUES ('/private', 'DIRECTORY', 457);
                 INSERT INTO files (path) VALUES ('/private/a');
+                INSERT INTO files (path, mode) VALUES ('/unreadable', 384);
                 CREATE USER bob PASSWORD 'p' UID 1000 GID 1000; GRANT SELECT ON MOUNT "default" TO bob""");
         ConsoleRequests bob = new ConsoleRequests(server.httpAddress(), "bob:p");
         assertTrue(texts(bob.get("browse").json().get("items"), "/name").contains("private"));
         assertEquals(403, bob.get("browse?path=/private").status());
         assertEquals(200, bob.get("browse?path=/private/a").status());
+        namespace.apply(new Mutation.WriteContent("default", inode("/unreadable"),
+                new ContentChange.Replace(Content.inline("hidden".getBytes(UTF_8)))), null);
+        assertEquals("hidden", root.get("entry?path=/unreadable").json().at("/content/data/text").asText());
+        JsonNode content = bob.get("entry?path=/unreadable").json().get("content");
+        assertTrue(content.get("data").isNull() && content.get("problem").isTextual(), content::toString);
         assertEquals("[]", bob.get("trash").json().get("items").toString());
     }
 
