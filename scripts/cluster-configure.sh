@@ -15,7 +15,7 @@ for host; do
     hosts+=("$host")
     $later || founders+=("$host")
   else
-    echo "$host is no host name or IPv4 address, or is given twice" >&2
+    echo "$host is not a valid host name or IPv4 address, or is listed twice" >&2
     exit 2
   fi
 done

@@ -32,7 +32,7 @@ while read -r -u 3 id host drain; do
   "${command[@]//'{id}'/$id}"
   await is_whole
   if $drain; then cluster drain "$id" --end; fi
-  echo "node $id is restarted"
+  echo "node $id was restarted"
 done 3< <(jq -r 'def may_lead: (.role | IN("leader", "follower")) and (.drained | not);
   (map(select(may_lead)) | length) as $voters
   | sort_by(.role == "leader")[] | "\(.node) \(.address | sub(":[0-9]+$"; "")) \(may_lead and $voters > 1)"' <<<"$nodes")

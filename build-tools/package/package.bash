@@ -41,19 +41,19 @@ package() {
         launcher_help
         return
         ;;
-      *) die 2 "package takes --check and --record, not $option." ;;
+      *) die 2 "unknown option $option; package accepts --check and --record." ;;
     esac
   done
   case $(uname -s)-$(uname -m) in
     Linux-x86_64) ;;
-    *) die 1 "packages are built on Linux on x86-64, because they bring the Java of the machine that builds them." ;;
+    *) die 1 "packages can be built only on Linux x86-64, because they bundle the Java runtime of the build machine." ;;
   esac
   for program in tar gzip dpkg-deb sha256sum; do
-    command -v "$program" >/dev/null || die 4 "needs $program to package, and it is not on the PATH."
+    command -v "$program" >/dev/null || die 4 "packaging requires $program, which is not on the PATH."
   done
   find_java
   find_maven
-  [ -x "$java_home/bin/jlink" ] || die 4 "needs jlink to package, and $java_home has none."
+  [ -x "$java_home/bin/jlink" ] || die 4 "packaging requires jlink, which $java_home does not contain."
   check_java_version "$record"
   export TZ=UTC LC_ALL=C.UTF-8
   umask 022
@@ -86,7 +86,7 @@ step() { # label, function
   code=$?
   [ $code = 0 ] && return
   tail -n 25 "$state/package.log" >&2
-  die 5 "packaging failed; all of its output is in $state/package.log"
+  die 5 "packaging failed; the full output is in $state/package.log"
 }
 
 # From nothing, so that no class of an earlier build gets in. Not into the user's own repository, where the check would find the modules.

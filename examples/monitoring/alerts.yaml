@@ -21,11 +21,11 @@ groups:
         expr: nokv_ready == 0 unless (nokv_standby == 1 and on (job) nokv_ready == 1)
         for: 2m
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.instance }} takes no requests", description: "/readyz says why." }
+        annotations: { summary: "{{ $labels.instance }} is not ready", description: "/readyz returns the reason." }
       - alert: NokvReadOnly
         expr: nokv_store_read_only == 1
         labels: { severity: critical }
-        annotations: { summary: "{{ $labels.instance }} takes no writes", description: "The disk is full or has failed; nokv doctor tells." }
+        annotations: { summary: "{{ $labels.instance }} rejects writes", description: "The disk is full or has failed. Run nokv doctor." }
       - record: instance_outcome:nokv_internal_errors:sum
         expr: >-
           sum by (job, instance, outcome)
@@ -48,7 +48,7 @@ groups:
         expr: rate(nokv_store_sync_duration_seconds_sum[5m]) / rate(nokv_store_sync_duration_seconds_count[5m]) > 0.02
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "Syncs take {{ $value | humanizeDuration }} on {{ $labels.instance }}, and every change waits for one" }
+        annotations: { summary: "Syncs take {{ $value | humanizeDuration }} on {{ $labels.instance }}, and every commit waits for a sync" }
       - alert: NokvQuotaNearlyUsed
         expr: >-
           nokv_mount_used_bytes / nokv_mount_limit_bytes > 0.9
@@ -60,13 +60,13 @@ groups:
         expr: max by (job, node) (nokv_cluster_behind_entries) > 10000
         for: 5m
         labels: { severity: warning }
-        annotations: { summary: "Node {{ $labels.node }} of {{ $labels.job }} is {{ $value }} entries behind" }
+        annotations: { summary: "Node {{ $labels.node }} of {{ $labels.job }} is {{ $value }} log entries behind" }
       - alert: NokvNodeSilent
         expr: min by (job, node) (nokv_cluster_silent_seconds) > 60
         labels: { severity: warning }
-        annotations: { summary: "Node {{ $labels.node }} of {{ $labels.job }} has been silent for {{ $value | humanizeDuration }}" }
+        annotations: { summary: "Node {{ $labels.node }} of {{ $labels.job }} has sent no heartbeat for {{ $value | humanizeDuration }}" }
       - alert: NokvRegionWithoutLeader
         expr: max by (job, region) (nokv_region_serving) == 0
         for: 1m
         labels: { severity: critical }
-        annotations: { summary: "No node leads region {{ $labels.region }} of {{ $labels.job }}", description: "nokv cluster status and nokv cluster events tell." }
+        annotations: { summary: "Region {{ $labels.region }} of {{ $labels.job }} has no leader", description: "Run nokv cluster status and nokv cluster events." }

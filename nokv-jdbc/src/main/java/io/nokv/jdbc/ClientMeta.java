@@ -223,7 +223,7 @@ final class ClientMeta extends MetaImpl {
 
     private ExecuteResult result(StatementHandle h, Service.ExecuteResponse response) {
         if (response.missingStatement) {
-            throw new LinkFailure("26000", "the server does not know this statement any more", null);
+            throw new LinkFailure("26000", "the statement no longer exists on the server", null);
         }
         Service.ResultSetResponse r = response.results.get(0);
         if (h.id >= FIRST_CLIENT_MADE_ID) {
@@ -265,7 +265,7 @@ final class ClientMeta extends MetaImpl {
         Service.FetchResponse response = call(
                 s -> s.apply(new Service.FetchRequest(h.connectionId, h.id, offset, fetchMaxRowCount)));
         if (response.missingStatement || response.missingResults) {
-            throw new LinkFailure("24000", "the server does not have this result any more", null);
+            throw new LinkFailure("24000", "the result set no longer exists on the server", null);
         }
         if (h.id >= FIRST_CLIENT_MADE_ID && response.frame.done) {
             note(h, true);
@@ -275,7 +275,7 @@ final class ClientMeta extends MetaImpl {
 
     @Override
     public boolean syncResults(StatementHandle h, QueryState state, long offset) {
-        throw new LinkFailure("24000", "the result is gone; execute the statement again", null);
+        throw new LinkFailure("24000", "the result set is no longer available; execute the statement again", null);
     }
 
     @Override

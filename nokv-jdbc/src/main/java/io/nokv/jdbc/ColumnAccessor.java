@@ -81,7 +81,7 @@ final class ColumnAccessor implements Cursor.Accessor {
         }
         // Behind the sentence Avatica names its own object.
         String why = String.valueOf(e.getMessage()).replaceFirst(" \\(org\\.apache\\..*", "");
-        return new SQLDataException("column " + number + " cannot be read so: " + why, "22005", e);
+        return new SQLDataException("cannot read column " + number + " as the requested type: " + why, "22005", e);
     }
 
     @Override

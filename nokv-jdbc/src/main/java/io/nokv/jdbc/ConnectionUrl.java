@@ -60,7 +60,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
             place = place.substring(0, slash);
             if (!mount.isEmpty()) {
                 if (mount.indexOf('/') >= 0) {
-                    throw bad(url, "the path names one mount");
+                    throw bad(url, "the path must be a single mount name");
                 }
                 properties.putIfAbsent("mount", mount);
             }
@@ -147,7 +147,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
 
     private static void check(String name) throws SQLException {
         if (!NAMES.contains(name)) {
-            throw new SQLException("unknown connection property '" + name + "'; known are "
+            throw new SQLException("unknown connection property '" + name + "'; valid properties are "
                     + String.join(", ", new java.util.TreeSet<>(NAMES)), "08001");
         }
     }
@@ -162,7 +162,7 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
         // TimeZone takes what it does not know for GMT.
         if (zone.getID().equals("GMT") && !id.equalsIgnoreCase("GMT") && !id.equalsIgnoreCase("UTC")) {
             throw new SQLException("connection property 'timeZone': unknown time zone '" + id
-                    + "'; a name is like Europe/Berlin or GMT+02:00", "08001");
+                    + "'; use a name such as Europe/Berlin or GMT+02:00", "08001");
         }
         return zone;
     }
@@ -194,14 +194,14 @@ record ConnectionUrl(String kind, List<ServerAddress> servers, String target, Ma
         } catch (NumberFormatException e) {
             // Refused below.
         }
-        throw bad(url, "'" + text + "' is not a port");
+        throw bad(url, "'" + text + "' is not a valid port");
     }
 
     private static String decode(String url, String text) throws SQLException {
         try {
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw bad(url, "it has a broken percent escape; % itself is %25");
+            throw bad(url, "it contains an invalid percent escape; write % as %25");
         }
     }
 

@@ -33,7 +33,7 @@ final class HttpLink implements DatabaseLink {
     private static final long RETRY_NANOS = 20_000_000L;
     /** More than two, as a port that closes still takes connections and then resets them. */
     private static final int MAX_SENDS = 5;
-    private static final String USUAL_PORT = "; a server has JDBC on port 8765 unless configured";
+    private static final String USUAL_PORT = "; the default JDBC port is 8765";
 
     /** Each leads to the same database. */
     private final List<ServerAddress> servers;
@@ -83,10 +83,9 @@ final class HttpLink implements DatabaseLink {
             return callAvailable(request);
         } catch (AvaticaClientRuntimeException e) {
             if (repeated && with.mayChange() && CONNECTION_GONE.contains(String.valueOf(e.getSqlState()))) {
-                throw new LinkFailure("08007", "the answer of " + server
-                        + " to this request was lost, and the "
-                        + "server does not know the connection any more (was it restarted?); whether the request took "
-                        + "effect is not known [UNKNOWN_OUTCOME]", e);
+                throw new LinkFailure("08007", "the response from " + server
+                        + " was lost, and the connection no longer exists on the server, which may have restarted; "
+                        + "the request may or may not have taken effect [UNKNOWN_OUTCOME]", e);
             }
             throw e;
         } finally {
@@ -142,8 +141,7 @@ final class HttpLink implements DatabaseLink {
                 byte[] answer = exchange.post("/", headers.toString(), body, options.networkTimeoutMillis());
                 if (exchange.status != 200 && exchange.status != 500 && exchange.status != 401) {
                     throw new LinkFailure("08001",
-                            server + " does not speak NoKV's protocol (HTTP status " + exchange.status + ")"
-                                    + USUAL_PORT,
+                            server + " is not a NoKV JDBC port (HTTP status " + exchange.status + ")" + USUAL_PORT,
                             null);
                 }
                 answered = true;
@@ -152,8 +150,8 @@ final class HttpLink implements DatabaseLink {
             } catch (SocketTimeoutException e) {
                 drop();
                 throw new LinkFailure(sent ? "08S01" : "08001", sent
-                        ? "no answer from " + server + " within " + options.networkTimeoutMillis()
-                                + " ms; whether the request took effect is not known"
+                        ? "no response from " + server + " within " + options.networkTimeoutMillis()
+                                + " ms; the request may or may not have taken effect"
                         : "cannot connect to " + server + " within " + connectMillis + " ms", e);
             } catch (IOException e) {
                 drop();
@@ -165,7 +163,7 @@ final class HttpLink implements DatabaseLink {
                 }
                 if (e instanceof SSLHandshakeException) {
                     // With TLS 1.3 a client hears with the first answer that its certificate is refused.
-                    throw new LinkFailure("08001", server + " refuses the connection: " + e.getMessage(), e);
+                    throw new LinkFailure("08001", server + " rejected the connection: " + e.getMessage(), e);
                 }
                 // Who closed the link waits for no answer: the server ends what it does for it.
                 if (closed || sends + 1 == MAX_SENDS) {
@@ -240,16 +238,16 @@ final class HttpLink implements DatabaseLink {
         if (on.status == 401) {
             throw new LinkFailure("28P01", text, null);
         }
-        throw new LinkFailure("28000", to + " does not take passwords; connect without one", null);
+        throw new LinkFailure("28000", to + " does not accept passwords; connect without one", null);
     }
 
     private LinkFailure unknown(IOException e) {
         if (!answered) { // the first request makes a session and changes nothing
-            return new LinkFailure("08001", server + " closes the connection without an answer (" + e.getMessage()
-                    + "): the cluster of this node has no leader, or the port is for something else" + USUAL_PORT, e);
+            return new LinkFailure("08001", server + " closed the connection without a response (" + e.getMessage()
+                    + "): either its cluster has no leader, or this is not a JDBC port" + USUAL_PORT, e);
         }
-        return new LinkFailure("08S01", "the connection to " + server + " broke (" + e.getMessage()
-                + "); whether the last request took effect is not known", e);
+        return new LinkFailure("08S01", "the connection to " + server + " was lost (" + e.getMessage()
+                + "); the last request may or may not have taken effect", e);
     }
 
     private void drop() {

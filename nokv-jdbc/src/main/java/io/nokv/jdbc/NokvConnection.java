@@ -183,7 +183,7 @@ final class NokvConnection extends RefusingConnection {
     }
 
     static SQLException keysByNumber() {
-        return Errors.unsupported("returning generated keys by the number of their column (name them)");
+        return Errors.unsupported("requesting generated keys by column index (use column names)");
     }
 
     ResultSet result(GeneratedKeys keys) throws SQLException {

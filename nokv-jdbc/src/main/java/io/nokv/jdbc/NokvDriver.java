@@ -155,7 +155,7 @@ public final class NokvDriver extends UnregisteredDriver {
             try {
                 password = Files.readString(Path.of(file)).lines().findFirst().orElse("").stripTrailing();
             } catch (IOException e) {
-                throw new SQLException("connection property 'passwordFile': " + file + " cannot be read", "08001", e);
+                throw new SQLException("connection property 'passwordFile': cannot read " + file, "08001", e);
             }
         }
         return password == null ? null : new PasswordLogin(properties.getOrDefault("user", ""), password);

@@ -69,7 +69,8 @@ final class NokvResultSet extends LabeledResultSet {
     void requireValue(int column) throws SQLException {
         requireColumn(column);
         if (!onRow) {
-            throw new SQLException("the result is not at a row; call next() and see that it returns true", "24000");
+            throw new SQLException(
+                    "the result set is not positioned on a row; call next() and check that it returns true", "24000");
         }
     }
 
@@ -198,7 +199,8 @@ final class NokvResultSet extends LabeledResultSet {
     }
 
     private static SQLException outOfRange(int column, Object value, String java) {
-        return new SQLDataException("column " + column + ": " + value + " does not fit into " + java, "22003");
+        return new SQLDataException("column " + column + ": value " + value + " is out of range for type " + java,
+                "22003");
     }
 
     // Times

@@ -33,7 +33,7 @@ final class NokvStatement extends AvaticaStatement
         return Errors.call(() -> {
             super.execute(sql);
             if (openResultSet == null) {
-                throw new SQLException("this statement returns no rows, and was executed; use executeUpdate", "07005");
+                throw new SQLException("the statement was executed but returns no rows; use executeUpdate", "07005");
             }
             return openResultSet;
         });

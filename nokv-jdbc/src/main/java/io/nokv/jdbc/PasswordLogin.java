@@ -69,7 +69,7 @@ final class PasswordLogin {
         String firstOfServer = wire.exchange(NO_BINDING + firstOfClient);
         Matcher first = FIRST.matcher(firstOfServer);
         if (!first.matches() || !first.group(1).startsWith(nonce)) {
-            throw new IOException("the server does not speak SCRAM-SHA-256");
+            throw new IOException("invalid SCRAM-SHA-256 response from the server");
         }
         prepare(first.group(2), Integer.parseInt(first.group(3)));
         String last = "c=" + Base64.getEncoder().encodeToString(NO_BINDING.getBytes(StandardCharsets.US_ASCII)) + ",r="
@@ -83,7 +83,8 @@ final class PasswordLogin {
         String expected = "v=" + Base64.getEncoder().encodeToString(hmac(serverKey, exchanged));
         if (!MessageDigest.isEqual(expected.getBytes(StandardCharsets.US_ASCII),
                 answer.getBytes(StandardCharsets.US_ASCII))) {
-            throw new IOException("the server does not know the password of " + user + ": it is not the one it says");
+            throw new IOException(
+                    "cannot authenticate the server: it failed to prove that it knows the password of user " + user);
         }
     }
 
@@ -93,7 +94,7 @@ final class PasswordLogin {
             return;
         }
         if (iterations < 1 || iterations > MOST_ITERATIONS) {
-            throw new IOException("the server wants the password hashed " + iterations + " times");
+            throw new IOException("the server requested an invalid SCRAM iteration count: " + iterations);
         }
         Mac mac = mac(forms.get(0).getBytes(StandardCharsets.UTF_8));
         mac.update(Base64.getDecoder().decode(salt));

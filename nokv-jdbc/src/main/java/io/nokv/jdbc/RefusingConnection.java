@@ -105,7 +105,7 @@ abstract class RefusingConnection extends AvaticaConnection {
 
     @Override
     public void setTypeMap(Map<String, Class<?>> map) throws SQLException {
-        throw Errors.unsupported("a map of types");
+        throw Errors.unsupported("a type map");
     }
 
     @Override
@@ -152,7 +152,7 @@ abstract class RefusingConnection extends AvaticaConnection {
     public void setHoldability(int holdability) throws SQLException {
         checkOpen();
         if (holdability != ResultSet.HOLD_CURSORS_OVER_COMMIT) {
-            throw Errors.unsupported("closing results with their transaction (use HOLD_CURSORS_OVER_COMMIT)");
+            throw Errors.unsupported("closing result sets at commit (use HOLD_CURSORS_OVER_COMMIT)");
         }
     }
 

@@ -14,7 +14,8 @@ abstract class RefusingPreparedStatement extends AvaticaPreparedStatement implem
     }
 
     private static SQLException prepared() {
-        return new SQLException("a prepared statement has its text; call the method without one", "HY010");
+        return new SQLException(
+                "cannot pass SQL text to a prepared statement; call the method without the SQL argument", "HY010");
     }
 
     @Override

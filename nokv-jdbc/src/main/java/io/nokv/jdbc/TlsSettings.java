@@ -70,7 +70,7 @@ final class TlsSettings {
     private static String mode(Map<String, String> properties) throws SQLException {
         String ssl = properties.getOrDefault("ssl", "").trim();
         if (!Set.of("", "true", "false").contains(ssl)) {
-            throw new SQLException("connection property 'ssl' is true or false, not '" + ssl + "'", "08001");
+            throw new SQLException("connection property 'ssl' must be true or false, not '" + ssl + "'", "08001");
         }
         String mode = properties.getOrDefault("sslmode", "").trim();
         switch (mode) {
@@ -84,8 +84,8 @@ final class TlsSettings {
                         + " would fall back to plain text and is not supported; use verify-full or disable", "08001");
             default :
                 throw new SQLException(
-                        "connection property 'sslmode' is disable, require, verify-ca or verify-full, not '"
-                                + mode + "'",
+                        "connection property 'sslmode' must be disable, require, verify-ca or verify-full, not '" + mode
+                                + "'",
                         "08001");
         }
     }
@@ -113,7 +113,7 @@ final class TlsSettings {
             return null;
         }
         if (certificate.isEmpty() || key.isEmpty()) {
-            throw new GeneralSecurityException("connection properties 'sslcert' and 'sslkey' belong together");
+            throw new GeneralSecurityException("connection properties 'sslcert' and 'sslkey' must be set together");
         }
         KeyStore own = empty();
         own.setKeyEntry("client", key(key), NO_PASSWORD,
@@ -133,7 +133,7 @@ final class TlsSettings {
         try {
             return Files.readAllBytes(Path.of(file));
         } catch (IOException e) {
-            throw new IOException("connection property '" + property + "': " + file + " cannot be read", e);
+            throw new IOException("connection property '" + property + "': cannot read " + file, e);
         }
     }
 
@@ -149,7 +149,7 @@ final class TlsSettings {
         }
         if (all.isEmpty()) {
             throw new GeneralSecurityException(
-                    "connection property '" + property + "': " + file + " holds no certificates in PEM form", failure);
+                    "connection property '" + property + "': " + file + " contains no PEM certificate", failure);
         }
         return all;
     }
@@ -168,7 +168,7 @@ final class TlsSettings {
             }
         }
         throw new GeneralSecurityException("connection property 'sslkey': " + file
-                + " holds no private key in PKCS #8 form without a password (BEGIN PRIVATE KEY)");
+                + " contains no unencrypted PKCS #8 private key (BEGIN PRIVATE KEY)");
     }
 
     /** TLS over {@code plain}, after the handshake. */
@@ -190,15 +190,16 @@ final class TlsSettings {
     private static String explained(SSLException e) {
         for (Throwable t = e; t != null; t = t.getCause()) {
             if (t instanceof CertPathBuilderException) {
-                return "the authority of its certificate is not known; name the authority's with sslrootcert";
+                return "the server's certificate is signed by an unknown certificate authority; "
+                        + "set sslrootcert to the CA certificate";
             }
         }
         String message = String.valueOf(e.getMessage());
         if (message.contains("terminated the handshake")) {
-            return "it closes the connection: the cluster of this node has no leader, or the port is for something else";
+            return "the server closed the connection: either its cluster has no leader, or this is not a JDBC port";
         }
         return message.contains("unrecognized SSL message")
-                ? "it does not speak TLS; connect with sslmode=disable"
+                ? "the server does not use TLS; connect with sslmode=disable"
                 : message;
     }
 

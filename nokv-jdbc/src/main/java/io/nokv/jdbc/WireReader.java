@@ -39,7 +39,7 @@ final class WireReader {
         long value = 0;
         for (int shift = 0; shift < 70; shift += 7) {
             if (at == end) {
-                throw new Malformed("a number is cut");
+                throw new Malformed("a number is truncated");
             }
             byte b = bytes[at++];
             value |= (long) (b & 0x7F) << shift;
@@ -57,7 +57,7 @@ final class WireReader {
 
     double fixed64() {
         if (end - at < 8) {
-            throw new Malformed("a number is cut");
+            throw new Malformed("a number is truncated");
         }
         long value = 0;
         for (int i = 7; i >= 0; i--) {

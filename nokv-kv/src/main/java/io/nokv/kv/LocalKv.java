@@ -115,8 +115,9 @@ public final class LocalKv implements TransactionalStore {
     public static void warnOfClock(long lastMillis, long nowMillis) {
         if (lastMillis - nowMillis > NOTED_MILLIS) {
             LOG.log(System.Logger.Level.WARNING,
-                    "the clock says {0}, but the newest version is of {1}: one of them was wrong. Versions count on from there"
-                            + " until the clock has caught up; reads of the past by time are off for as long",
+                    "the system time {0} is earlier than the latest stored version, {1}, so the clock is or was "
+                            + "wrong. New versions continue from the stored one; "
+                            + "historical queries by time are inaccurate until the clock catches up",
                     Instant.ofEpochMilli(nowMillis), Instant.ofEpochMilli(lastMillis));
         }
     }

@@ -148,7 +148,7 @@ class ClockStepsTest {
             world.step(-2 * HOUR);
             world.losePower();
             assertEquals(1, warnings.size());
-            assertTrue(warnings.getFirst().contains("newest version"), warnings.toString());
+            assertTrue(warnings.getFirst().contains("latest stored version"), warnings.toString());
         } finally {
             logger.removeHandler(handler);
         }

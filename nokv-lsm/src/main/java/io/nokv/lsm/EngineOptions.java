@@ -44,8 +44,8 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
         public Log {
             consumers = List.copyOf(consumers);
             if (limits.hardBytes() < 4 * segmentBytes) {
-                throw NokvException.invalid("a log of at most " + limits.hardBytes() + " bytes in segments of "
-                        + segmentBytes);
+                throw NokvException.invalid("the log limit of " + limits.hardBytes()
+                        + " bytes must be at least four times the segment size of " + segmentBytes + " bytes");
             }
         }
 
@@ -91,8 +91,8 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
             long debtBytes, long manifestBytes, long slowBytes, long stopBytes) {
         public Levels {
             if (slowBytes < 1 || stopBytes <= slowBytes) {
-                throw NokvException.invalid("writes are slowed down at " + slowBytes
-                        + " bytes in level 0 and stopped at " + stopBytes);
+                throw NokvException.invalid("invalid level 0 limits: writes slow down at " + slowBytes
+                        + " bytes and stop at " + stopBytes + " bytes");
             }
         }
 
@@ -124,7 +124,7 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
             boolean adaptive, long quietNanos) {
         public Compactions {
             if (quietNanos < 0) {
-                throw NokvException.invalid("a quiet time of " + quietNanos + " ns");
+                throw NokvException.invalid("invalid quiet time of " + quietNanos + " ns");
             }
         }
 

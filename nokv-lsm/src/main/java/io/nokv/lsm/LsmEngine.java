@@ -115,7 +115,7 @@ final class LsmEngine implements Engine {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new NokvException(FailureCode.IO_ERROR, "the directory lock was not released", e);
+            throw new NokvException(FailureCode.IO_ERROR, "cannot release the directory lock", e);
         }
     }
 
@@ -359,7 +359,7 @@ final class LsmEngine implements Engine {
     @Override
     public void collectValues(double share) {
         if (!(share >= 0 && share < 1)) {
-            throw NokvException.invalid("a share of garbage is at least 0 and below 1, not " + share);
+            throw NokvException.invalid("the garbage ratio must be at least 0 and less than 1, not " + share);
         }
         shared.checkOpen();
         log.check();
@@ -444,7 +444,7 @@ final class LsmEngine implements Engine {
     @Override
     public List<byte[]> splitKeys(Family family, Range range, int parts) {
         if (parts < 2) {
-            throw NokvException.invalid("a range is split into 2 parts at least, not " + parts);
+            throw NokvException.invalid("a range must be split into at least 2 parts, not " + parts);
         }
         ReadState state = hold();
         try {

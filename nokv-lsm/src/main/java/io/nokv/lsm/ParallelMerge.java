@@ -109,7 +109,7 @@ final class ParallelMerge {
             return e;
         } catch (Error e) {
             failed = true;
-            return new IllegalStateException("a rewrite ended: " + e, e);
+            return new IllegalStateException("a compaction failed: " + e, e);
         }
     }
 
@@ -126,7 +126,7 @@ final class ParallelMerge {
 
     private void checkWanted() {
         if (failed || closing.getAsBoolean()) {
-            throw new NokvException(FailureCode.CANCELLED, "the rewrite is not wanted any more");
+            throw new NokvException(FailureCode.CANCELLED, "the compaction was cancelled");
         }
     }
 

@@ -100,7 +100,7 @@ final class SpaceShortage {
         return full == null
                 ? null
                 : new NokvException(FailureCode.NO_SPACE,
-                        "the store takes no writes until there is space on its device: " + full.getMessage(), full);
+                        "the store rejects writes until disk space is available: " + full.getMessage(), full);
     }
 
     /** Throws NO_SPACE while anything waits. */

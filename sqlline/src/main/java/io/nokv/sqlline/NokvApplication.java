@@ -49,7 +49,7 @@ public final class NokvApplication extends Application {
 
     @Override
     public String getInfoMessage() {
-        return "NoKV SQL shell. !help lists commands, !tables the tables, exit ends.";
+        return "NoKV SQL shell. Type !help for commands, !tables for tables, or exit to quit.";
     }
 
     @Override

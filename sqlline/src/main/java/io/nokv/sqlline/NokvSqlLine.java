@@ -137,7 +137,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
                 if (!getOpts().getForce()) {
                     if (!command.script().isEmpty()) {
                         error(command.script() + ", line " + command.line()
-                                + ": this failed, and nothing after it was executed");
+                                + ": the statement failed, and the rest of the script was not executed");
                     }
                     break;
                 }
@@ -163,7 +163,7 @@ final class NokvSqlLine extends ExtensibleSqlLine {
     /** Says what closing the connection rolls back. */
     void warnOfOpenTransaction() {
         if (transaction.hasChanges()) {
-            error("the script ends within a transaction: its changes are rolled back, for want of a COMMIT");
+            error("the script ended without COMMIT; its open transaction was rolled back");
         }
     }
 

@@ -36,7 +36,7 @@ final class RunCommand extends AbstractCommandHandler {
         } catch (NoSuchFileException e) {
             line.error("script " + name + " does not exist");
         } catch (IOException e) {
-            line.error("the script cannot be read: " + e.getMessage());
+            line.error("cannot read the script: " + e.getMessage());
         } catch (ScriptException e) {
             line.error(e.getMessage());
         }

@@ -88,7 +88,7 @@ final class Script {
         if (open != Open.NOTHING) {
             String from = text.substring(openSince, Math.min(text.length(), openSince + 30)).lines().findFirst().get();
             throw new ScriptException((name.isEmpty() ? "" : name + ", ") + "line " + lineOf(openSince) + ": "
-                    + open.said + " that begins here has no end, nothing was executed: " + from.strip());
+                    + open.said + " that starts here is not terminated; nothing was executed: " + from.strip());
         }
     }
 

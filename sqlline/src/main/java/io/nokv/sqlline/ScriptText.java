@@ -41,7 +41,7 @@ final class ScriptText {
         String text = out.flip().toString();
         if (!result.isUnderflow()) {
             throw new ScriptException(place(name, text, in.position())
-                    + "0x%02X is not %s".formatted(bytes[in.position()], charset.name()) + CURE);
+                    + "byte 0x%02X is not valid %s".formatted(bytes[in.position()], charset.name()) + CURE);
         }
         int nul = text.indexOf('\0');
         if (nul >= 0) {

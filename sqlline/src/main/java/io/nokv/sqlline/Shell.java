@@ -102,7 +102,7 @@ public final class Shell {
         String format = settings.get("outputFormat");
         List<String> formats = Stream.concat(FORMATS.stream(), SAFE_FORMATS.stream()).toList();
         if (format != null && !formats.contains(format.toLowerCase(Locale.ROOT))) {
-            err.println("there is no format " + format + "; choose one of " + String.join(", ", formats));
+            err.println("unknown output format " + format + "; choose one of " + String.join(", ", formats));
             return USAGE;
         }
         boolean interactive = statements.isEmpty() && file == null && streams.terminal;
@@ -116,7 +116,7 @@ public final class Shell {
             err.println("script " + file + " does not exist");
             return USAGE;
         } catch (IOException e) {
-            err.println("the script cannot be read: " + e.getMessage());
+            err.println("cannot read the script: " + e.getMessage());
             return USAGE;
         }
         Home.prepare();
@@ -200,7 +200,7 @@ public final class Shell {
         for (Map.Entry<String, String> e : settings.entrySet()) {
             if (BuiltInProperty.valueOf(e.getKey(), true) == null
                     || !line.getOpts().set(e.getKey(), e.getValue(), true)) {
-                err.println("unknown setting of the shell: " + e.getKey() + "=" + e.getValue());
+                err.println("unknown shell setting: " + e.getKey() + "=" + e.getValue());
                 return false;
             }
         }

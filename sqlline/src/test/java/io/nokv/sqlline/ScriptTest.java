@@ -78,7 +78,7 @@ class ScriptTest {
             "!all a; b 'c | 2 | the quote"}, delimiter = '|')
     void whatHasNoEndIsRefusedWithItsLine(String text, int line, String open) {
         String message = refusal("\n" + text + "\n;");
-        assertEquals("x.sql, line " + line + ": " + open + " that begins here has no end, nothing was executed",
+        assertEquals("x.sql, line " + line + ": " + open + " that starts here is not terminated; nothing was executed",
                 message.substring(0, message.lastIndexOf(':')));
     }
 
@@ -114,12 +114,13 @@ class ScriptTest {
 
     @Test
     void whatIsNoTextIsRefusedWithItsPlace() {
-        assertEquals("x, line 3, offset 5: 0xE4 is not UTF-8",
+        assertEquals("x, line 3, offset 5: byte 0xE4 is not valid UTF-8",
                 place("a\r\nb\nä".getBytes(StandardCharsets.ISO_8859_1)));
-        assertEquals("x, line 1, offset 4: 0xC3 is not UTF-8", place(new byte[]{'a', 'b', 'c', 'd', (byte) 0xC3}),
+        assertEquals("x, line 1, offset 4: byte 0xC3 is not valid UTF-8",
+                place(new byte[]{'a', 'b', 'c', 'd', (byte) 0xC3}),
                 "cut off in the middle of a character");
         assertEquals("x, line 1, offset 1: a NUL character", place("ab".getBytes(StandardCharsets.UTF_16LE)));
-        assertEquals("x, line 2, offset 6: 0x00 is not UTF-16LE",
+        assertEquals("x, line 2, offset 6: byte 0x00 is not valid UTF-16LE",
                 place(new byte[]{(byte) 0xFF, (byte) 0xFE, 'a', 0, '\n', 0, 0, (byte) 0xDC}), "half a character");
         assertEquals("x, line 1, offset 2: a NUL character",
                 place(marked(new int[]{0xFF, 0xFE, 0, 0}, "a", Charset.forName("UTF-32LE"))));

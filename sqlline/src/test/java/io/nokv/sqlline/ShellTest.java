@@ -165,7 +165,7 @@ class ShellTest {
         assertEquals(Shell.FAILED, shell(List.of(), file, "", Map.of()));
         assertEquals(Shell.FAILED, shell(List.of("!run " + file), null, "", Map.of()));
         List<String> lines = errors().lines().toList();
-        String said = "line 2: the quote that begins here has no end, nothing was executed: 'b, 2);";
+        String said = "line 2: the quote that starts here is not terminated; nothing was executed: 'b, 2);";
         assertEquals(List.of(said, "standard input, " + said, file + ", " + said, file + ", " + said),
                 lines.subList(0, 4));
         assertEquals(-1, fixture.engine.valueOf("a"));
@@ -176,7 +176,7 @@ class ShellTest {
         byte[] latin = "INSERT INTO kv VALUES ('ä', 1)".getBytes(StandardCharsets.ISO_8859_1);
         assertEquals(Shell.FAILED, Shell.run(fixture.url(EndpointFixture.Way.OURS, fixture.port()), List.of(), null,
                 new Shell.Streams(new ByteArrayInputStream(latin), out, err, false)));
-        assertTrue(errors().startsWith("standard input, line 1, offset 24: 0xE4 is not UTF-8"), errors());
+        assertTrue(errors().startsWith("standard input, line 1, offset 24: byte 0xE4 is not valid UTF-8"), errors());
         assertEquals(Shell.OK, shell(List.of("SELECT * FROM kv"), null, "", Map.of("outputFormat", "csv")));
         assertEquals("\"k\",\"v\"\n", output());
     }
@@ -190,7 +190,7 @@ class ShellTest {
 
     @Test
     void changesThatNobodyCommitsAreTold() {
-        String warning = "the script ends within a transaction";
+        String warning = "the script ended without COMMIT";
         assertEquals(Shell.OK, shell(List.of("!autocommit off", "INSERT INTO kv VALUES ('b', 2)", "!commit"), null, "",
                 Map.of()), errors());
         assertFalse(errors().contains(warning), errors());
@@ -247,7 +247,7 @@ class ShellTest {
     @Test
     void anUnknownFormatIsRefusedWithThoseThereAre() {
         assertEquals(Shell.USAGE, shell(List.of("SELECT * FROM numbers(1)"), null, "", Map.of("outputFormat", "foo")));
-        assertTrue(errors().startsWith("there is no format foo; choose one of table, vertical, csv,"), errors());
+        assertTrue(errors().startsWith("unknown output format foo; choose one of table, vertical, csv,"), errors());
         assertEquals("", output());
         assertEquals(new SqlLine().getOutputFormats().keySet(), new HashSet<>(Shell.FORMATS));
     }

@@ -34,8 +34,8 @@ public final class ByteReader {
     private void need(long count) {
         if (count < 0 || count > limit - at) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "record ends early: " + count + " bytes wanted at " + at + ", "
-                            + (limit - at) + " left");
+                    "record is truncated: needed " + count + " bytes at offset " + at + ", but only " + (limit - at)
+                            + " remain");
         }
     }
 
@@ -78,14 +78,15 @@ public final class ByteReader {
                 return value;
             }
         }
-        throw new NokvException(FailureCode.CORRUPTION, "varint longer than 64 bits before " + at);
+        throw new NokvException(FailureCode.CORRUPTION, "varint before offset " + at + " is longer than 64 bits");
     }
 
     /** A {@link #varint} that must lie in {@code [0, max]}. */
     public int varint(int max) {
         long value = varint();
         if (value < 0 || value > max) {
-            throw new NokvException(FailureCode.CORRUPTION, "varint " + value + " above " + max + " before " + at);
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "varint " + value + " before offset " + at + " exceeds the maximum of " + max);
         }
         return (int) value;
     }
@@ -126,7 +127,7 @@ public final class ByteReader {
         int significant = u8();
         if (significant > 8) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "ordered integer of " + significant + " bytes before " + at);
+                    "invalid ordered integer of " + significant + " bytes before offset " + at);
         }
         need(significant);
         long value = 0;
@@ -139,7 +140,8 @@ public final class ByteReader {
     /** Throws CORRUPTION unless everything was read. */
     public void end() {
         if (at != limit) {
-            throw new NokvException(FailureCode.CORRUPTION, (limit - at) + " bytes left over at " + at);
+            throw new NokvException(FailureCode.CORRUPTION,
+                    (limit - at) + " unexpected trailing bytes at offset " + at);
         }
     }
 }

@@ -119,7 +119,8 @@ public final class CounterRecord {
     public CounterRecord(byte[] header, long... slots) {
         if (header.length > 255 || slots.length > MAX_SLOTS) {
             throw NokvException
-                    .invalid("counter record of " + header.length + " header bytes and " + slots.length + " slots");
+                    .invalid("invalid counter record with " + header.length + " header bytes and " + slots.length
+                            + " slots");
         }
         this.header = header.clone();
         this.slots = slots.clone();
@@ -161,7 +162,8 @@ public final class CounterRecord {
 
     private int checked(Delta delta) {
         if (delta.slot < 0 || delta.slot >= slots.length) {
-            throw NokvException.invalid("slot " + delta.slot + " of a counter record with " + slots.length);
+            throw NokvException.invalid(
+                    "slot " + delta.slot + " is out of range for a counter record with " + slots.length + " slots");
         }
         return delta.slot;
     }
@@ -191,7 +193,7 @@ public final class CounterRecord {
         }
         if (in.remaining() != 0) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "counter record with " + in.remaining() + " bytes left over");
+                    "counter record has " + in.remaining() + " unexpected trailing bytes");
         }
         return new CounterRecord(slots, header);
     }

@@ -14,7 +14,8 @@ public final class VfsIo {
         while (into.hasRemaining()) {
             int n = file.read(at, into);
             if (n <= 0) {
-                throw NokvException.corruption(file.path(), at, "file ends " + into.remaining() + " bytes too early");
+                throw NokvException.corruption(file.path(), at,
+                        "unexpected end of file: " + into.remaining() + " bytes are missing");
             }
             at += n;
         }

@@ -52,8 +52,8 @@ public final class CommandLineRun {
         }
         String first = unmatched.getUnmatched().getFirst();
         return e.getCommandLine().getSubcommands().isEmpty()
-                ? "one argument too many: '" + first + "'"
-                : "there is no command '" + path(e.getCommandLine()) + first + "'";
+                ? "unexpected argument '" + first + "'"
+                : "unknown command '" + path(e.getCommandLine()) + first + "'";
     }
 
     private static String path(CommandLine line) {

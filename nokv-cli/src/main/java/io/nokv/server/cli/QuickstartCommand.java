@@ -39,14 +39,14 @@ final class QuickstartCommand implements Callable<Integer> {
 
     private static final List<Question> QUESTIONS = List.of(
             new Question("How many entries are there?", "SELECT count(*) AS entries FROM entries WHERE mount = '%s'"),
-            new Question("What kinds of things?",
+            new Question("Which types of entries are there?",
                     "SELECT type, count(*) AS entries, sum(size) AS bytes FROM entries WHERE mount = '%s' "
                             + "GROUP BY type ORDER BY entries DESC, type"),
-            new Question("Which directories fill the tree?",
+            new Question("Which directories use the most space?",
                     "SELECT path, files, directories, bytes FROM TABLE(DU('%s:/', 1)) ORDER BY bytes DESC LIMIT 5"),
             new Question("Which files are the largest?",
                     "SELECT path, size FROM TABLE(SUBTREE('%s:/')) WHERE type = 'FILE' ORDER BY size DESC, path LIMIT 5"),
-            new Question("How is one name looked up? By its key, and nothing else is read:",
+            new Question("How is a name looked up? With a single read by its key:",
                     "EXPLAIN PLAN FOR SELECT type, size FROM entries WHERE mount = '%s' AND parent = INODE_OF('%1$s:/') "
                             + "AND name = 'doc'"));
 
@@ -78,7 +78,8 @@ final class QuickstartCommand implements Callable<Integer> {
             if (code != ExitCode.OK || !terminal.interactiveInput()) {
                 return code;
             }
-            terminal.out().println("The prompt is yours: !quit leaves, !help explains, !tables lists.");
+            terminal.out()
+                    .println("Opening the SQL shell. Type !help for commands, !tables for tables, or !quit to exit.");
             terminal.out().flush();
             return Shell.run(SqlCommand.url(directory, mount), List.of(), null, terminal.shell());
         } catch (PosixException e) {

@@ -56,7 +56,7 @@ final class ServerCommand implements Callable<Integer> {
         if (where.file() != null) {
             LogReload.start(where.file(), config.log(), () -> config().log());
         }
-        LOG.log(Level.INFO, "nokv {0} starts as process {1} on {2}, with a heap of {3}", VersionCommand.versions(),
+        LOG.log(Level.INFO, "starting nokv {0} as process {1} on {2}, with a heap of {3}", VersionCommand.versions(),
                 Long.toString(ProcessHandle.current().pid()), where.dataDirectory(),
                 Amounts.bytes(Runtime.getRuntime().maxMemory()));
         if (config.store().isElsewhere()) {
@@ -109,16 +109,16 @@ final class ServerCommand implements Callable<Integer> {
         ServiceNotifier notifier = ServiceNotifier.ofEnvironment();
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("nokv-shutdown").unstarted(() -> {
             long start = System.nanoTime();
-            LOG.log(Level.INFO, "closing: requests in progress may end");
+            LOG.log(Level.INFO, "shutting down; waiting for in-flight requests");
             notifier.stopping();
             close(server);
-            LOG.log(Level.INFO, "closed after {0}", Amounts.time(System.nanoTime() - start));
+            LOG.log(Level.INFO, "shutdown completed in {0}", Amounts.time(System.nanoTime() - start));
             closed.countDown();
         }));
         terminal.out().println(ready);
         terminal.out().flush();
         notifier.ready();
-        LOG.log(Level.INFO, "serving after {0}",
+        LOG.log(Level.INFO, "startup completed in {0}",
                 Amounts.time(System.nanoTime() - started));
         ended.thenRun(closed::countDown);
         closed.await();

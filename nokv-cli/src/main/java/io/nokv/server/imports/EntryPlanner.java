@@ -66,7 +66,7 @@ final class EntryPlanner {
         if (found != null && found.attributes().isDirectory() && status.type() != FileType.DIRECTORY) {
             if (removal == null) {
                 tally.failed(directory.shown(name) + " is a " + status.type()
-                        + " in the source and a DIRECTORY in the namespace, which stays unless --delete is given");
+                        + " in the source but a DIRECTORY in the namespace; pass --delete to replace it");
                 return;
             }
             tally.deletes(directory.below(name));

@@ -133,7 +133,7 @@ final class Removal {
                 throw e;
             }
             if (e.reason() != Reason.NOT_FOUND) {
-                tally.failed("not deleted, because it was changed meanwhile: " + e.getMessage());
+                tally.failed("not deleted, because it was changed concurrently: " + e.getMessage());
             }
         }
     }

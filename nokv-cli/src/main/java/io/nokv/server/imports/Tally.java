@@ -83,7 +83,7 @@ final class Tally {
     void keeps() {
         if (!keeps) {
             keeps = true;
-            warn("nothing more is deleted after this failure");
+            warn("no more entries will be deleted after this failure");
         }
     }
 
@@ -105,7 +105,7 @@ final class Tally {
 
     void vanished(String message) {
         vanished++;
-        warn("disappeared meanwhile: " + message);
+        warn("disappeared during the import: " + message);
     }
 
     void failed(String message) {

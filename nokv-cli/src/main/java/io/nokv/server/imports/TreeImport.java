@@ -274,8 +274,8 @@ public final class TreeImport {
         } catch (ExecutionException e) {
             switch (e.getCause()) {
                 case NamespaceException refusal when Transactions.changedMeanwhile(refusal) ->
-                    throw new NamespaceException(refusal.reason(), "somebody else changes the mount at the same time: "
-                            + refusal.getMessage() + "; the same import again goes on from here", refusal);
+                    throw new NamespaceException(refusal.reason(), "another client is changing the mount: "
+                            + refusal.getMessage() + "; repeat the import to resume", refusal);
                 case RuntimeException failure -> throw failure;
                 case Error error -> throw error;
                 default -> throw new AssertionError(e.getCause());

@@ -32,9 +32,9 @@ final class XattrPlanner {
         }
         long bytes = found.stream().mapToLong(xattr -> xattr.name().length() + xattr.value().length).sum();
         if (found.size() > NamespaceLimits.MAX_XATTRS || bytes > NamespaceLimits.MAX_XATTRS_BYTES) {
-            tally.failed(scan.directory.shown(name) + " has " + found.size() + " extended attributes of " + bytes
-                    + " bytes, and may have " + NamespaceLimits.MAX_XATTRS + " of " + NamespaceLimits.MAX_XATTRS_BYTES
-                    + " here; they are left out");
+            tally.failed("skipped the extended attributes of " + scan.directory.shown(name) + ": it has " + found.size()
+                    + " attributes of " + bytes + " bytes, and the limits are " + NamespaceLimits.MAX_XATTRS
+                    + " attributes and " + NamespaceLimits.MAX_XATTRS_BYTES + " bytes");
             return null;
         }
         return found;

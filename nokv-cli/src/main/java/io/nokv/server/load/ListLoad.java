@@ -31,8 +31,8 @@ public final class ListLoad {
     public void run(PathList list, @Nullable String mount, String defaultMount, byte[] path) {
         List<String> mounts = list.mounts().isEmpty() && options.delete() ? List.of(defaultMount) : list.mounts();
         if (mounts.size() > 1 && (mount != null || path.length > 1)) {
-            throw new InputException("the file has several mounts (" + mounts.get(0) + ", " + mounts.get(1)
-                    + "), which cannot go to one place");
+            throw new InputException("the file contains several mounts (" + mounts.get(0) + ", " + mounts.get(1)
+                    + "), which cannot be loaded into a single mount or directory");
         }
         LoadOptions effective = options;
         if (options.delete() && list.hasUnreadRows()) {

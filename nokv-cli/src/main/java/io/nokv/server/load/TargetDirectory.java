@@ -83,8 +83,9 @@ public final class TargetDirectory {
         if (inode != 0 && !namespace.readDir(mount, inode, null, 1, 0).items().isEmpty()) {
             resumed = input.equals(progress());
             if (!resumed) {
-                throw new NamespaceException(Reason.ALREADY_EXISTS, "the mount " + mount
-                        + " has entries already, and nothing is written over what is there; name another mount or a new directory");
+                throw new NamespaceException(Reason.ALREADY_EXISTS,
+                        "mount " + mount + " is not empty, and existing entries are not overwritten; "
+                                + "specify another mount or a new directory");
             }
         }
     }
@@ -92,8 +93,8 @@ public final class TargetDirectory {
     private void claimName(String input, String path) {
         parent = makeDirectories(names.subList(0, names.size() - 1));
         if (find(parent, names.getLast()) != null) {
-            throw new NamespaceException(Reason.ALREADY_EXISTS, path + " exists in the mount " + mount
-                    + ", and nothing is written over what is there; name a new directory");
+            throw new NamespaceException(Reason.ALREADY_EXISTS, path + " already exists in mount " + mount
+                    + ", and existing entries are not overwritten; specify a new directory");
         }
         if (dryRun) {
             return;

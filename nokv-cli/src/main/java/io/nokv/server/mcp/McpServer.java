@@ -38,8 +38,8 @@ public final class McpServer {
     private static final int INTERNAL_ERROR = -32_603;
     private static final int UNSUPPORTED_VERSION = -32_022;
 
-    private static final String INSTRUCTIONS = "Answers questions about the metadata of files in a NoKV database, for example who"
-            + " fills the disk. Call \"schema\" first, then \"query\".";
+    private static final String INSTRUCTIONS = "Answers questions about the metadata of files in a NoKV database, for example who uses the most "
+            + "space. Call \"schema\" first, then \"query\".";
 
     private final DatabaseTools tools;
     private final String version;
@@ -95,7 +95,7 @@ public final class McpServer {
         JsonNode params = message.path("params");
         String method = message.path("method").textValue();
         if (method == null) {
-            fail(id, new Refusal(INVALID_REQUEST, "a request has a method", null));
+            fail(id, new Refusal(INVALID_REQUEST, "the request has no method", null));
         } else if (id == null) {
             if (method.equals("notifications/cancelled") && params.has("requestId")) {
                 cancelled.add(params.get("requestId"));
@@ -128,8 +128,8 @@ public final class McpServer {
         } catch (Refusal e) {
             fail(id, e);
         } catch (RuntimeException e) {
-            LOG.log(Level.ERROR, "answering " + method + " failed", e);
-            fail(id, new Refusal(INTERNAL_ERROR, "internal error; the error stream says more", null));
+            LOG.log(Level.ERROR, "the request " + method + " failed", e);
+            fail(id, new Refusal(INTERNAL_ERROR, "internal error; see the standard error output of nokv mcp", null));
         }
     }
 

@@ -17,7 +17,7 @@ public interface Authenticator {
         @Override
         public PasswordExchange exchange(String user) {
             throw new NamespaceException(Reason.NOT_AUTHENTICATED,
-                    "this server does not take passwords; connect without one");
+                    "this server does not accept passwords; connect without one");
         }
     };
 

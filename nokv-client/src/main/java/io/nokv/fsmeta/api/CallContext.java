@@ -30,7 +30,8 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
     public CallContext {
         if (maxStalenessMillis < 0 || maxStalenessMillis > MOST_STALENESS_MILLIS) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a staleness of " + maxStalenessMillis + " ms; it is 0 to " + MOST_STALENESS_MILLIS);
+                    "maximum staleness must be between 0 and " + MOST_STALENESS_MILLIS + " ms, not "
+                            + maxStalenessMillis);
         }
     }
 

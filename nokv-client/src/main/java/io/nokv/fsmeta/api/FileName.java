@@ -17,19 +17,21 @@ public final class FileName implements Comparable<FileName> {
     /** NAME_TOO_LONG or INVALID_NAME, naming the bytes, when they cannot be a name. Copies. */
     public static FileName of(byte[] bytes) {
         if (bytes.length > MAX_BYTES) {
-            throw new NamespaceException(Reason.NAME_TOO_LONG, "name of " + bytes.length + " bytes, the limit is "
-                    + MAX_BYTES + ": " + Bytes.show(Arrays.copyOf(bytes, 32)) + "...");
+            throw new NamespaceException(Reason.NAME_TOO_LONG,
+                    "name of " + bytes.length + " bytes exceeds the limit of " + MAX_BYTES + " bytes: "
+                            + Bytes.show(Arrays.copyOf(bytes, 32)) + "...");
         }
         if (bytes.length == 0) {
-            throw new NamespaceException(Reason.INVALID_NAME, "a name has at least one byte");
+            throw new NamespaceException(Reason.INVALID_NAME, "a name must not be empty");
         }
         for (byte b : bytes) {
             if (b == '/' || b == 0) {
-                throw new NamespaceException(Reason.INVALID_NAME, "a name has no '/' and no NUL: " + Bytes.show(bytes));
+                throw new NamespaceException(Reason.INVALID_NAME,
+                        "a name must not contain '/' or NUL: " + Bytes.show(bytes));
             }
         }
         if (bytes[0] == '.' && (bytes.length == 1 || bytes.length == 2 && bytes[1] == '.')) {
-            throw new NamespaceException(Reason.INVALID_NAME, "\".\" and \"..\" are not names of entries");
+            throw new NamespaceException(Reason.INVALID_NAME, "\".\" and \"..\" cannot be used as entry names");
         }
         return new FileName(bytes.clone());
     }

@@ -15,8 +15,9 @@ public record Identity(int uid, int gid, Set<Integer> groups, int umask) {
     public Identity {
         groups = Set.copyOf(groups);
         if (groups.size() > MAX_GROUPS || (umask & ~0777) != 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "an identity of " + groups.size()
-                    + " groups with umask " + Integer.toOctalString(umask));
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "invalid identity with " + groups.size() + " groups and umask " + Integer.toOctalString(umask)
+                            + "; the limits are " + MAX_GROUPS + " groups and umask 777");
         }
     }
 

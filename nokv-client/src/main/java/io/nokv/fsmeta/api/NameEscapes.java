@@ -106,7 +106,8 @@ public final class NameEscapes {
                     && HexFormat.isHexDigit(text.charAt(i + 2))
                     && HexFormat.isHexDigit(text.charAt(i + 3));
             if (!wellFormed) {
-                throw new NamespaceException(Reason.INVALID_NAME, "a backslash in a name is written \\x5c: " + text);
+                throw new NamespaceException(Reason.INVALID_NAME,
+                        "invalid escape in name " + text + "; write a backslash as \\x5c");
             }
             out.write(HexFormat.fromHexDigits(text, i + 2, i + 4));
             from = i + 4;
@@ -122,7 +123,8 @@ public final class NameEscapes {
                 boolean pair = Character.isHighSurrogate(c) && i + 1 < text.length()
                         && Character.isLowSurrogate(text.charAt(i + 1));
                 if (!pair) {
-                    throw new NamespaceException(Reason.INVALID_NAME, "a name has a lone surrogate at character " + i);
+                    throw new NamespaceException(Reason.INVALID_NAME,
+                            "name contains an unpaired Unicode surrogate at character " + i);
                 }
                 i++;
             }

@@ -279,7 +279,7 @@ public interface Namespace extends AutoCloseable {
     /** Publishes a snapshot that is retired automatically after {@code ttlMillis}; 0 for never. */
     default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis) {
         if (ttlMillis != 0) {
-            throw new NamespaceException(Reason.UNSUPPORTED, "this namespace has no snapshots that expire");
+            throw new NamespaceException(Reason.UNSUPPORTED, "this namespace does not support snapshots with a TTL");
         }
         return snapshotSubtree(mount, rootInode, label);
     }
@@ -382,7 +382,8 @@ public interface Namespace extends AutoCloseable {
 
     /** The whole database at the present version, as files for a backup. Close it. UNSUPPORTED when there are none; OVERLOADED. */
     default DatabaseCopy copyDatabase() {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this database has no files to copy");
+        throw new NamespaceException(Reason.UNSUPPORTED,
+                "this database does not support backups, because it has no data files to copy");
     }
 
     /**
@@ -391,7 +392,7 @@ public interface Namespace extends AutoCloseable {
      * @throws NamespaceException UNSUPPORTED if the database is no cluster; OVERLOADED if a region has no leader
      */
     default ClusterCopy copyCluster() {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this database is no cluster");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this database is not a cluster");
     }
 
     /**
@@ -401,7 +402,7 @@ public interface Namespace extends AutoCloseable {
      * @param progress receives the number of directories checked so far, from time to time; what it throws ends the check
      */
     default DatabaseCheck checkDatabase(Consumer<DatabaseCheck.Finding> findings, LongConsumer progress) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this database cannot be checked");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this database does not support consistency checks");
     }
 
     @Override

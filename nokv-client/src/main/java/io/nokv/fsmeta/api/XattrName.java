@@ -20,16 +20,17 @@ public final class XattrName implements Comparable<XattrName> {
     /** NAME_TOO_LONG or INVALID_NAME when the bytes cannot be a name. Copies. */
     public static XattrName of(byte[] bytes) {
         if (bytes.length > MAX_BYTES) {
-            throw new NamespaceException(Reason.NAME_TOO_LONG, "name of an extended attribute of " + bytes.length
-                    + " bytes, the limit is " + MAX_BYTES + ": " + Bytes.show(Arrays.copyOf(bytes, 32)) + "...");
+            throw new NamespaceException(Reason.NAME_TOO_LONG,
+                    "extended attribute name of " + bytes.length + " bytes exceeds the limit of " + MAX_BYTES
+                            + " bytes: " + Bytes.show(Arrays.copyOf(bytes, 32)) + "...");
         }
         if (bytes.length == 0) {
-            throw new NamespaceException(Reason.INVALID_NAME, "an extended attribute has a name of at least one byte");
+            throw new NamespaceException(Reason.INVALID_NAME, "an extended attribute name must not be empty");
         }
         for (byte b : bytes) {
             if (b == 0) {
                 throw new NamespaceException(Reason.INVALID_NAME,
-                        "the name of an extended attribute has no NUL: " + Bytes.show(bytes));
+                        "an extended attribute name must not contain NUL: " + Bytes.show(bytes));
             }
         }
         return new XattrName(bytes.clone());

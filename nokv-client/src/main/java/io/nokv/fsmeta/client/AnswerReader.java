@@ -65,7 +65,7 @@ final class AnswerReader<R> extends ClientCall.Listener<R> {
                 each.accept(next);
             }
             if (last == null) {
-                throw new NamespaceException(Reason.INTERNAL, "the server ended " + what + " without an answer");
+                throw new NamespaceException(Reason.INTERNAL, "the server ended " + what + " without a result");
             }
             return last;
         } finally {
@@ -85,8 +85,9 @@ final class AnswerReader<R> extends ClientCall.Listener<R> {
                 ? said
                 : status.isOk()
                         ? END
-                        : new NamespaceException(WireErrors.nearest(status), what + " was lost: " + status.getCode()
-                                + (status.getDescription() == null ? "" : ": " + status.getDescription())));
+                        : new NamespaceException(WireErrors.nearest(status),
+                                what + " was interrupted: " + status.getCode()
+                                        + (status.getDescription() == null ? "" : ": " + status.getDescription())));
     }
 
     /** Null at the end. */
@@ -111,7 +112,7 @@ final class AnswerReader<R> extends ClientCall.Listener<R> {
             return inbox.take();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NamespaceException(Reason.CANCELLED, "the thread that read " + what + " was interrupted", e);
+            throw new NamespaceException(Reason.CANCELLED, "interrupted while waiting for " + what, e);
         }
     }
 }

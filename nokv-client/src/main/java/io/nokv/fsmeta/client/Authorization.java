@@ -21,7 +21,8 @@ final class Authorization {
     static ClientInterceptor of(NamespaceClientOptions options) {
         if (options.credentials() instanceof InsecureChannelCredentials && !isHere(options.host())) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a password is sent to " + options.host() + " over TLS only: set credentials");
+                    "cannot send a password to " + options.host()
+                            + " without TLS; set TLS credentials in the client options");
         }
         NamespaceClientOptions.Login login = options.login();
         Metadata headers = new Metadata();

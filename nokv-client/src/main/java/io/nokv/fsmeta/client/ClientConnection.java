@@ -69,8 +69,8 @@ final class ClientConnection {
         if (closed) {
             exchange.refusedHere(Reason.CLOSED, "the client is closed");
         } else if (bytes > options.maxRequestBytes()) {
-            exchange.refusedHere(Reason.TOO_LARGE, exchange.rpc().name() + " of " + bytes + " bytes, the limit is "
-                    + options.maxRequestBytes());
+            exchange.refusedHere(Reason.TOO_LARGE, exchange.rpc().name() + " request of " + bytes
+                    + " bytes exceeds the client's limit of " + options.maxRequestBytes() + " bytes");
         } else {
             transport.send(exchange);
         }
@@ -80,7 +80,8 @@ final class ClientConnection {
     <Q, R> R call(Rpc<Q, R> rpc, Q request) {
         if (ClientLoops.isHere()) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a callback executor that runs on the client's own thread cannot make calls that wait");
+                    "cannot make a blocking call on the client's I/O thread; "
+                            + "use a callback executor with its own threads");
         }
         Exchange<Q, R> exchange = exchange(rpc, request);
         send(exchange);

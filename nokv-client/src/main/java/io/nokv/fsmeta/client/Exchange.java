@@ -125,7 +125,7 @@ final class Exchange<Q, R> {
             }
         }
         if (unsure && !refusal.reason().isConclusive()) {
-            unknown("an earlier attempt may have happened, the last one ended with " + refusal.reason() + ": "
+            unknown("an earlier attempt may have taken effect; the last attempt failed with " + refusal.reason() + ": "
                     + refusal.message());
         } else {
             complete(refusal);
@@ -159,8 +159,8 @@ final class Exchange<Q, R> {
 
     /** The server read nothing but the size of the request, and takes no more than {@code limit} bytes. */
     void tooLarge(long limit) {
-        refused(new Refusal(Reason.TOO_LARGE, rpc.name() + ": the request has " + requestBytes()
-                + " bytes, " + retries.target() + " takes " + limit));
+        refused(new Refusal(Reason.TOO_LARGE, rpc.name() + ": request of " + requestBytes()
+                + " bytes exceeds the limit of " + limit + " bytes of server " + retries.target()));
     }
 
     /** A server that is cut off in the middle of a call resets it, which shows as CANCELLED though nobody here cancelled. */
@@ -193,7 +193,7 @@ final class Exchange<Q, R> {
     }
 
     private void unknown(String why) {
-        complete(new Refusal(Reason.UNKNOWN_OUTCOME, rpc.name() + " may or may not have happened: " + why));
+        complete(new Refusal(Reason.UNKNOWN_OUTCOME, rpc.name() + " may or may not have taken effect: " + why));
     }
 
     private String text(Status why) {
@@ -230,7 +230,7 @@ final class Exchange<Q, R> {
         while (outcome == null) {
             LockSupport.parkNanos(this, Retries.WAKE_NANOS);
             if (outcome == null && Thread.currentThread().isInterrupted()) {
-                abandon(Reason.CANCELLED, "the thread that waited for " + rpc.name() + " was interrupted");
+                abandon(Reason.CANCELLED, "interrupted while waiting for " + rpc.name());
             }
         }
         return value();

@@ -457,7 +457,7 @@ public final class NamespaceClient implements Namespace {
     public RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
             boolean fromItself, LongConsumer progress) {
         RestoreSubtreeResponse last = AnswerReader.last(connection.streams().newCall(Rpc.RESTORE_SUBTREE.method()),
-                "the restoration", RestoreSubtreeRequest.newBuilder().setMount(mount).setDirectory(directory)
+                "the restore", RestoreSubtreeRequest.newBuilder().setMount(mount).setDirectory(directory)
                         .setVersion(version).setMissingFiles(WireDifferences.missing(missing))
                         .setFromItself(fromItself).build(),
                 response -> progress.accept(response.getChanges()));
@@ -524,7 +524,7 @@ public final class NamespaceClient implements Namespace {
     public Watch watch(String mount, long directory, long cursor, int windowEvents) {
         if (windowEvents < 1) { // 0 would mean "the default" to the server
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "the window of a watch is 1 to " + Rpc.MAX_WATCH_WINDOW + " events, not " + windowEvents);
+                    "watch window must be between 1 and " + Rpc.MAX_WATCH_WINDOW + " events, not " + windowEvents);
         }
         return connection.watch(Messages.watch(mount, directory, cursor).setWindowEvents(windowEvents));
     }

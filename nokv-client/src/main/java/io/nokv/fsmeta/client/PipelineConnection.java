@@ -65,7 +65,8 @@ final class PipelineConnection {
             }
             R response = exchange.rpc().response(reply);
             if (response == null) {
-                exchange.lost(Status.INTERNAL.withDescription("the server answered something else"), true);
+                exchange.lost(Status.INTERNAL.withDescription("the server's response does not match the request"),
+                        true);
             } else {
                 exchange.answered(response);
             }
@@ -101,7 +102,7 @@ final class PipelineConnection {
     void send(Exchange<?, ?> exchange) {
         if (queued.get() >= MAX_QUEUED) {
             exchange.refused(new Refusal(Reason.OVERLOADED,
-                    MAX_QUEUED + " calls wait to be sent already: the server does not keep up"));
+                    "too many calls are waiting to be sent (limit " + MAX_QUEUED + "); the server is not keeping up"));
             return;
         }
         Pending<?, ?> pending = Pending.of(exchange);
@@ -235,7 +236,7 @@ final class PipelineConnection {
     }
 
     private void expire() {
-        Status late = Status.DEADLINE_EXCEEDED.withDescription("no answer before the deadline");
+        Status late = Status.DEADLINE_EXCEEDED.withDescription("no response before the deadline");
         List<Pending<?, ?>> expired = null;
         for (Pending<?, ?> pending : unanswered.values()) {
             if (pending.exchange().remainingNanos() <= 0) {

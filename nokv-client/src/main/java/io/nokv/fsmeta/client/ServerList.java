@@ -64,7 +64,7 @@ final class ServerList {
             int port = named ? port(place.substring(colon + 1).strip()) : defaultPort;
             if (host.isEmpty() || port < 1 || port > 65_535) {
                 throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                        "no server is called \"" + place + "\" in " + hosts);
+                        "invalid server address \"" + place + "\" in " + hosts + "; use HOST or HOST:PORT");
             }
             servers.add(new Server(host, port));
         }
@@ -155,7 +155,8 @@ final class ServerList {
                 }
             }
             return found.isEmpty()
-                    ? StatusOr.fromStatus(Status.UNAVAILABLE.withDescription("no server is known: " + unknown))
+                    ? StatusOr.fromStatus(
+                            Status.UNAVAILABLE.withDescription("cannot resolve any server address: " + unknown))
                     : StatusOr.fromValue(found);
         }
 

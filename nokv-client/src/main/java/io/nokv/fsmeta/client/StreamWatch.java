@@ -167,7 +167,7 @@ final class StreamWatch implements Watch {
             return inbox.poll(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NamespaceException(Reason.CANCELLED, "the thread that read the watch was interrupted");
+            throw new NamespaceException(Reason.CANCELLED, "interrupted while waiting for watch events");
         }
     }
 

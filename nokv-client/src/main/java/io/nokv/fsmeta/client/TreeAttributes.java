@@ -110,9 +110,10 @@ public final class TreeAttributes {
 
     private void requireRoom(Quota quota, String unit, long gain, long used, long limit) {
         if (gain > 0 && limit > 0 && gain > limit - used) {
-            throw new NamespaceException(Reason.QUOTA_EXCEEDED, gain + " more " + unit + " "
-                    + QuotaScope.describe(quota.scope()) + " of mount " + mount + ": " + used + " of " + limit
-                    + " are used");
+            throw new NamespaceException(Reason.QUOTA_EXCEEDED,
+                    "the quota " + QuotaScope.describe(quota.scope()) + " in mount " + mount
+                            + " would be exceeded: cannot add " + gain + " " + unit + ", " + used + " of " + limit
+                            + " are used");
         }
     }
 
@@ -126,7 +127,9 @@ public final class TreeAttributes {
         return left == 0
                 ? cause
                 : new NamespaceException(cause.reason(),
-                        cause.getMessage() + "; " + left + " entries could not be returned to their owners", cause);
+                        cause.getMessage() + "; " + left
+                                + " entries could not be changed back to their previous owners",
+                        cause);
     }
 
     private void visit(Entry top, boolean recursive, Consumer<List<Entry>> pages) {

@@ -32,7 +32,8 @@ final class UnaryTransport implements Transport {
             return;
         }
         if (remaining <= 0) {
-            exchange.lost(Status.DEADLINE_EXCEEDED.withDescription("no time left to send it"), false);
+            exchange.lost(Status.DEADLINE_EXCEEDED.withDescription("the deadline passed before the request was sent"),
+                    false);
             return;
         }
         Attempt<Q, R> attempt = new Attempt<>(exchange);
@@ -100,7 +101,7 @@ final class UnaryTransport implements Transport {
                 if (response != null) {
                     exchange.answered(response);
                 } else {
-                    exchange.lost(Status.INTERNAL.withDescription("the server sent no answer"), true);
+                    exchange.lost(Status.INTERNAL.withDescription("the server sent no response"), true);
                 }
                 return;
             }

@@ -78,7 +78,7 @@ final class WatchLines {
         if (said != null) {
             receiver.end(said.reason(), said.message());
         } else {
-            receiver.end(status.isOk() ? Reason.CLOSED : WireErrors.nearest(status), "the watch was lost: "
+            receiver.end(status.isOk() ? Reason.CLOSED : WireErrors.nearest(status), "the watch was disconnected: "
                     + status.getCode() + (status.getDescription() == null ? "" : ": " + status.getDescription()));
         }
     }
@@ -169,7 +169,7 @@ final class WatchLines {
             }
             for (Receiver receiver : left) {
                 if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-                    receiver.end(Reason.CLOSED, "the server has a call for each watch");
+                    receiver.end(Reason.CLOSED, "the server does not support several watches on one stream");
                 } else {
                     tellEnd(receiver, status, trailers);
                 }

@@ -45,12 +45,13 @@ final class Admission {
         }
         if (claimed.isRemoved()) {
             return new Answer.Refused(
-                    "the id " + wanted + " is used: node " + wanted + " was removed, and ids are never used again");
+                    "node id " + wanted + " is not available: node " + wanted
+                            + " was removed, and ids are never reused");
         }
         if (!claimed.directory().isEmpty()) {
-            return new Answer.Refused("the id " + wanted + " is used: node " + wanted
-                    + " has another data directory. If that is lost, take the node out (nokv cluster remove " + wanted
-                    + ") and join as a new one");
+            return new Answer.Refused("node id " + wanted + " is in use: node " + wanted
+                    + " has a different data directory. If that directory is lost, remove the node (nokv cluster remove "
+                    + wanted + ") and join as a new node");
         }
         // A reserved place has no role yet, but a founder votes already.
         boolean takesRole = as != State.ACTIVE && !hasRootReplica.test(claimed.id());
@@ -59,8 +60,9 @@ final class Admission {
 
     private Answer rejoin(MemberList all, Member known, String address, long wanted, State as) {
         if (known.isRemoved()) {
-            return new Answer.Refused("node " + known.id() + " was removed from the cluster; to take part again,"
-                    + " it begins with an empty data directory and gets a new id");
+            return new Answer.Refused("node " + known.id()
+                    + " was removed from the cluster; to join again, start it with an empty data directory, and it will "
+                    + "get a new id");
         }
         // A machine that replaced its own lost disk still has the old id in its configuration.
         Member asked = all.get(wanted);
@@ -74,8 +76,9 @@ final class Admission {
 
     private Answer update(MemberList all, Member member, String directory, String address, State as) {
         if (as == State.GATEWAY && member.state() != State.GATEWAY && !member.state().departs()) {
-            return new Answer.Refused("node " + member.id() + " is to vote, which a gateway does not: take it out"
-                    + " (nokv cluster remove " + member.id() + ") and join with an empty data directory");
+            return new Answer.Refused("node " + member.id()
+                    + " is a voting member and cannot become a gateway; remove it (nokv cluster remove " + member.id()
+                    + ") and join with an empty data directory");
         }
         Member next = new Member(member.id(), address, directory, member.state(), member.note(), member.zone());
         return next.equals(all.get(member.id()))
@@ -89,16 +92,16 @@ final class Admission {
 
     private static Optional<Answer> addressTaken(MemberList all, Member member) {
         return all.find(other -> other.address().equals(member.address()) && other.id() != member.id())
-                .map(other -> new Answer.Refused("node " + other.id() + " is at " + member.address()
-                        + " already. If its data directory is lost, take it out first: nokv cluster remove "
-                        + other.id()));
+                .map(other -> new Answer.Refused("node " + other.id() + " already has the address " + member.address()
+                        + ". If its data directory is lost, remove it first: nokv cluster remove " + other.id()));
     }
 
     private Optional<Answer> full(MemberList all) {
         // One place stays free for a node that replaces another.
         return table.scheduling().replicas() == Scheduling.EVERY_NODE && all.present().size() >= MAX_REPLICAS - 1
-                ? Optional.of(new Answer.Refused("every node holds every region, which allows " + (MAX_REPLICAS - 1)
-                        + " nodes; set a replication factor first: nokv cluster operators --replicas 3"))
+                ? Optional.of(new Answer.Refused(
+                        "the cluster replicates every region to every node, which limits it to " + (MAX_REPLICAS - 1)
+                                + " nodes; set a replication factor first: nokv cluster operators --replicas 3"))
                 : Optional.empty();
     }
 
@@ -130,13 +133,14 @@ final class Admission {
     private Answer replaceLost(MemberList all, Member before, Member joined) {
         Member other = all.find(member -> member.state() == State.LOST).orElse(null);
         if (other != null) {
-            return new Answer.Later("node " + other.id() + " is being replaced, and only one is at a time");
+            return new Answer.Later(
+                    "node " + other.id() + " is being replaced, and only one node can be replaced at a time");
         }
         if (!replacement.isLost(before.id())) {
             return new Answer.Later("node " + before.id()
-                    + " has another data directory. If nothing is heard of that, this one takes its place in "
+                    + " has a different data directory. If it stays unreachable, this node will replace it in "
                     + replacement.timeLeft(before.id())
-                    + ". If it is lost for certain, take the node out now: nokv cluster remove " + before.id());
+                    + ". If it is permanently lost, remove it now: nokv cluster remove " + before.id());
         }
         Member lost = replacement.asLost(before);
         boolean votes = before.state().votes();

@@ -156,7 +156,7 @@ public final class Coordinator implements AutoCloseable {
             Scheduling next = edit.apply(before);
             int present = table.members().present().size();
             if (next.replicas() == Scheduling.EVERY_NODE && present >= Admission.MAX_REPLICAS) {
-                throw NokvException.invalid("the cluster has " + present + " nodes, and a region has at most "
+                throw NokvException.invalid("the cluster has " + present + " nodes, but a region can have at most "
                         + (Admission.MAX_REPLICAS - 1) + " replicas");
             }
             return next;
@@ -279,7 +279,7 @@ public final class Coordinator implements AutoCloseable {
             replacement.reconcile(view);
         } catch (NokvException e) {
             // The disk is full or the tenure is ending. The next round, or the next coordinator, finds the same differences.
-            LOG.log(System.Logger.Level.DEBUG, "cannot write to the root", e);
+            LOG.log(System.Logger.Level.DEBUG, "cannot write to the root region", e);
         }
     }
 

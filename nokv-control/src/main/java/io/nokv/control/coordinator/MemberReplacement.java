@@ -49,12 +49,12 @@ final class MemberReplacement {
         Instant since = Instant.ofEpochMilli(clock.wallMillis()).minusNanos(stores.silentNanos(member.id()))
                 .truncatedTo(ChronoUnit.SECONDS);
         return member.with(State.LOST,
-                "not heard from since " + since + ", longer than " + shown(options.replaceAfterNanos()));
+                "unreachable since " + since + ", for longer than " + shown(options.replaceAfterNanos()));
     }
 
     /** Returns the note of the member that replaces {@code lost}. */
     static String heirNote(Member lost) {
-        return "in the place of node " + lost.id() + ", which was " + lost.note();
+        return "replaces node " + lost.id() + ", which was " + lost.note();
     }
 
     /** Makes the changes of member rows that are due. Waits. */
@@ -89,13 +89,13 @@ final class MemberReplacement {
         Member spare = liveSpare(all).orElse(null);
         if (lost != null && stores.isUp(lost.id())
                 && all.find(other -> other.id() != lost.id() && other.address().equals(lost.address())).isEmpty()) {
-            LOG.log(System.Logger.Level.INFO, "node {0} is heard from again and keeps its place", lost.id());
+            LOG.log(System.Logger.Level.INFO, "node {0} is reachable again and will not be replaced", lost.id());
             table.write(lost.with(State.ACTIVE, ""));
             return;
         }
         Member due = lost != null ? lost : due(all).map(this::asLost).orElse(null);
         if (due != null && spare != null) {
-            LOG.log(System.Logger.Level.INFO, "node {0} is {1}: node {2} takes its place", due.id(), due.note(),
+            LOG.log(System.Logger.Level.INFO, "node {0} is {1}; replacing it with node {2}", due.id(), due.note(),
                     spare.id());
             table.write(due, spare.with(State.ACTIVE, heirNote(due)));
         }
@@ -121,18 +121,18 @@ final class MemberReplacement {
     /** Returns what operators should know about a member; empty if it is in order. */
     String noteOf(Member member) {
         if (member.state() == State.LOST) {
-            return member.note() + "; another node takes its place";
+            return member.note() + "; another node is replacing it";
         }
         if (stores.silentNanos(member.id()) < options.outageNanos()) {
             return member.note();
         }
-        String silence = "not heard from for " + shown(stores.silentNanos(member.id()));
+        String silence = "unreachable for " + shown(stores.silentNanos(member.id()));
         if (!isEnabled() || !member.state().votes()) {
             return silence;
         }
         return silence + liveSpare(table.members()).map(spare -> member.state() == State.ACTIVE
-                ? "; node " + spare.id() + " takes its place in " + timeLeft(member.id())
-                : "; it is drained and keeps its place").orElse("; there is no spare node to take its place");
+                ? "; node " + spare.id() + " will replace it in " + timeLeft(member.id())
+                : "; it is drained and will not be replaced").orElse("; there is no spare node to replace it");
     }
 
     private static String shown(long nanos) {

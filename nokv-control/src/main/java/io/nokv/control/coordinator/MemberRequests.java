@@ -69,7 +69,7 @@ public final class MemberRequests {
                 return missing(id, null);
             }
             if (member.isRemoved()) {
-                return again ? new Answer.Done(id) : new Answer.Refused("node " + id + " was removed already");
+                return again ? new Answer.Done(id) : new Answer.Refused("node " + id + " has already been removed");
             }
             Answer obstacle = member.state() == State.LEAVING ? null : obstacle(id);
             return obstacle != null ? obstacle : table.write(member.with(State.LEAVING));
@@ -119,12 +119,11 @@ public final class MemberRequests {
                     .toList();
             List<Long> silent = staying.stream().filter(isHeard.negate()).toList();
             if (staying.isEmpty()) {
-                return "node " + id + " is the last one that votes, and has the only complete copy";
+                return "node " + id + " is the last voter and has the only complete copy of the data";
             }
             if (staying.size() - silent.size() <= staying.size() / 2) {
-                return "without node " + id + " there would be no majority: of the " + staying.size()
-                        + " nodes that stay and vote, these do not answer: " + silent
-                        + ". Start them, or take them out first";
+                return "removing node " + id + " would leave no majority: of the " + staying.size()
+                        + " remaining voters, these are unreachable: " + silent + ". Start them, or remove them first";
             }
         }
         return null;
@@ -151,12 +150,12 @@ public final class MemberRequests {
                 return missing(id, member);
             }
             if (!member.state().votes()) {
-                return new Answer.Refused("node " + id + " does not vote, and so cannot lead");
+                return new Answer.Refused("node " + id + " is not a voter, so it cannot become the leader");
             }
             long others = all.present().stream().filter(other -> other.id() != id && other.state() == State.ACTIVE)
                     .count();
             if (state != State.ACTIVE && others == 0) {
-                return new Answer.Refused("all other nodes are drained: nobody could lead");
+                return new Answer.Refused("all other nodes are drained, so no node could become the leader");
             }
             Answer obstacle = state == State.EVACUATED && member.state() != state ? evacuationObstacle(others) : null;
             return obstacle != null ? obstacle : table.write(member.with(state));
@@ -184,7 +183,8 @@ public final class MemberRequests {
         int replicas = table.scheduling().replicas();
         if (replicas == Scheduling.EVERY_NODE) {
             return new Answer.Refused(
-                    "every node holds every region; set a replication factor first: nokv cluster operators --replicas 3");
+                    "the cluster replicates every region to every node; set a replication factor first: "
+                            + "nokv cluster operators --replicas 3");
         }
         return otherActive < replicas
                 ? new Answer.Refused("each region needs " + replicas + " replicas, and only " + otherActive
@@ -206,10 +206,10 @@ public final class MemberRequests {
             return missing(id, member);
         }
         if (!member.state().votes()) {
-            return new Answer.Refused("node " + id + " does not vote, and so cannot lead");
+            return new Answer.Refused("node " + id + " is not a voter, so it cannot become the leader");
         }
         if (member.state() != State.ACTIVE) {
-            return new Answer.Refused("node " + id + " is drained and takes no leadership");
+            return new Answer.Refused("node " + id + " is drained and cannot become the leader");
         }
         return stores.isUp(id) ? new Answer.Done(id) : new Answer.Later("node " + id + " does not answer");
     }

@@ -76,7 +76,7 @@ public final class RangeRequests {
     public Answer split(Boundary start, List<Boundary> others) {
         List<Boundary> all = Stream.concat(Stream.of(start), others.stream()).toList();
         if (all.stream().anyMatch(key -> key.compareTo(keys.dataStart()) < 0)) {
-            return new Answer.Refused("the root's own rows cannot be split");
+            return new Answer.Refused("cannot split within the cluster metadata of the root region");
         }
         synchronized (this) {
             splits.addAll(all);
@@ -112,7 +112,8 @@ public final class RangeRequests {
      */
     public Answer merge(long id, @Nullable Boundary start) {
         if (id == RootRows.REGION) {
-            return new Answer.Refused("region " + id + " is the first: a region is merged into the one before it");
+            return new Answer.Refused("cannot merge region " + id
+                    + ": it is the first region, so there is no preceding region to merge it into");
         }
         Route region = routes.get(id);
         if (region == null) {
@@ -122,7 +123,7 @@ public final class RangeRequests {
         Answer ready = tenure.await(options.silentNanos(),
                 () -> silentStore(region) == null ? new Answer.Done(id) : null,
                 () -> new Answer.Refused("node " + silentStore(region)
-                        + " does not answer; start it, or take it out of the cluster first"));
+                        + " is unreachable; start it, or remove it from the cluster first"));
         return ready instanceof Answer.Done ? awaitMerge(id, Boundary.startOf(region.region())) : ready;
     }
 

@@ -62,7 +62,7 @@ final class StoreRegistry {
             return Order.STALE;
         }
         if (store.silentNanos >= options.outageNanos()) {
-            LOG.log(System.Logger.Level.INFO, "node {0} is heard from again", beat.store());
+            LOG.log(System.Logger.Level.INFO, "node {0} is reachable again", beat.store());
         }
         if (store.silentNanos >= options.silentNanos() && beat.stats().replicas() > 0) {
             store.recoveringNanos = options.outageNanos();
@@ -91,7 +91,7 @@ final class StoreRegistry {
             store.recoveringNanos = Math.max(0, store.recoveringNanos - passed);
             changed |= before < options.silentNanos() && store.silentNanos >= options.silentNanos();
             if (!member.isRemoved() && before < options.outageNanos() && store.silentNanos >= options.outageNanos()) {
-                LOG.log(System.Logger.Level.INFO, "node {0} is not heard from for {1} s", member.id(),
+                LOG.log(System.Logger.Level.INFO, "node {0} has sent no heartbeat for {1} s", member.id(),
                         store.silentNanos / 1_000_000_000L);
             }
         }

@@ -219,7 +219,7 @@ public final class ControlNode implements AutoCloseable {
         }
         return store.transferLeader(moved.region().header(), to).await() instanceof TopologyOutcome.Done
                 ? answer
-                : new Answer.Later("node " + to + " cannot lead yet");
+                : new Answer.Later("node " + to + " cannot become the leader yet");
     }
 
     private boolean reachesCoordinator() {

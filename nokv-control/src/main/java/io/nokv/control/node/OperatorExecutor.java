@@ -138,7 +138,7 @@ final class OperatorExecutor {
         TopologyOutcome outcome = store.transferLeader(operator.region(), to).await();
         for (int polls = 0; outcome instanceof TopologyOutcome.Done && isCurrent(operator); polls++) {
             if (polls == TRANSFER_PERIODS * POLLS_PER_PERIOD) {
-                return new TopologyOutcome.Rejected("node " + to + " has not taken the leadership");
+                return new TopologyOutcome.Rejected("node " + to + " did not take over as leader");
             }
             ports.scheduler().pause(periodNanos / POLLS_PER_PERIOD);
         }

@@ -103,7 +103,9 @@ final class PeerProbes {
             rpc.send(voter, ControlCalls.PROBE, true, timeoutNanos).whenDone((probe, _) -> {
                 if (probe != null && probe.reachesCoordinator() && now.add(voter) && before.contains(voter)) {
                     LOG.log(System.Logger.Level.WARNING,
-                            "this node cannot reach the root''s leader; it hands its regions to node {0}", voter);
+                            "this node cannot reach the leader of the root region; "
+                                    + "transferring its leaderships to node {0}",
+                            voter);
                     led.stream().filter(status -> Replicas.voters(status.region()).contains(voter))
                             .forEach(status -> store.transferLeader(status.region().header(), voter));
                 }

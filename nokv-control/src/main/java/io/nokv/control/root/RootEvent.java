@@ -35,7 +35,7 @@ public record RootEvent(long revision, long recordedAtMillis, Action action, Fac
         ByteReader in = new ByteReader(stored);
         int format = in.u8();
         if (format != FORMAT) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "a root event of format " + format);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "unknown root event format " + format);
         }
         long revision = in.varint();
         long millis = in.u64();
@@ -53,7 +53,7 @@ public record RootEvent(long revision, long recordedAtMillis, Action action, Fac
 
     private static <E> E constant(E[] all, int number) {
         if (number >= all.length) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "a root event of unknown type " + number);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "unknown root event type " + number);
         }
         return all[number];
     }

@@ -86,7 +86,7 @@ public final class Router {
     }
 
     public static NokvException notLeader(long region) {
-        return new NokvException(FailureCode.OVERLOADED, "no node is known to lead region " + region);
+        return new NokvException(FailureCode.OVERLOADED, "the leader of region " + region + " is unknown");
     }
 
     public RouteCache routes() {
@@ -109,8 +109,10 @@ public final class Router {
             if (route != null && route.leader() != 0) {
                 return route;
             }
-            recover(key, route, new NokvException(FailureCode.OVERLOADED, "no node of the cluster leads"
-                    + (route == null ? "" : " region " + route.region().id())), patience);
+            recover(key, route,
+                    new NokvException(FailureCode.OVERLOADED,
+                            "the cluster has no leader" + (route == null ? "" : " for region " + route.region().id())),
+                    patience);
         }
     }
 

@@ -73,7 +73,7 @@ public record Operator(Kind kind, RegionHeader region, Step step) {
         return switch (step) {
             case ChangePeers(List<PeerChange> changes) ->
                 changes.stream().map(Operator::describe).collect(Collectors.joining(", "));
-            case TransferLeader(long to) -> "node " + to + " leads";
+            case TransferLeader(long to) -> "node " + to + " becomes the leader";
             case Split(List<Boundary> keys) ->
                 "a new region starts at " + keys.stream().map(names).collect(Collectors.joining(" and at "));
             case Merge(long target) -> "the region is merged into region " + target;

@@ -48,23 +48,25 @@ public record Scheduling(boolean paused, int splitAbove, Set<String> cancelled, 
 
     public Scheduling {
         cancelled = Collections.unmodifiableSet(new TreeSet<>(cancelled));
-        require(splitAbove >= 0, "the commits a second above which a region is split are 0 to " + Integer.MAX_VALUE);
+        require(splitAbove >= 0,
+                "the split threshold must be between 0 and " + Integer.MAX_VALUE + " commits per second");
         require(replicas == EVERY_NODE || (replicas >= MIN_REPLICAS && replicas <= MAX_REPLICAS),
-                "a region has " + MIN_REPLICAS + " to " + MAX_REPLICAS + " replicas, or one on every node, not "
+                "the replication factor must be between " + MIN_REPLICAS + " and " + MAX_REPLICAS + ", or all, not "
                         + replicas);
         require(splitBytes == 0 || (splitBytes >= MIN_SPLIT_BYTES && splitBytes <= MAX_SPLIT_BYTES),
-                "the split size is 64 KiB to 1 TiB, or 0 for no splits by size, not " + splitBytes + " bytes");
+                "the split size must be between 64 KiB and 1 TiB, or 0 to disable splits by size, not " + splitBytes
+                        + " bytes");
         require(mergeBytes >= 0 && (splitBytes == 0 || mergeBytes <= splitBytes / 2), "the merge size of " + mergeBytes
                 + " bytes must be between 0 and half the split size of " + splitBytes + " bytes");
         require(maxMoves >= 1 && maxMoves <= MAX_MOVES,
-                "a store takes part in 1 to " + MAX_MOVES + " moves at a time, not " + maxMoves);
+                "the number of concurrent moves per node must be between 1 and " + MAX_MOVES + ", not " + maxMoves);
         requireDelay("merge", mergeAfterMillis);
         requireDelay("restore", restoreAfterMillis);
     }
 
     private static void requireDelay(String name, long millis) {
         require(millis >= MIN_MILLIS && millis <= MAX_MILLIS,
-                "the " + name + " delay is 1 second to 365 days, not " + millis + " ms");
+                "the " + name + " delay must be between 1 second and 365 days, not " + millis + " ms");
     }
 
     private static void require(boolean condition, String message) {

@@ -68,7 +68,7 @@ public final class TimestampClient {
             return service.answer(request);
         } catch (NokvException e) {
             throw e.code() == FailureCode.CLOSED
-                    ? new NokvException(FailureCode.OVERLOADED, "the root has another leader", e)
+                    ? new NokvException(FailureCode.OVERLOADED, "the leader of the root region has changed", e)
                     : e;
         }
     }
@@ -127,7 +127,7 @@ public final class TimestampClient {
             enqueue(mine);
             while (!patience.await(mine.result, LOOK_NANOS)) {
                 if (patience.isOver()) {
-                    mine.result.fail(patience.failure("no node of the cluster leads"));
+                    mine.result.fail(patience.failure("the cluster has no leader"));
                 }
             }
         }

@@ -195,8 +195,8 @@ class CoordinatorTest {
         MemberRequests members = coordinator.members();
         assertEquals(2, join("d2", "host2:7300", 2, State.ACTIVE));
         assertRefused("belongs to node 2", members.join("d2", "host2:7300", 3, State.ACTIVE));
-        assertRefused("has another data directory", members.join("new", "host9:7300", 3, State.ACTIVE));
-        assertRefused("node 3 is at host3:7300 already", members.join("new", "host3:7300", 0, State.ACTIVE));
+        assertRefused("has a different data directory", members.join("new", "host9:7300", 3, State.ACTIVE));
+        assertRefused("node 3 already has the address host3:7300", members.join("new", "host3:7300", 0, State.ACTIVE));
         assertEquals(4, join("", "host4:7300", 0, State.ACTIVE));
         assertEquals(4, join("", "host4:7300", 0, State.ACTIVE));
         assertEquals(4, join("d4", "host4:7300", 0, State.ACTIVE));
@@ -245,10 +245,10 @@ class CoordinatorTest {
         send(beat(1, true, -1, WHOLE));
         join("d4", "host4:7300", 0, State.ACTIVE);
         assertEquals(new Answer.Done(4), members.remove(4, false));
-        assertRefused("removed already", members.remove(4, false));
+        assertRefused("has already been removed", members.remove(4, false));
         assertEquals(new Answer.Done(4), members.remove(4, true));
         assertRefused("node 4 was removed from the cluster", members.join("d4", "host4:7300", 4, State.ACTIVE));
-        assertRefused("ids are never used again", members.join("new", "host4:7300", 4, State.ACTIVE));
+        assertRefused("ids are never reused", members.join("new", "host4:7300", 4, State.ACTIVE));
         assertRefused("there is no node 7", members.remove(7, false));
     }
 
@@ -258,8 +258,8 @@ class CoordinatorTest {
         assertEquals(4, join("d4", "host4:7300", 0, State.GATEWAY));
         assertEquals(4, join("d4", "host4:7300", 4, State.ACTIVE));
         assertEquals(State.GATEWAY, coordinator.members().list().get(4).state());
-        assertRefused("does not vote", coordinator.members().drain(4, State.DRAINED));
-        assertRefused("node 2 is to vote", coordinator.members().join("d2", "host2:7300", 2, State.GATEWAY));
+        assertRefused("is not a voter", coordinator.members().drain(4, State.DRAINED));
+        assertRefused("node 2 is a voting member", coordinator.members().join("d2", "host2:7300", 2, State.GATEWAY));
         assertEquals(5, join("new", "host4:7300", 0, State.GATEWAY));
         assertTrue(coordinator.members().list().get(4).isRemoved());
     }
@@ -269,7 +269,7 @@ class CoordinatorTest {
         MemberRequests members = coordinator.members();
         assertEquals(new Answer.Done(2), members.drain(2, State.DRAINED));
         assertEquals(new Answer.Done(3), members.drain(3, State.DRAINED));
-        assertRefused("nobody could lead", members.drain(1, State.DRAINED));
+        assertRefused("no node could become the leader", members.drain(1, State.DRAINED));
         assertRefused("there is no node 4", members.drain(4, State.DRAINED));
     }
 
@@ -290,7 +290,7 @@ class CoordinatorTest {
         };
         clock.pass(100 * REPLACE_MILLIS);
         LongStream.range(0, REPLACE_MILLIS / PERIOD_MILLIS - 1).forEach(_ -> period.run());
-        assertEquals("not heard from for 60 s; node 4 takes its place in 2 s",
+        assertEquals("unreachable for 60 s; node 4 will replace it in 2 s",
                 replacement.noteOf(table.members().get(3)));
         LongStream.range(0, 10).forEach(_ -> period.run());
         assertEquals(List.of(State.ACTIVE, State.ACTIVE, State.LOST, State.ACTIVE),

@@ -88,7 +88,7 @@ class RegionSchedulerTest {
     void aStoreThatWasSilentGetsNoLeadershipForBalanceAndADrainedOneKeepsNone() {
         ModelCluster cluster = new ModelCluster(3, 2);
         cluster.store(2, State.ACTIVE, Liveness.RECOVERING);
-        assertEquals(List.of("balance-leader:2 node 3 leads"), cluster.described());
+        assertEquals(List.of("balance-leader:2 node 3 becomes the leader"), cluster.described());
         cluster.store(1, State.DRAINED, Liveness.UP);
         cluster.set(settings -> settings.paused = true);
         cluster.converge(random);

@@ -309,7 +309,7 @@ final class GuardedNamespace implements LocalNamespace {
             long version) {
         return read(mount, version, () -> all.listSubtree(mount, directory, range, xattrs, limit, version), part -> {
             part.require(directory);
-            rights.requireWholeTrees("a listing of a whole tree");
+            rights.requireWholeTrees("listing a whole tree");
             return all.listSubtree(mount, directory, range, xattrs, limit, part.version());
         });
     }
@@ -322,7 +322,7 @@ final class GuardedNamespace implements LocalNamespace {
     /** What is below a directory that is seen at both versions is seen, too. */
     @Override
     public Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
-        rights.requireWholeTrees("a comparison of trees");
+        rights.requireWholeTrees("comparing trees");
         return all.diff(mount, directory, requireSeen(mount, directory, from), requireSeen(mount, directory, to),
                 progress);
     }
@@ -497,7 +497,7 @@ final class GuardedNamespace implements LocalNamespace {
     public RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
             boolean fromItself, LongConsumer progress) {
         boolean part = rights.requireWrite(mount) != null;
-        rights.requireWholeTrees("setting a tree back");
+        rights.requireWholeTrees("restoring a tree");
         long from = requireSeen(mount, directory, version);
         LongConsumer checked = whileWritable(mount, directory, progress);
         return change(List.of(mount),
@@ -515,7 +515,7 @@ final class GuardedNamespace implements LocalNamespace {
     @Override
     public long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
             LongConsumer progress) {
-        rights.requireWholeTrees("a copy of a tree");
+        rights.requireWholeTrees("cloning a tree");
         long from = requireSeen(mount, directory, version);
         LongConsumer checked = whileWritable(mount, toParent, progress);
         return change(List.of(mount), () -> all.cloneSubtree(mount, directory, from, toParent, toName, checked));
@@ -588,7 +588,7 @@ final class GuardedNamespace implements LocalNamespace {
     public Watch watchSubtree(String mount, long directory, long cursor) {
         Runnable check = () -> read(mount, 0, () -> null, part -> {
             part.requireList(directory);
-            rights.requireWholeTrees("a watch of a whole tree");
+            rights.requireWholeTrees("watching a whole tree");
             return null;
         });
         check.run();

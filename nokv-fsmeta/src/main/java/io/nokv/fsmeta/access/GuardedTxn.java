@@ -161,7 +161,8 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
             // An inode that is absent was created by this transaction, or its removal makes the commit fail.
             if (attributes != null) {
                 throw new NamespaceException(Reason.CONFLICT,
-                        "inode " + attributes.inode() + " of mount " + mount + " was moved meanwhile");
+                        "inode " + attributes.inode() + " of mount " + mount
+                                + " was moved by a concurrent transaction");
             }
         }
     }

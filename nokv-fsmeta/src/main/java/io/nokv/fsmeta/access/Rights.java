@@ -47,9 +47,11 @@ final class Rights {
         if (user == null && !access.isOpen()) {
             throw new NamespaceException(Reason.NOT_AUTHENTICATED,
                     name.isEmpty()
-                            ? "a user and a password are needed"
+                            ? "a user name and a password are required"
                             : "there is no user " + name
-                                    + (users.find(name) == null ? "" : " with this login any more; log in again"));
+                                    + (users.find(name) == null
+                                            ? ""
+                                            : " with these credentials any more; log in again"));
         }
         return user;
     }
@@ -103,8 +105,8 @@ final class Rights {
     /** UNSUPPORTED for a user with an identity: {@code what} does not look at the permissions below its directory. */
     void requireWholeTrees(String what) {
         if (identity() != null) {
-            throw new NamespaceException(Reason.UNSUPPORTED, what + " is not for user " + name
-                    + ", who has a uid: permissions below the directory are not looked at");
+            throw new NamespaceException(Reason.UNSUPPORTED, what + " is not supported for user " + name
+                    + ", who has a uid, because it does not check POSIX permissions below the directory");
         }
     }
 
@@ -170,7 +172,7 @@ final class Rights {
 
     NamespaceException readOnly(String what) {
         return new NamespaceException(Reason.NOT_PERMITTED,
-                "user " + name + " may read " + what + " and not change it");
+                "user " + name + " has read-only access to " + what);
     }
 
     /** NOT_PERMITTED. */

@@ -90,6 +90,6 @@ record SessionRights(Rights rights, StepRights steps, NamespaceView view, String
 
     private NamespaceException missing(long session) {
         return new NamespaceException(Reason.SESSION_NOT_FOUND,
-                "mount " + mount + " has no session " + session + ": it has ended");
+                "session " + session + " of mount " + mount + " has ended or does not exist");
     }
 }

@@ -249,9 +249,10 @@ final class StepRights implements StepGuard {
 
     private static @Nullable String maskedMessage(Reason reason) {
         return switch (reason) {
-            case QUOTA_EXCEEDED -> "the change goes past a quota";
-            case FENCED -> "a subtree authority does not admit the change; check the era of the call";
-            case CONFLICT -> "another change came first; try again";
+            case QUOTA_EXCEEDED -> "the change would exceed a quota";
+            case FENCED ->
+                "the change is blocked by a subtree authority; check the era (fencing token) that the call carries";
+            case CONFLICT -> "the change conflicts with a concurrent change; try again";
             default -> null;
         };
     }

@@ -24,7 +24,7 @@ record SubtreePages(Namespace all, SubtreeView part, String mount) {
     DirPage trash(@Nullable FileName after, int limit) {
         if (limit < 1 || limit > Namespace.MAX_PAGE) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a page has 1 to " + Namespace.MAX_PAGE + " entries, not " + limit);
+                    "page size must be between 1 and " + Namespace.MAX_PAGE + " entries, not " + limit);
         }
         List<Entry> visible = new ArrayList<>();
         FileName next = after;

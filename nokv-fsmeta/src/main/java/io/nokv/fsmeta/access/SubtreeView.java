@@ -238,7 +238,7 @@ final class SubtreeView {
             }
         }
         if (found == null || !mayEndAt(found)) {
-            throw new NamespaceException(Reason.NOT_FOUND, "the path leads to nothing: " + NameEscapes.escape(path)
+            throw new NamespaceException(Reason.NOT_FOUND, "no such file or directory: " + NameEscapes.escape(path)
                     + " in mount " + mount);
         }
         return found;

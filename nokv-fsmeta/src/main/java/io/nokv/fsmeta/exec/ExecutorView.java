@@ -212,7 +212,8 @@ class ExecutorView implements NamespaceView {
 
     private static void checkDepth(int maxDepth) {
         if (maxDepth < 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "depth " + maxDepth + "; 0 means no limit");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "depth must not be negative: " + maxDepth + "; use 0 for no limit");
         }
     }
 

@@ -163,7 +163,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     private static NamespaceException readsOnly() {
         return new NamespaceException(Reason.READ_ONLY,
-                "this port is for reads from a replica; changes and watches go to the other ports of the cluster");
+                "this port serves only replica reads; send changes and watches to a regular port of the cluster");
     }
 
     private <T> T change(Supplier<T> action) {
@@ -337,7 +337,7 @@ public final class NamespaceExecutor implements LocalNamespace {
     private static void checkBatch(int size) {
         if (size > Namespace.MAX_PAGE) {
             throw new NamespaceException(Reason.TOO_LARGE,
-                    "a batch of " + size + "; at most " + Namespace.MAX_PAGE + " may be asked for");
+                    "batch of " + size + " items exceeds the limit of " + Namespace.MAX_PAGE);
         }
     }
 
@@ -370,13 +370,13 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public TreePage listSubtree(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
             long version) {
-        Permissions.notForIdentities("a listing of a whole tree");
+        Permissions.notForIdentities("listing a whole tree");
         return read(mount, version, reads -> TreeListing.page(reads, directory, range, xattrs, limit));
     }
 
     @Override
     public DiskUsage du(String mount, long directory, long version) {
-        Permissions.notForIdentities("the sum of a whole tree");
+        Permissions.notForIdentities("summing the usage of a whole tree");
         try (NamespaceView view = view(version)) {
             return view.du(mount, directory, () -> {});
         }
@@ -401,7 +401,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     /** The tree at {@code version}, which {@code held} keeps. */
     private TreeSide side(String mount, long directory, long version, Deque<TxnRunner.Retention> held) {
-        Permissions.notForIdentities("a comparison, copy or restoration of a tree");
+        Permissions.notForIdentities("comparing, cloning or restoring a tree");
         View view = parts.viewAt(version);
         held.add(parts.runner.retain(view.version(), "comparison"));
         return new TreeSide(parts.mounts.reads(view, mount), directory);
@@ -442,7 +442,7 @@ public final class NamespaceExecutor implements LocalNamespace {
     public List<MutationResult> transact(List<? extends Operation> steps, RequestId id) {
         if (steps.size() > NamespaceLimits.MAX_STEPS) {
             throw new NamespaceException(Reason.TOO_LARGE,
-                    "a transaction of " + steps.size() + " steps; at most " + NamespaceLimits.MAX_STEPS);
+                    "transaction of " + steps.size() + " steps exceeds the limit of " + NamespaceLimits.MAX_STEPS);
         }
         return change(() -> transactions.run(steps, id));
     }
@@ -450,7 +450,8 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public long sync(String mount, long leader, long version) {
         if (leader < 0 || version < 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "leader " + leader + ", version " + version);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "leader and version must not be negative: leader " + leader + ", version " + version);
         }
         return change(() -> {
             long number = parts.mounts.number(parts.runner.latest(), mount);
@@ -461,8 +462,8 @@ public final class NamespaceExecutor implements LocalNamespace {
                     && !parts.runner.hasCommitted(version,
                             annotation -> FeedEvents.concern(annotation, of -> of == number))) {
                 throw new NamespaceException(Reason.CHANGES_LOST,
-                        "changes of mount " + mount + " up to version " + version
-                                + " were not durable when its leader ended");
+                        "asynchronous commits in mount " + mount + " up to version " + version
+                                + " were not durable when the leader stopped");
             }
             return parts.asyncLeader;
         });

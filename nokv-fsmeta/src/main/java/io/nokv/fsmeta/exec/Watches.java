@@ -25,8 +25,10 @@ final class Watches {
 
     static void checkWindow(long cursor, int windowEvents) {
         if (cursor < 0 || windowEvents < 1 || windowEvents > MAX_WINDOW_EVENTS) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cursor " + cursor + " with a window of "
-                    + windowEvents + " events; a window has 1 to " + MAX_WINDOW_EVENTS);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "invalid cursor " + cursor + " or window of " + windowEvents
+                            + " events; the cursor must not be negative, and the window must be between 1 and "
+                            + MAX_WINDOW_EVENTS);
         }
     }
 

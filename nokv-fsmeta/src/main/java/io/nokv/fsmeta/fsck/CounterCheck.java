@@ -69,8 +69,10 @@ final class CounterCheck {
         ScopeCounters all = new ScopeCounters(context.mount.number(), scope, found);
         Usage used = all.used();
         if (!used.equals(counted)) {
-            context.finding(Kind.USAGE, scope, null, "the usage counters sum to " + used.bytes() + " bytes, "
-                    + used.inodes() + " inodes; counted " + counted.bytes() + ", " + counted.inodes());
+            context.finding(Kind.USAGE, scope, null,
+                    "the usage counters sum to " + used.bytes() + " bytes and " + used.inodes()
+                            + " inodes, but the actual usage is " + counted.bytes() + " bytes and " + counted.inodes()
+                            + " inodes");
             return;
         }
         for (int dimension : Usage.DIMENSIONS) {

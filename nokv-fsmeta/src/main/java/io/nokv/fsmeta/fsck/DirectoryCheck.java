@@ -66,7 +66,8 @@ final class DirectoryCheck {
         long directory = group.directory();
         if (group.group >= context.mount.groupFence() && !Inodes.isTrash(directory)) {
             context.finding(Kind.NUMBER_ABOVE_FENCE, directory, null,
-                    "group " + group.group + " is not below the fence " + context.mount.groupFence());
+                    "inode group " + group.group + " is in use, but the mount has allocated only groups below "
+                            + context.mount.groupFence());
         }
         DirectoryState state = group.state;
         if (state == null) {
@@ -75,16 +76,17 @@ final class DirectoryCheck {
             }
             if (group.entries > 0) {
                 context.finding(Kind.UNREACHABLE, directory, null,
-                        group.entries + " entries in a directory that is not there");
+                        group.entries + " entries belong to a directory that does not exist");
             }
             return;
         }
         context.result.directories++;
         Optional<List<Long>> scopes = ancestry.scopesOf(directory);
         if (!group.hasDirectoryInode) {
-            context.finding(Kind.INODE_WITHOUT_DENTRY, directory, null, "counters of a directory without an inode");
+            context.finding(Kind.INODE_WITHOUT_DENTRY, directory, null,
+                    "counters exist for a directory that has no inode");
         } else if (scopes.isEmpty()) {
-            context.finding(Kind.UNREACHABLE, directory, null, "no way leads up to the root");
+            context.finding(Kind.UNREACHABLE, directory, null, "the directory is not connected to the root");
         }
         compare(Kind.ENTRY_COUNT, directory, "entries", state.entries(), group.entries);
         compare(Kind.SUBDIRECTORY_COUNT, directory, "subdirectories", state.subdirectories(), group.subdirectories);
@@ -95,13 +97,15 @@ final class DirectoryCheck {
         scopes.orElse(List.of()).forEach(scope -> context.result.usage.add(scope, group.bytes, group.inodes));
         if (Inodes.group(state.nextInode()) == group.group && group.highestNumber >= state.nextInode()) {
             context.finding(Kind.NUMBER_ABOVE_FENCE, directory, null,
-                    "inode " + group.highestNumber + " is not below " + state.nextInode());
+                    "inode " + group.highestNumber + " is in use, but the directory has allocated only numbers below "
+                            + state.nextInode());
         }
     }
 
     private void compare(Kind kind, long directory, String what, long stored, long counted) {
         if (stored != counted) {
-            context.finding(kind, directory, null, stored + " " + what + " are stored, counted " + counted);
+            context.finding(kind, directory, null,
+                    "the directory's counter shows " + stored + " " + what + ", but the actual number is " + counted);
         }
     }
 
@@ -117,15 +121,16 @@ final class DirectoryCheck {
                         row -> {
                             if (row == null) {
                                 context.finding(Kind.HOME_WITHOUT_NAME, directory, null,
-                                        "hard-linked inodes are charged in directory " + directory
-                                                + ", which is not there");
+                                        "hard-linked inodes are charged to directory " + directory
+                                                + ", which does not exist");
                                 return;
                             }
                             DirectoryState state = DirectoryState.decode(row);
                             context.finding(Kind.CHARGE, directory, null,
-                                    state.bytes() + " bytes and " + state.inodes() + " inodes are charged, counted "
-                                            + (state.bytes() - surplus.first() + charged.first()) + " and "
-                                            + (state.inodes() - surplus.second() + charged.second()));
+                                    "the directory is charged " + state.bytes() + " bytes and " + state.inodes()
+                                            + " inodes, but the actual usage is "
+                                            + (state.bytes() - surplus.first() + charged.first()) + " bytes and "
+                                            + (state.inodes() - surplus.second() + charged.second()) + " inodes");
                         });
                 context.flushIfFull();
             }

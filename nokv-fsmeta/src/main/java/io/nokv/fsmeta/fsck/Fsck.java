@@ -153,7 +153,8 @@ public final class Fsck {
                     mounts.add(new Registered(name, mount));
                     if (mount >= fence) {
                         report(new Finding(Finding.Kind.NUMBER_ABOVE_FENCE, name, 0, null,
-                                "mount number " + mount + " is not below the fence " + fence));
+                                "mount number " + mount + " is in use, but only numbers below " + fence
+                                        + " have been allocated"));
                     }
                 } catch (NokvException e) {
                     damaged("registry", rows.key(), e);
@@ -177,7 +178,7 @@ public final class Fsck {
                 long mount = RowKey.group(rows.key());
                 if (known.add(mount)) {
                     report(new Finding(Finding.Kind.STRAY_ROW, "", 0, null,
-                            "settings of mount number " + mount + ", which is not registered"));
+                            "settings exist for mount number " + mount + ", which is not registered"));
                 }
             }
         }
@@ -196,12 +197,12 @@ public final class Fsck {
                     members.put(name, user.memberOf());
                     if (!user.verifier().isEmpty() && ScramVerifier.parse(user.verifier()) == null) {
                         report(new Finding(Finding.Kind.DAMAGED_ROW, "", 0, null,
-                                "the password of user " + name + " cannot be checked"));
+                                "the stored password verifier of user " + name + " is invalid"));
                     }
                     for (UserRecord.Granted grant : user.grants()) {
                         if (mounts.stream().noneMatch(mount -> mount.mount == grant.mount())) {
                             report(new Finding(Finding.Kind.STRAY_ROW, "", 0, null, "user " + name
-                                    + " may use mount number " + grant.mount() + ", which is not registered"));
+                                    + " has a grant on mount number " + grant.mount() + ", which is not registered"));
                         }
                     }
                 } catch (NokvException e) {
@@ -244,8 +245,8 @@ public final class Fsck {
                 mount = new ByteReader(key, 5, key.length - 5).orderedUnsigned();
             }
             if (mounts.stream().noneMatch(m -> m.mount == mount)) {
-                report(new Finding(Finding.Kind.STRAY_ROW, "", 0, null, "rows of mount number " + mount
-                        + ", which is not registered"));
+                report(new Finding(Finding.Kind.STRAY_ROW, "", 0, null,
+                        "rows exist for mount number " + mount + ", which is not registered"));
             }
             from = Bytes.prefixEnd(Keys.mountPrefix(mount));
         }

@@ -59,13 +59,13 @@ final class GroupCheck {
             case RowKey.Usage u -> {
                 Usage.decode(value);
                 if (u.scope() != Namespace.ROOT_INODE && !context.mount.quotas().contains(u.scope())) {
-                    context.finding(Kind.QUOTA, u.scope(), null, "a usage row without a quota");
+                    context.finding(Kind.QUOTA, u.scope(), null, "a usage row exists without a quota");
                 }
             }
             case RowKey.Grant g -> {
                 GrantRecord.decode(value);
                 if (!context.mount.quotas().contains(g.scope())) {
-                    context.finding(Kind.QUOTA, g.scope(), null, "a grant without a quota");
+                    context.finding(Kind.QUOTA, g.scope(), null, "a quota allowance exists without a quota");
                 }
             }
             case RowKey.Xattr x -> {
@@ -77,10 +77,11 @@ final class GroupCheck {
                 }
             }
             case RowKey.Reserved r ->
-                context.finding(Kind.STRAY_ROW, directory, null, "a row of the reserved kind " + r.kind());
+                context.finding(Kind.STRAY_ROW, directory, null, "found a row of the reserved kind " + r.kind());
             case RowKey.Request _ -> RequestRecord.decode(value);
             case RowKey.CounterList _,RowKey.Reservation _,RowKey.Registry _,RowKey.User _,RowKey.MountState _,RowKey.Fence _,RowKey.Quota _,RowKey.Snapshot _,RowKey.View _,RowKey.Session _,RowKey.OpenFile _,RowKey.Locks _,RowKey.Openings _,RowKey.SessionFile _,RowKey.Anchor _,RowKey.JobLease _,RowKey.IndexBuild _,RowKey.IndexEntry _,ContentKey _ ->
-                context.finding(Kind.STRAY_ROW, directory, null, Bytes.show(raw) + " belongs to group 0");
+                context.finding(Kind.STRAY_ROW, directory, null,
+                        "row " + Bytes.show(raw) + " must be stored in inode group 0");
         }
     }
 
@@ -107,7 +108,7 @@ final class GroupCheck {
             totals.subdirectories += e.body().isDirectory() ? 1 : 0;
             if (e.body().isDirectory() != Inodes.mayBeDirectory(inode)) {
                 context.finding(Kind.DENTRY_DISAGREES, inode, name,
-                        "a " + e.type() + " cannot have the number " + inode);
+                        "inode number " + inode + " is not valid for type " + e.type());
             }
         }
         lookUpInode(inode, record -> checkEntry(name, entry, record));
@@ -123,7 +124,7 @@ final class GroupCheck {
         long inode = entry.inode();
         if (record == null) {
             context.finding(Kind.DENTRY_WITHOUT_INODE, inode, name,
-                    "entry of directory " + directory + " names an inode that is not there");
+                    "an entry of directory " + directory + " refers to an inode that does not exist");
             return;
         }
         switch (entry) {
@@ -149,17 +150,20 @@ final class GroupCheck {
     private void requireAgreement(boolean agrees, FileName name, long inode, InodeRecord record) {
         if (!agrees) {
             context.finding(Kind.DENTRY_DISAGREES, inode, name,
-                    "entry of directory " + directory + ", but its inode says " + describe(record));
+                    "the entry in directory " + directory + " does not match its inode record: " + describe(record));
         }
     }
 
     private static String describe(InodeRecord record) {
         return switch (record) {
-            case InodeRecord.Located at -> "it is " + at.name() + " in " + at.parent() + (at.access() == null
-                    ? ""
-                    : ", with mode " + Integer.toOctalString(at.access().mode()) + ", owner " + at.access().uid()
-                            + " and group " + at.access().gid());
-            case InodeRecord.Whole whole -> "it is a " + whole.body().type() + " with " + whole.links() + " names";
+            case InodeRecord.Located at -> "the record has name " + at.name() + " in directory " + at.parent()
+                    + (at.access() == null
+                            ? ""
+                            : ", with mode " + Integer.toOctalString(at.access().mode()) + ", owner "
+                                    + at.access().uid()
+                                    + " and group " + at.access().gid());
+            case InodeRecord.Whole whole ->
+                "the record is a " + whole.body().type() + " with " + whole.links() + " hard links";
         };
     }
 
@@ -185,14 +189,14 @@ final class GroupCheck {
     private void checkLocated(long inode, InodeRecord.Located at) {
         if (!Inodes.mayBeDirectory(at.parent())) {
             context.finding(Kind.INODE_WITHOUT_DENTRY, inode, at.name(),
-                    "its parent " + at.parent() + " can be no directory");
+                    "the parent " + at.parent() + " is not a valid directory inode number");
             return;
         }
         context.lookUp(Keys.dentry(mount, at.parent(), at.name()), row -> {
             if (row == null || !(DentryRecord.decode(row, at.parent()) instanceof DentryRecord.Embedded e)
                     || e.inode() != inode) {
                 context.finding(Kind.INODE_WITHOUT_DENTRY, inode, at.name(),
-                        "directory " + at.parent() + " has no such entry of this inode");
+                        "parent directory " + at.parent() + " has no matching entry for this inode");
             }
         });
     }
@@ -214,8 +218,8 @@ final class GroupCheck {
     private void requireXattrs(long inode, @Nullable InodeBody body) {
         if (body == null || !body.hasXattrs()) {
             context.finding(Kind.XATTR, inode, null, body == null
-                    ? "extended attributes of an inode that is not there"
-                    : "it has extended attributes and says that it has none");
+                    ? "extended attributes exist for an inode that does not exist"
+                    : "the inode has extended attributes, but its flags say that it has none");
         }
     }
 
@@ -234,14 +238,14 @@ final class GroupCheck {
         }
         if (names != whole.links()) {
             context.finding(Kind.LINK_COUNT, inode, null,
-                    "link count " + whole.links() + ", it has " + names + " names");
+                    "the link count is " + whole.links() + ", but " + names + " entries refer to the inode");
         }
         if (names == 0) {
-            context.finding(Kind.INODE_WITHOUT_DENTRY, inode, null, "no entry names it");
+            context.finding(Kind.INODE_WITHOUT_DENTRY, inode, null, "no directory entry refers to the inode");
         }
         if (!parents.contains(whole.home())) {
             context.finding(Kind.HOME_WITHOUT_NAME, inode, null,
-                    "charged in " + whole.home() + ", where it has no name");
+                    "the inode is charged to directory " + whole.home() + ", which has no entry for it");
         }
         if (whole.home() != 0) {
             directories.addLinked(whole.home(), whole.body().size(), parents);
@@ -254,7 +258,8 @@ final class GroupCheck {
             if (row == null || !(DentryRecord.decode(row, link.parent()) instanceof DentryRecord.Remote r)
                     || r.inode() != link.inode() || !(record instanceof InodeRecord.Whole)) {
                 context.finding(Kind.INODE_WITHOUT_DENTRY, link.inode(), link.name(),
-                        "a name in " + link.parent() + " is kept for it that is no entry of it");
+                        "the inode records a hard link in directory " + link.parent()
+                                + ", which has no matching entry");
             }
         }));
     }

@@ -34,7 +34,8 @@ final class IndexCheck {
     }
 
     private void stray(long index) {
-        context.finding(Kind.STRAY_ROW, 0, null, "a row of index " + index + ", which the mount does not have");
+        context.finding(Kind.STRAY_ROW, 0, null,
+                "a row belongs to index " + index + ", which does not exist in the mount");
     }
 
     void entry(RowKey.IndexEntry entry, byte[] value) {
@@ -48,7 +49,7 @@ final class IndexCheck {
                 if (row == null
                         || !Arrays.equals(entry.value(), IndexedValue.beginning(XattrRecord.decode(row).value()))) {
                     context.finding(Kind.INDEX, entry.inode(), null,
-                            "index " + index.name() + " has a value that the attribute does not have");
+                            "index " + index.name() + " contains a value that does not match the attribute");
                 }
             });
         }
@@ -68,7 +69,7 @@ final class IndexCheck {
             Sums.Pair pair = counted.get(index.id());
             if (index.state() == IndexState.READY && pair.first() != pair.second()) {
                 context.finding(Kind.INDEX, 0, null, "index " + index.name() + " has " + pair.first()
-                        + " entries, counted " + pair.second() + " attributes");
+                        + " entries, but there are " + pair.second() + " matching attributes");
             }
         }
     }

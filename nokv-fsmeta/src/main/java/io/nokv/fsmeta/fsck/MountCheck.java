@@ -108,8 +108,8 @@ final class MountCheck {
         long mount = context.mount.number();
         long below = quotas.keySet().stream().filter(scope -> scope != Namespace.ROOT_INODE).count();
         if (below != context.mount.record().scopes()) {
-            context.finding(Kind.QUOTA, 0, null, "there are " + below + " quotas below the root, the mount's row says "
-                    + context.mount.record().scopes());
+            context.finding(Kind.QUOTA, 0, null, "there are " + below
+                    + " quotas below the root, but the mount record says " + context.mount.record().scopes());
         }
         counters.checkLists();
         Set<Long> scopes = new TreeSet<>(quotas.keySet());
@@ -118,7 +118,8 @@ final class MountCheck {
             if (!QuotaScope.isOwner(scope)) {
                 context.lookUp(Keys.directory(mount, scope), row -> {
                     if (row == null) {
-                        context.finding(Kind.QUOTA, scope, null, "the scope is no directory");
+                        context.finding(Kind.QUOTA, scope, null,
+                                "the quota is set on an inode that is not a directory");
                     }
                 });
             }
@@ -132,7 +133,7 @@ final class MountCheck {
     /** Checks the usage row of an earlier release. The server does not use an outdated one. */
     private void checkUsageRow(long scope, byte @Nullable [] row, Usage counted) {
         if (row != null && !Usage.decode(row).equals(counted) && Usage.isCurrent(scope, row)) {
-            wrongUsage(scope, "usage is ", Usage.decode(row), counted);
+            wrongUsage(scope, "the recorded usage is ", Usage.decode(row), counted);
         }
     }
 
@@ -142,13 +143,13 @@ final class MountCheck {
             Usage most = GrantRecord.decode(row).most();
             if ((most.bytes() < counted.bytes() || most.inodes() < counted.inodes())
                     && GrantRecord.isCurrent(scope, row)) {
-                wrongUsage(scope, "the grant is ", most, counted);
+                wrongUsage(scope, "the recorded quota allowance is ", most, counted);
             }
         }
     }
 
     private void wrongUsage(long scope, String what, Usage stored, Usage counted) {
-        context.finding(Kind.USAGE, scope, null, what + stored.bytes() + " bytes, " + stored.inodes()
-                + " inodes; counted " + counted.bytes() + ", " + counted.inodes());
+        context.finding(Kind.USAGE, scope, null, what + stored.bytes() + " bytes and " + stored.inodes()
+                + " inodes, but the actual value is " + counted.bytes() + " bytes and " + counted.inodes() + " inodes");
     }
 }

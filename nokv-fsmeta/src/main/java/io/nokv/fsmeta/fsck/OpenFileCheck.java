@@ -30,7 +30,7 @@ final class OpenFileCheck {
                 OpenFileRecord.openings(value);
                 if (!legacy) {
                     require(Keys.inode(mount, openings.inode()), Kind.STRAY_ROW, openings.inode(),
-                            "a counter of openings for an inode that does not exist");
+                            "an open count exists for an inode that does not exist");
                 }
             }
             default -> {
@@ -42,20 +42,21 @@ final class OpenFileCheck {
 
     private void checkOpenFile(RowKey.OpenFile open, OpenFileRecord record, boolean legacy) {
         require(Keys.inode(mount, open.inode()), Kind.INODE_WITHOUT_DENTRY, open.inode(),
-                "session " + open.session() + " has it open, and it is not there");
+                "session " + open.session() + " has the inode open, but the inode does not exist");
         if (!legacy) {
             require(Keys.sessionFile(mount, record.anchor(), open.session(), open.inode()), Kind.STRAY_ROW,
-                    open.inode(), "session " + open.session() + " has it open, but the index of open files lacks it");
+                    open.inode(), "session " + open.session()
+                            + " has the inode open, but it is missing from the index of open files");
         }
     }
 
     private void checkIndexEntry(RowKey.SessionFile file, byte[] value) {
         MarkerRecord.verify(value, RowKind.SESSION_FILE);
         require(Keys.openFile(mount, file.inode(), file.session()), Kind.STRAY_ROW, file.inode(),
-                "the index of open files has it, but session " + file.session() + " does not have it open");
+                "the inode is in the index of open files, but session " + file.session() + " does not have it open");
         if (file.anchor() != Keys.MOUNT_GROUP) {
             require(Keys.anchor(mount, file.anchor()), Kind.STRAY_ROW, file.inode(),
-                    "it is indexed as open in group " + file.anchor() + ", which the mount does not list");
+                    "the inode is indexed as open in inode group " + file.anchor() + ", which the mount does not list");
         }
     }
 

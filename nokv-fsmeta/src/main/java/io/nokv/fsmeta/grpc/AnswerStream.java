@@ -72,7 +72,7 @@ final class AnswerStream<Q, R> extends ServerCall.Listener<Q> implements StreamR
     @Override
     public void onHalfClose() {
         if (messages != 1) {
-            end(method.recorder.start(), new Failure(Reason.INVALID_ARGUMENT, "the call takes one request"));
+            end(method.recorder.start(), new Failure(Reason.INVALID_ARGUMENT, "this call accepts exactly one request"));
         } else if (!method.threads.start(this::run)) {
             end(method.recorder.start(), new Failure(Reason.CLOSED, CallThreads.CLOSING));
         }

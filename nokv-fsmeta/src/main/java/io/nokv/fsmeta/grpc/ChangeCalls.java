@@ -101,7 +101,7 @@ final class ChangeCalls {
         int count = q.getStepsCount();
         if (count > Rpc.MAX_STEPS) {
             throw new NamespaceException(Reason.TOO_LARGE,
-                    "a transaction has at most " + Rpc.MAX_STEPS + " steps, not " + count);
+                    "a transaction can have at most " + Rpc.MAX_STEPS + " steps, not " + count);
         }
         List<Operation> steps = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {

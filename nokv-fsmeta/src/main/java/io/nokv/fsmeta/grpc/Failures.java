@@ -47,14 +47,14 @@ final class Failures {
         LOG.log(reason == Reason.CLOSED ? Level.INFO : Level.ERROR, "incident " + id + ": " + rpc + " failed with "
                 + reason, thrown);
         String what = switch (reason) {
-            case IO_ERROR -> "the store could not read or write";
+            case IO_ERROR -> "storage I/O error";
             case NO_SPACE -> "the store has no space left";
             case LOCKED -> "the store is locked";
             case CORRUPTION -> "the store found damaged data";
-            case READ_ONLY -> "the store accepts no changes";
+            case READ_ONLY -> "the store is read-only";
             case CLOSED -> "the store is closed";
-            default -> "the server failed";
+            default -> "internal server error";
         };
-        return new Failure(reason, what + "; the server's log says more under incident " + id);
+        return new Failure(reason, what + "; for details, search the server log for incident " + id);
     }
 }

@@ -79,7 +79,7 @@ public record GrpcServerOptions(String host, int port, int maxRequestBytes, int 
     private static void inRange(String what, long value, long least, long most) {
         if (value < least || value > most) {
             throw new NokvException(FailureCode.INVALID_ARGUMENT,
-                    what + " of the gRPC server is " + least + " to " + most + ", not " + value);
+                    what + " of the gRPC server must be between " + least + " and " + most + ", not " + value);
         }
     }
 

@@ -114,8 +114,8 @@ final class ManyWatches extends ServerCall.Listener<WatchRequest> implements Str
 
     private void open(Open watch) {
         if (open.putIfAbsent(watch.id, watch) != null) {
-            end(new Failure(Reason.INVALID_ARGUMENT, "there is a watch " + Long.toUnsignedString(watch.id)
-                    + " on this stream already"));
+            end(new Failure(Reason.INVALID_ARGUMENT,
+                    "watch " + Long.toUnsignedString(watch.id) + " already exists on this stream"));
         } else if (!server.threads().start(watch::run)) {
             open.remove(watch.id);
             end(watch.id, new Failure(Reason.CLOSED, CallThreads.CLOSING));

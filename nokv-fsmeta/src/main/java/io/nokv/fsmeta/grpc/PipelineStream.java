@@ -91,8 +91,8 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
         // Counted before looking at `ending`, as the sender looks at the count after it: one of them sees the other.
         int now = unanswered.addAndGet(count);
         if (ending == null && count > Rpc.MAX_PIPELINE_CALLS) {
-            ending = new Failure(Reason.TOO_LARGE, "a message has at most " + Rpc.MAX_PIPELINE_CALLS + " calls, not "
-                    + count + "; calls without an answer were not started");
+            ending = new Failure(Reason.TOO_LARGE, "a message can have at most " + Rpc.MAX_PIPELINE_CALLS
+                    + " calls, not " + count + "; calls without a response were not started");
         }
         if (ending != null) {
             unanswered.addAndGet(-count);
@@ -130,7 +130,8 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
                 reply(error(one, Reason.INVALID_ARGUMENT, "the call is empty or unknown to this server"));
             } else if (!server.metrics().enterRequest(server.maxRequestsInFlight())) {
                 reply(error(one, Reason.OVERLOADED,
-                        "the server works on " + server.maxRequestsInFlight() + " requests already"));
+                        "the server has reached its limit of " + server.maxRequestsInFlight()
+                                + " concurrent requests"));
             } else if (bound.rpc().kind() == Rpc.Kind.POINT_READ) {
                 if (here < READS_IN_PLACE && bound.inPlace(one) && answerHere(bound, one)) {
                     here++;
@@ -289,7 +290,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
     public void drain() {
         if (ending == null) {
             ending = new Failure(Reason.CLOSED,
-                    "the server is shutting down; calls without an answer were not started");
+                    "the server is shutting down; calls without a response were not started");
         }
         send();
     }
@@ -297,7 +298,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
     /** What has arrived must go, for others need the memory. */
     private void cut() {
         ending = new Failure(Reason.OVERLOADED,
-                RequestMemory.CROWDED + "; calls without an answer may have been started");
+                RequestMemory.CROWDED + "; calls without a response may have been started");
         cut = true;
         send();
     }

@@ -293,8 +293,8 @@ final class ReadCalls {
     /** The wire's number is unsigned: what does not fit an int is negative here. */
     static int pageLimit(int limit) {
         if (limit < 1 || limit > Namespace.MAX_PAGE) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the limit of a page is 1 to " + Namespace.MAX_PAGE
-                    + ", not " + Integer.toUnsignedString(limit));
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the page limit must be between 1 and "
+                    + Namespace.MAX_PAGE + ", not " + Integer.toUnsignedString(limit));
         }
         return limit;
     }
@@ -302,7 +302,7 @@ final class ReadCalls {
     private static void batchLimit(Rpc<?, ?> rpc, int count) {
         if (count > rpc.maxItems()) {
             throw new NamespaceException(Reason.TOO_LARGE,
-                    rpc.name() + " takes at most " + rpc.maxItems() + " at a time, not " + count);
+                    rpc.name() + " accepts at most " + rpc.maxItems() + " items per call, not " + count);
         }
     }
 }

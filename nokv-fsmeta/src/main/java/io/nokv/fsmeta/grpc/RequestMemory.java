@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class RequestMemory extends ServerStreamTracer.Factory {
     /** What a connection may send ahead of its reader: HTTP/2's window. */
     static final int WINDOW_BYTES = 1 << 20;
-    static final String CROWDED = "the server has too many large requests already";
+    static final String CROWDED = "the server is processing too many large requests";
 
     private static final Context.Key<Arrival> ARRIVAL = Context.key("nokv-arrival");
 

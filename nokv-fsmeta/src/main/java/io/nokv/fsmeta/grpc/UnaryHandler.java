@@ -68,7 +68,8 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         @Override
         public void onMessage(Q message) {
             if (request != null && !closed) {
-                refuse(Reason.INVALID_ARGUMENT, bound.rpc().name() + " takes one request, not several");
+                refuse(Reason.INVALID_ARGUMENT,
+                        bound.rpc().name() + " accepts exactly one request, but received several");
                 return;
             }
             request = message;
@@ -80,11 +81,12 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                 return;
             }
             if (request == null) {
-                refuse(Reason.INVALID_ARGUMENT, bound.rpc().name() + " takes one request, not none");
+                refuse(Reason.INVALID_ARGUMENT, bound.rpc().name() + " accepts exactly one request, but received none");
                 return;
             }
             if (!metrics.enterRequest(maxRequestsInFlight)) {
-                refuse(Reason.OVERLOADED, "the server works on " + maxRequestsInFlight + " requests already");
+                refuse(Reason.OVERLOADED,
+                        "the server has reached its limit of " + maxRequestsInFlight + " concurrent requests");
                 return;
             }
             if (bound.inPlace(request) && answer()) {

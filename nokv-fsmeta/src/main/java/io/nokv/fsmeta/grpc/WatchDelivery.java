@@ -30,7 +30,7 @@ final class WatchDelivery implements StreamRegistry.Stream {
     }
 
     static final Failure SHUTTING_DOWN = new Failure(Reason.CLOSED,
-            "the server is shutting down; watch on from the last cursor");
+            "the server is shutting down; resume the watch from the last cursor");
 
     private static final int DEFAULT_WINDOW = 4_096;
     private static final int EVENTS_PER_MESSAGE = 256;
@@ -90,7 +90,7 @@ final class WatchDelivery implements StreamRegistry.Stream {
         try {
             if (!admitted) {
                 throw new NamespaceException(Reason.OVERLOADED,
-                        "the server has " + server.maxWatches() + " watches already");
+                        "the server has reached its limit of " + server.maxWatches() + " watches");
             }
             try (Admission.Slot _ = server.admission().admitWatch()) {
                 server.streams().add(this);
@@ -116,7 +116,7 @@ final class WatchDelivery implements StreamRegistry.Stream {
         String mount = WireRequests.mount(request.getMount());
         int window = request.getWindowEvents() == 0 ? DEFAULT_WINDOW : request.getWindowEvents();
         if (window < 1 || window > Rpc.MAX_WATCH_WINDOW) {
-            return new Failure(Reason.INVALID_ARGUMENT, "the window of a watch is 1 to " + Rpc.MAX_WATCH_WINDOW
+            return new Failure(Reason.INVALID_ARGUMENT, "watch window must be between 1 and " + Rpc.MAX_WATCH_WINDOW
                     + " events, not " + Integer.toUnsignedString(window));
         }
         try (Watch watch = request.getRecursive()

@@ -15,7 +15,7 @@ final class Counters {
         ValueHeader.read(new ByteReader(record.header()), kind);
         if (record.slots() < slots) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    kind + " record with " + record.slots() + " slots, it has " + slots);
+                    kind + " record has " + record.slots() + " slots, expected " + slots);
         }
         return record;
     }

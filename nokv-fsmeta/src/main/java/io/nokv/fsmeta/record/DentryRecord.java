@@ -52,7 +52,8 @@ public sealed interface DentryRecord {
         int version = ValueHeader.read(in, RowKind.DENTRY);
         int flags = in.u8();
         if ((flags & ~(REMOTE | LOCAL_NUMBER)) != 0) {
-            throw new NokvException(FailureCode.CORRUPTION, "dentry flags " + Integer.toHexString(flags));
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "invalid directory entry flags " + Integer.toHexString(flags));
         }
         long number = in.varint();
         long inode = (flags & LOCAL_NUMBER) != 0 ? Inodes.of(Inodes.group(parent), number) : number;
@@ -62,7 +63,8 @@ public sealed interface DentryRecord {
         } else {
             FileType type = FileType.ofCode(in.u8());
             if (type == null || type == FileType.DIRECTORY) {
-                throw new NokvException(FailureCode.CORRUPTION, "remote dentry of inode " + inode + " of type " + type);
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "invalid directory entry for inode " + inode + " of type " + type);
             }
             record = new Remote(inode, type);
         }

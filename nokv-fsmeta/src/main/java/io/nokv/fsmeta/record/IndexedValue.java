@@ -49,7 +49,7 @@ public final class IndexedValue {
                     return value.toBytes();
                 }
                 if (next != ESCAPED) {
-                    throw new NokvException(FailureCode.CORRUPTION, "a value has the escape " + next);
+                    throw new NokvException(FailureCode.CORRUPTION, "invalid escape " + next + " in an indexed value");
                 }
             }
             value.u8(b);

@@ -65,7 +65,7 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
         int flags = in.u8();
         FileType type = FileType.ofCode(flags & TYPE_MASK);
         if (type == null || (flags & ~(TYPE_MASK | RDEV | XATTRS | CONTENT)) != 0) {
-            throw new NokvException(FailureCode.CORRUPTION, "inode flags " + Integer.toHexString(flags));
+            throw new NokvException(FailureCode.CORRUPTION, "invalid inode flags " + Integer.toHexString(flags));
         }
         int mode = in.varint(07777);
         int uid = unsignedInt(in);

@@ -180,7 +180,7 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
         try {
             return XattrName.of(in.bytes());
         } catch (NamespaceException e) {
-            throw new NokvException(FailureCode.CORRUPTION, "an index of a bad attribute: " + e.getMessage());
+            throw new NokvException(FailureCode.CORRUPTION, "invalid attribute name in an index: " + e.getMessage());
         }
     }
 }

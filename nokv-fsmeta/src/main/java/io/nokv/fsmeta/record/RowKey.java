@@ -137,7 +137,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 case Counter c -> "the usage " + QuotaScope.describe(c.scope);
                 case CounterList l -> "the usage " + QuotaScope.describe(l.scope);
                 case Reservation _ -> "the quota reserved for a restore";
-                case Request _ -> "the answer to a request id";
+                case Request _ -> "the stored result of a request";
                 case Snapshot s -> "a snapshot of directory " + s.root;
                 case View _ -> "a stored view";
                 case Dentry d -> "an entry of directory " + d.parent;
@@ -148,7 +148,7 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
                 case Session s -> "session " + s.session;
                 case OpenFile o -> "the open file " + o.inode;
                 case Locks l -> "the locks of inode " + l.inode;
-                case Openings _,SessionFile _,Anchor _ -> "the files that are open";
+                case Openings _,SessionFile _,Anchor _ -> "the list of open files";
                 case JobLease _ -> "the lease of a restore or clone";
                 case IndexBuild _,IndexEntry _ -> "an index of extended attributes";
                 case ContentKey.Head h -> "the content of inode " + h.inode();
@@ -214,20 +214,21 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
 
     private static RowKey read(byte[] key) {
         if (!Bytes.startsWith(key, Keys.MAGIC)) {
-            throw damaged(key, "not a key of the namespace");
+            throw damaged(key, "not a namespace key");
         }
         ByteReader in = new ByteReader(key, Keys.MAGIC.length, key.length - Keys.MAGIC.length);
         int version = in.u8();
         if (version != Keys.VERSION) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    "key " + Bytes.show(key) + " has layout " + version + ", this program knows " + Keys.VERSION);
+                    "key " + Bytes.show(key) + " has layout version " + version + ", but this release supports "
+                            + Keys.VERSION);
         }
         long mount = in.orderedUnsigned();
         long group = in.orderedUnsigned();
         int letter = in.u8();
         RowKind kind = RowKind.ofLetter(letter);
         if (kind == null) {
-            throw damaged(key, "no kind of row has the letter " + letter);
+            throw damaged(key, "unknown row kind " + letter);
         }
         long ofSettings = mount == Keys.SYSTEM_MOUNT ? group : mount;
         RowKey parsed = switch (kind) {

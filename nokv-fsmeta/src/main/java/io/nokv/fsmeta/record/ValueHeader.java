@@ -38,13 +38,13 @@ final class ValueHeader {
         int magic = in.u8();
         int letter = in.u8();
         if (magic != MAGIC || letter != kind.letter()) {
-            throw new NokvException(FailureCode.CORRUPTION, "value begins with " + Integer.toHexString(magic) + " "
-                    + Integer.toHexString(letter) + ", a " + kind + " was expected");
+            throw new NokvException(FailureCode.CORRUPTION, "invalid record header " + Integer.toHexString(magic) + " "
+                    + Integer.toHexString(letter) + "; expected a " + kind + " record");
         }
         int version = in.u8();
         if (version == 0 || version >= FIRST_INCOMPATIBLE && version > known) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    kind + " record of version " + version + ", this program knows " + known);
+                    kind + " record has version " + version + ", but this release supports " + known);
         }
         return version;
     }

@@ -212,7 +212,7 @@ class BufferedTxn implements Txn {
     public void putExpiring(byte[] key, byte[] value, long ttlMillis) {
         requireOpen();
         if (ttlMillis <= 0) {
-            throw NokvException.invalid("a row that expires lives at least 1 ms, not " + ttlMillis);
+            throw NokvException.invalid("the TTL of a row must be at least 1 ms, not " + ttlMillis);
         }
         buffer.put(key, value, ttlMillis);
     }
@@ -293,7 +293,7 @@ class BufferedTxn implements Txn {
 
     @Override
     public CommitOutcome commit() {
-        throw new UnsupportedOperationException("nobody commits this");
+        throw new UnsupportedOperationException("this transaction cannot be committed");
     }
 
     @Override

@@ -19,7 +19,7 @@ final class ReadOnlyTxn implements Txn {
 
     private static NokvException refused() {
         return new NokvException(FailureCode.READ_ONLY,
-                "this is a replica for reads");
+                "this replica is read-only");
     }
 
     @Override

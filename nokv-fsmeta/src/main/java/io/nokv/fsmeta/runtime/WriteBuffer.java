@@ -94,15 +94,16 @@ final class WriteBuffer {
 
     private void change(byte[] key, UnaryOperator<Change> change) {
         if (key.length == 0 || key.length > MAX_KEY_BYTES) {
-            throw NokvException.invalid("key of " + key.length + " bytes, allowed are 1 to " + MAX_KEY_BYTES);
+            throw NokvException
+                    .invalid("key length must be between 1 and " + MAX_KEY_BYTES + " bytes, not " + key.length);
         }
         byte[] own = key.clone();
         changeCount++;
         changes.compute(own, (_, before) -> {
             Change after = change.apply(before == null ? Change.NOTHING : before);
             if (after.value != null && after.value.length > MAX_VALUE_BYTES) {
-                throw NokvException.invalid("value of " + after.value.length + " bytes for " + Bytes.show(key)
-                        + ", allowed are " + MAX_VALUE_BYTES);
+                throw NokvException.invalid("value of " + after.value.length + " bytes for key " + Bytes.show(key)
+                        + " exceeds the limit of " + MAX_VALUE_BYTES + " bytes");
             }
             undo.add(new Undo(own, before));
             return after;
@@ -140,8 +141,8 @@ final class WriteBuffer {
         for (CounterRecord.Delta delta : deltas) {
             record = record.apply(delta);
             if (record == null) {
-                throw NokvException.invalid("delta " + delta + " leaves the bounds of the record at "
-                        + Bytes.show(key) + " that this transaction wrote");
+                throw NokvException.invalid("delta " + delta + " exceeds the bounds of the record at " + Bytes.show(key)
+                        + ", which this transaction wrote");
             }
         }
         return record.encode();

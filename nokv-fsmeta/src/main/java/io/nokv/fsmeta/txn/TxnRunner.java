@@ -158,7 +158,7 @@ public interface TxnRunner extends AutoCloseable {
      * leader may repeat the numbers of a node that it cannot reach, so the caller must detect duplicates. Only for a {@linkplain #isDistributed distributed} store.
      */
     default long claim(byte[] key, long floor, int count) {
-        throw new UnsupportedOperationException("only a distributed store hands out numbers");
+        throw new UnsupportedOperationException("only a distributed store allocates numbers");
     }
 
     /** The arguments of {@link #claim}. */
@@ -179,7 +179,7 @@ public interface TxnRunner extends AutoCloseable {
 
     /** See {@link io.nokv.fsmeta.api.Namespace#copyCluster}. */
     default ClusterCopy copyCluster() {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this database is no cluster");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this database is not a cluster");
     }
 
     @Override

@@ -254,7 +254,7 @@ public final class ChangeFeed implements CommitObserver {
     private long begin(long cursor) {
         long now = store.readVersion();
         if (cursor > now) {
-            throw expired("cursor " + cursor + " is ahead of this database, which is at " + now);
+            throw expired("cursor " + cursor + " is ahead of this database, whose latest version is " + now);
         }
         guarded(() -> {
             if (puller != null && subscribers == 0) {
@@ -361,7 +361,8 @@ public final class ChangeFeed implements CommitObserver {
         } catch (NokvException e) {
             if (e.code() == FailureCode.VERSION_TOO_OLD) {
                 throw expired(
-                        "events after cursor " + position + " are not kept; list the directory and watch from now");
+                        "events after cursor " + position
+                                + " are no longer retained; list the directory again and start a new watch");
             }
             throw NamespaceException.of(e);
         }

@@ -82,7 +82,7 @@ public final class FeedEvents {
     private static void header(ByteReader in) {
         int version = in.u8();
         if (version != VERSION) {
-            throw new NokvException(FailureCode.CORRUPTION, "events of version " + version);
+            throw new NokvException(FailureCode.CORRUPTION, "unknown event format version " + version);
         }
     }
 

@@ -209,9 +209,10 @@ public final class Subscription implements Namespace.Watch {
         if (ended != null) {
             throw new NamespaceException(ended, switch (ended) {
                 case WATCH_OVERFLOW -> "more than " + windowEvents + " events of directory " + watched.directory()
-                        + " waited unread; go on from cursor " + cursor;
+                        + " were left unread; resume the watch from cursor " + cursor;
                 case WATCH_EXPIRED ->
-                    "events after cursor " + cursor + " are not kept; list the directory and watch from now";
+                    "events after cursor " + cursor
+                            + " are no longer retained; list the directory again and start a new watch";
                 default -> "the watch of directory " + watched.directory() + " is closed";
             });
         }

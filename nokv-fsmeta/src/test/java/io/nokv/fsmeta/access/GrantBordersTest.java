@@ -297,7 +297,7 @@ class GrantBordersTest {
         root.apply(mkdir(pub, "d"), id);
         long made = ada.apply(mkdir(pub, "e"), id).entry().inode();
         assertEquals(made, ada.apply(mkdir(pub, "e"), id).entry().inode());
-        assertEquals("REQUEST_ID_REUSED: request id 1-2 was used for another request",
+        assertEquals("REQUEST_ID_REUSED: request id 1-2 was already used for a different request",
                 failure(() -> ada.apply(mkdir(pub, "f"), id)));
     }
 

@@ -134,7 +134,7 @@ class SubtreeRestoreTest {
 
         NamespaceException refused = assertThrows(NamespaceException.class, () -> restore(d, version, Missing.REFUSE));
         assertEquals(Reason.NOT_FOUND, refused.reason());
-        assertTrue(refused.getMessage().startsWith("3 files cannot be brought back, the first is gone"),
+        assertTrue(refused.getMessage().startsWith("cannot restore 3 files, starting with gone"),
                 refused.getMessage());
         assertEquals(40, fs.stat(resized).size(), "nothing was restored");
 

@@ -172,12 +172,13 @@ class BadInputTest {
     @Test
     void refusalsOfTheStoreKeepTheirWords() {
         namespace.answer(_ -> {
-            throw new NokvException(FailureCode.VERSION_TOO_OLD, "version 5 is below the safe point 9");
+            throw new NokvException(FailureCode.VERSION_TOO_OLD,
+                    "version 5 is too old: versions before 9 have been garbage collected");
         });
         NamespaceException seen = assertThrows(NamespaceException.class,
                 () -> served.client(false).getAttr(MOUNT, ROOT, 5));
         assertEquals(Reason.VERSION_TOO_OLD, seen.reason());
-        assertEquals("version 5 is below the safe point 9", seen.getMessage());
+        assertEquals("version 5 is too old: versions before 9 have been garbage collected", seen.getMessage());
     }
 
     @Test

@@ -251,7 +251,8 @@ class LimitsTest {
                     connection.begin(rpc, size, part);
                 }
                 String refusal = refusals.poll(Gate.PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-                assertTrue(refusal.startsWith("grpc-status 14 the server has too many large requests"), refusal);
+                assertTrue(refusal.startsWith("grpc-status 14 the server is processing too many large requests"),
+                        refusal);
                 client.mount("m");
                 assertEquals(Reason.OVERLOADED, assertThrows(NamespaceException.class, () -> served
                         .client(served.options(false).withMaxAttempts(1)).mount("x".repeat(2 * part))).reason());

@@ -12,7 +12,8 @@ import io.nokv.raft.region.KeyRange;
 public record BackupReader(SliceIndex index, LayerStore store) {
     public BackupReader {
         if (!index.isComplete()) {
-            throw new NokvException(FailureCode.CORRUPTION, "the slices of the backup are not of one version");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "the slices of the backup do not all have the same version");
         }
     }
 

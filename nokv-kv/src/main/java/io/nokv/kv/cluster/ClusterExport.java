@@ -102,8 +102,8 @@ public final class ClusterExport implements AutoCloseable {
         }
         if (pages.size() > PageRequest.MAX_PAGES || pages.stream().anyMatch(page -> page.range().isEmpty())) {
             throw NokvException
-                    .invalid("a backup requests at most " + PageRequest.MAX_PAGES
-                            + " pages, of ranges that are not empty");
+                    .invalid("a backup request must ask for at most " + PageRequest.MAX_PAGES
+                            + " pages, and only for non-empty ranges");
         }
         return pages;
     }
@@ -115,8 +115,8 @@ public final class ClusterExport implements AutoCloseable {
                 route -> exports.versions(route, request, wanted.least(), header.version(), patience));
         if (page.safePoint().isAfter(wanted.least())
                 && wanted.later().stream().noneMatch(range -> range.version().equals(page.safePoint()))) {
-            throw new NokvException(FailureCode.VERSION_TOO_OLD, "the safe point has moved to "
-                    + page.safePoint().value() + " while this node was cut off; repeat the backup");
+            throw new NokvException(FailureCode.VERSION_TOO_OLD, "the garbage collection safe point moved to "
+                    + page.safePoint().value() + " while this node was disconnected; repeat the backup");
         }
         return page.page();
     }

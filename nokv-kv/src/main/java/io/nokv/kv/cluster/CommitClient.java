@@ -105,6 +105,6 @@ final class CommitClient {
             last = e;
         }
         throw new NokvException(FailureCode.UNKNOWN_OUTCOME,
-                "the change may or may not have happened: " + last.getMessage(), last);
+                "the change may or may not have taken effect: " + last.getMessage(), last);
     }
 }

@@ -167,7 +167,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         try {
             work.run();
         } catch (NokvException e) {
-            LOG.log(System.Logger.Level.DEBUG, "the task " + name + " is put off until its next round", e);
+            LOG.log(System.Logger.Level.DEBUG, "the task " + name + " is postponed until its next run", e);
         }
     }
 

@@ -68,7 +68,7 @@ final class Upgrade {
             List<Legacy> all = regions.forAll(patience, (route, own) -> read.once(route, true, own));
             List<PartRecord> committed = PartRecord.committed(all.stream().flatMap(old -> old.parts.stream()).toList());
             LOG.log(System.Logger.Level.INFO,
-                    "upgrading {0} regions of release 0.2.0; {1} of {2} transactions over regions were complete",
+                    "upgrading {0} regions from release 0.2.0; {1} of {2} cross-region transactions were complete",
                     all.size(), committed.size(),
                     all.stream().flatMap(old -> old.parts.stream()).map(PartRecord::txn).distinct().count());
             // No record goes before all of its transaction say that it is committed.

@@ -120,7 +120,8 @@ public record SafePoints(Timestamp least, List<OfRange> later) {
     static void require(Timestamp version, Timestamp safePoint) {
         if (version.isBefore(safePoint)) {
             throw new NokvException(FailureCode.VERSION_TOO_OLD,
-                    "version " + version.value() + " is below the safe point " + safePoint.value());
+                    "version " + version.value() + " is too old: versions before " + safePoint.value()
+                            + " have been garbage collected");
         }
     }
 }

@@ -60,11 +60,11 @@ public record LockRecord(WriteRecord.Kind kind, byte[] primary, Timestamp startT
         int format = in.u8();
         if (format != FORMAT) {
             throw new NokvException(format > FORMAT ? FailureCode.UNSUPPORTED_VERSION : FailureCode.CORRUPTION,
-                    "lock record of format " + format);
+                    "unknown lock record format " + format);
         }
         int kind = in.u8();
         if (kind >= KINDS.length || KINDS[kind] == WriteRecord.Kind.ROLLBACK) {
-            throw new NokvException(FailureCode.CORRUPTION, "lock record of kind " + kind);
+            throw new NokvException(FailureCode.CORRUPTION, "unknown lock record kind " + kind);
         }
         byte[] primary = in.bytes();
         Timestamp startTs = timestamp(in);

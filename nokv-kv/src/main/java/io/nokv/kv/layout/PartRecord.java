@@ -71,7 +71,7 @@ public record PartRecord(SharedTxn txn, boolean committed, List<byte[]> keys) {
         int format = in.u8();
         if (format != FORMAT) {
             throw new NokvException(format > FORMAT ? FailureCode.UNSUPPORTED_VERSION : FailureCode.CORRUPTION,
-                    "part of a shared transaction of format " + format);
+                    "unknown format " + format + " of a cross-region transaction record");
         }
         boolean committed = in.u8() != 0;
         List<byte[]> stores = read(in);

@@ -37,7 +37,7 @@ public final class WriteHead {
         isLong = (head & WriteRecord.LONG) != 0;
         boolean hasValue = !isLong && (kind == Kind.PUT || kind == Kind.ADD);
         if (!hasValue && at != end) {
-            throw new NokvException(FailureCode.CORRUPTION, (end - at) + " bytes follow a write record");
+            throw new NokvException(FailureCode.CORRUPTION, (end - at) + " unexpected bytes after a write record");
         }
     }
 
@@ -53,7 +53,7 @@ public final class WriteHead {
                 return value;
             }
         }
-        throw new NokvException(FailureCode.CORRUPTION, "write record with a broken number");
+        throw new NokvException(FailureCode.CORRUPTION, "invalid number in a write record");
     }
 
     public Kind kind() {

@@ -138,11 +138,11 @@ public record WriteRecord(Kind kind, Timestamp commitTs, Timestamp startTs, long
         if (head >>> FORMAT_SHIFT != FORMAT) {
             throw new NokvException(head >>> FORMAT_SHIFT > FORMAT
                     ? FailureCode.UNSUPPORTED_VERSION
-                    : FailureCode.CORRUPTION, "write record of format " + (head >>> FORMAT_SHIFT));
+                    : FailureCode.CORRUPTION, "unknown write record format " + (head >>> FORMAT_SHIFT));
         }
         int ordinal = head & KIND_MASK;
         if (ordinal >= KINDS.length) {
-            throw new NokvException(FailureCode.CORRUPTION, "write record of kind " + ordinal);
+            throw new NokvException(FailureCode.CORRUPTION, "unknown write record kind " + ordinal);
         }
         return KINDS[ordinal];
     }

@@ -146,7 +146,7 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
             if (closed || change != null) {
                 return new TopologyOutcome.Refused(closed
                         ? new RegionRefusal.NotLeader(regionId, 0)
-                        : new RegionRefusal.Overloaded(regionId, "another split or merge is under way"));
+                        : new RegionRefusal.Overloaded(regionId, "another split or merge is in progress"));
             }
             change = mine;
         } finally {
@@ -252,7 +252,7 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         if (target == null || target.region() == null || !Arrays.equals(target.region().range().to(), origin)
                 || !Arrays.equals(MergedRegions.of(engine, new RegionLayout(target.region().range())).end(), origin)) {
             return new TopologyOutcome.Refused(
-                    new RegionRefusal.Overloaded(targetId, "the region before it has just changed"));
+                    new RegionRefusal.Overloaded(targetId, "the preceding region has just changed"));
         }
         stop(led);
         RegionDescriptor region = stillLed(led.term);
@@ -266,7 +266,7 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         while (!outcome.isDone() && !isClosing()) {
             ports.scheduler().pause(RETRY_NANOS / 5);
         }
-        outcome.complete(new TopologyOutcome.Unknown("this node closes"));
+        outcome.complete(new TopologyOutcome.Unknown("this node is shutting down"));
         return outcome.await();
     }
 
@@ -359,7 +359,7 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         try {
             holding.duty.close();
         } catch (Exception e) {
-            LOG.log(System.Logger.Level.WARNING, "ending the work of a leader failed", e);
+            LOG.log(System.Logger.Level.WARNING, "error while stepping down as leader", e);
         }
         // What still waits for a write must not wait for a majority that may never come.
         holding.writes.close(orderly ? SETTLE_NANOS : 0);

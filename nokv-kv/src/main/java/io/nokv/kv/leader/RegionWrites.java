@@ -138,7 +138,8 @@ public final class RegionWrites {
         } catch (NeverWritten e) {
             throw e;
         } catch (NokvException e) {
-            throw new NokvException(FailureCode.UNKNOWN_OUTCOME, "the change may or may not survive: " + e.getMessage(),
+            throw new NokvException(FailureCode.UNKNOWN_OUTCOME,
+                    "the change may or may not be durable: " + e.getMessage(),
                     e);
         }
     }

@@ -66,7 +66,7 @@ final class ActiveServers {
             Store store = stores.getFirst();
             if (!isGroup(store.leader) && !store.leader.isEmpty() && !store.isExpired) {
                 throw new NokvException(FailureCode.LOCKED,
-                        "the namespace in " + connections + " is served by " + store.place);
+                        "the namespace in " + connections + " is already served by " + store.place);
             }
             if (slots.isEmpty()) {
                 throw new NokvException(FailureCode.LOCKED, "the namespace in " + connections + " already has "
@@ -160,8 +160,9 @@ final class ActiveServers {
             if (PostgresFailure.needsNewConnection(e) || connection.isClosed()) {
                 throw e;
             }
-            LOG.log(System.Logger.Level.WARNING, "cannot end the transaction of a silent server, and waits for its"
-                    + " timeout: " + PostgresFailure.describe(e));
+            LOG.log(System.Logger.Level.WARNING,
+                    "cannot terminate the transaction of an unresponsive server; waiting for it to time out: "
+                            + PostgresFailure.describe(e));
         }
     }
 

@@ -72,7 +72,8 @@ final class ExclusiveLease extends Lease {
         if (taken.isEmpty()) {
             String holder = connections.call(connection -> new Query("SELECT place FROM nokv.store")
                     .execute(connection, row -> row.getString(1))).rows().getFirst();
-            throw new NokvException(FailureCode.LOCKED, "the namespace in " + connections + " is served by " + holder);
+            throw new NokvException(FailureCode.LOCKED,
+                    "the namespace in " + connections + " is already served by " + holder);
         }
         Beginning found = taken.getFirst();
         long timestamps = Math.max(found.timestamps, ActiveServers.evictAll(connections));

@@ -71,7 +71,7 @@ public final class LeaseObserver implements AutoCloseable {
             }
             if (!state.leader().isEmpty() && (!holder.isExpired || inGrace)) {
                 throw new NokvException(FailureCode.LOCKED,
-                        "the namespace in " + address + " is served by " + holder.place);
+                        "the namespace in " + address + " is already served by " + holder.place);
             }
         }
     }

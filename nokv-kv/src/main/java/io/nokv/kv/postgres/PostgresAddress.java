@@ -28,23 +28,24 @@ public record PostgresAddress(String user, String hosts, String database, Map<St
     public static PostgresAddress parse(String url) {
         Matcher parts = URL.matcher(url);
         if (!parts.matches() || !HOSTS.matcher(parts.group(2)).matches()) {
-            throw NokvException.invalid("the address of the store must be " + FORM);
+            throw NokvException.invalid("the store URL must have the form " + FORM);
         }
         String user = parts.group(1) == null ? "" : parts.group(1);
         if (user.isEmpty()) {
-            throw NokvException.invalid("the address of the store names no user; it must be " + FORM);
+            throw NokvException.invalid("the store URL has no user; it must have the form " + FORM);
         }
         if (user.contains(":")) {
             throw NokvException
-                    .invalid("the address of the store has a password, which everybody on the machine can see;"
-                            + " put it into a file or into the variable NOKV_STORE_PASSWORD");
+                    .invalid("the store URL contains a password, which other users of the machine can see; "
+                            + "put it in a file or in the environment variable NOKV_STORE_PASSWORD");
         }
         Map<String, String> settings = new TreeMap<>();
         for (String setting : parts.group(4) == null ? new String[0] : parts.group(4).split("&")) {
             String name = setting.replaceFirst("=.*", "");
             if (!SETTINGS.contains(name) || name.length() == setting.length()) {
-                throw NokvException.invalid("the address of the store may have " + String.join(", ", SETTINGS.stream()
-                        .sorted().toList()) + " behind its question mark, each with =VALUE, and nothing else");
+                throw NokvException
+                        .invalid("the store URL accepts only the parameters " + String.join(", ", SETTINGS.stream()
+                                .sorted().toList()) + ", each as NAME=VALUE");
             }
             settings.put(name, decoded(setting.substring(name.length() + 1)));
         }
@@ -55,7 +56,7 @@ public record PostgresAddress(String user, String hosts, String database, Map<St
         try {
             return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw NokvException.invalid("the address of the store has a % that is not followed by two hex digits");
+            throw NokvException.invalid("the store URL contains a % that is not followed by two hex digits");
         }
     }
 

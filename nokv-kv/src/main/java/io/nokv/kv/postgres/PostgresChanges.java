@@ -38,7 +38,7 @@ final class PostgresChanges implements CommittedChanges {
                 after), _ -> true).isEmpty();
         if (other) {
             throw new NokvException(FailureCode.VERSION_TOO_OLD, "version " + after
-                    + " is of another copy of this store, whose later changes this one does not have");
+                    + " comes from another copy of this store, whose later changes this copy does not have");
         }
     }
 
@@ -49,7 +49,7 @@ final class PostgresChanges implements CommittedChanges {
         // Afterwards: it was moved before anything was deleted.
         if (after < forgotten.get().value()) {
             throw new NokvException(FailureCode.VERSION_TOO_OLD, "changes after version " + after
-                    + " are gone; they are kept from " + forgotten.get().value());
+                    + " are no longer retained; the oldest retained version is " + forgotten.get().value());
         }
         next = 0;
         ended = page.size() < PAGE;

@@ -100,7 +100,7 @@ final class Schema {
             }
             if (format < 1 || format > FORMAT) {
                 throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                        "the schema nokv is of format " + format + ", and this program knows format " + FORMAT);
+                        "the schema nokv has format " + format + ", but this release supports format " + FORMAT);
             }
             if (!hasRows(statement, "writers")) {
                 if (format == FORMAT && hasData) {

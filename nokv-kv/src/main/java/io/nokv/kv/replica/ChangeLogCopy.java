@@ -41,7 +41,7 @@ final class ChangeLogCopy {
                     writes.write(batch, Durability.FSYNC);
                     batch = new WriteBatch();
                     if (!goesOn.getAsBoolean()) {
-                        throw new NokvException(FailureCode.OVERLOADED, "this node leads no more");
+                        throw new NokvException(FailureCode.OVERLOADED, "this node is no longer the leader");
                     }
                 }
             }

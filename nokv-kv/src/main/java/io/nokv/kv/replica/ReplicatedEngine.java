@@ -96,14 +96,14 @@ public final class ReplicatedEngine extends RegionEngine {
             long token, Runnable onLost) {
         ProposalOutcome outcome = store.propose(region.header(), WriteCommand.begin(token)).await();
         if (!(outcome instanceof ProposalOutcome.Applied(long index, byte[] _))) {
-            throw new NokvException(FailureCode.OVERLOADED, "cannot begin to lead: " + describe(outcome));
+            throw new NokvException(FailureCode.OVERLOADED, "cannot take over as leader: " + describe(outcome));
         }
         return new ReplicatedEngine(engine, store, region, scheduler, token, index, onLost);
     }
 
     private static String describe(ProposalOutcome outcome) {
         return switch (outcome) {
-            case ProposalOutcome.Applied _ -> "another node began to lead";
+            case ProposalOutcome.Applied _ -> "another node became the leader";
             case ProposalOutcome.Refused(RegionRefusal why) -> why.toString();
             case ProposalOutcome.Unknown(String why) -> why;
         };
@@ -151,7 +151,7 @@ public final class ReplicatedEngine extends RegionEngine {
     public WriteTicket submit(WriteBatch batch) {
         if (!store.hasSpaceToLead()) {
             throw new NokvException(FailureCode.NO_SPACE,
-                    "the store takes no writes until there is space on its device, or on that of another node");
+                    "the store rejects writes until disk space is available on this node or on another node");
         }
         awaitRoom();
         InFlight mine;
@@ -200,7 +200,7 @@ public final class ReplicatedEngine extends RegionEngine {
         if (outcome instanceof ProposalOutcome.Applied(long index, byte[] answer) && !WriteApplier.isFenced(answer)) {
             advance(batch.number, index);
         } else if (outcome instanceof ProposalOutcome.Refused(RegionRefusal why)) {
-            refuse(batch.number, "this node leads no more: " + why);
+            refuse(batch.number, "this node is no longer the leader: " + why);
         } else {
             lose(failure != null ? failure.toString() : describe(outcome));
         }
@@ -253,7 +253,7 @@ public final class ReplicatedEngine extends RegionEngine {
     /** Ends this leadership: what is under way may or may not be carried out, and nothing is written any more. */
     private void lose(String why) {
         List<InFlight> left;
-        NokvException reason = new NokvException(FailureCode.OVERLOADED, "this node leads no more: " + why);
+        NokvException reason = new NokvException(FailureCode.OVERLOADED, "this node is no longer the leader: " + why);
         boolean isFirst;
         guard.lock();
         try {
@@ -276,7 +276,7 @@ public final class ReplicatedEngine extends RegionEngine {
     public void close(long nanos) {
         guard.lock();
         try {
-            lost = lost == null ? new NokvException(FailureCode.OVERLOADED, "this node leads no more") : lost;
+            lost = lost == null ? new NokvException(FailureCode.OVERLOADED, "this node is no longer the leader") : lost;
         } finally {
             guard.unlock();
         }
@@ -298,7 +298,7 @@ public final class ReplicatedEngine extends RegionEngine {
     /** Takes no more writes. */
     @Override
     public void close() {
-        lose("it was asked to end");
+        lose("it was asked to step down");
     }
 
     /** Waits for the quorum whatever {@code durability} says: there is no cheaper way to keep a write. */

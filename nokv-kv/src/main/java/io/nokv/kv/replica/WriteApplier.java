@@ -59,7 +59,7 @@ public final class WriteApplier implements Applier {
             }
             WriteCommand.replay(in, into);
         } else if (kind != WriteCommand.BEGIN) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "a replicated write of kind " + kind);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "unknown kind " + kind + " of a replicated write");
         }
         into.put(Family.DEFAULT, tokenKey, new ByteWriter(18).u64(token).varint(number).toBytes());
         newest.put(region.id(), new Seen(index, token, number));

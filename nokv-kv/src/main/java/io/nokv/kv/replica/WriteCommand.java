@@ -51,11 +51,12 @@ final class WriteCommand {
             int code = operation & ~RANGE;
             Family family = Family.ofCode(code / 2);
             if (family == null || !WriteApplier.FAMILIES.contains(family)) {
-                throw new NokvException(FailureCode.CORRUPTION, "a replicated write of family " + code / 2);
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "unknown column family " + code / 2 + " in a replicated write");
             }
             byte[] key = in.bytes();
             if (!KeyRange.ALL.contains(key)) {
-                throw new NokvException(FailureCode.CORRUPTION, "a replicated write without a key");
+                throw new NokvException(FailureCode.CORRUPTION, "a replicated write has no key");
             }
             if (operation != code) {
                 into.deleteRange(family, key, in.bytes());

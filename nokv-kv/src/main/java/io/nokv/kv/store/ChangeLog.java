@@ -84,7 +84,8 @@ public final class ChangeLog {
         if (after.isBefore(first)) {
             changes.close();
             throw new NokvException(FailureCode.VERSION_TOO_OLD,
-                    "changes after version " + after.value() + " are gone; they are kept from " + first.value());
+                    "changes after version " + after.value()
+                            + " are no longer retained; the oldest retained version is " + first.value());
         }
         return changes;
     }
@@ -94,7 +95,7 @@ public final class ChangeLog {
             openings.seekToFirst();
             if (openings.isValid() && after.value() > new ByteReader(openings.value()).u64()) {
                 throw new NokvException(FailureCode.VERSION_TOO_OLD, "version " + after.value()
-                        + " is of another copy of this store, whose later changes this one does not have");
+                        + " comes from another copy of this store, whose later changes this copy does not have");
             }
         }
     }

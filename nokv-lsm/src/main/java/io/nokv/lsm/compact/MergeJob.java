@@ -139,7 +139,7 @@ public final class MergeJob {
         try {
             store.syncNames();
         } catch (NokvException e) {
-            throw new NokvException(FailureCode.IO_ERROR, "the names of new tables were not synced: " + e.getMessage(),
+            throw new NokvException(FailureCode.IO_ERROR, "cannot sync the directory of new tables: " + e.getMessage(),
                     e);
         }
     }

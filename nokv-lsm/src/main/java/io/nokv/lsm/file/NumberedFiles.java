@@ -64,7 +64,7 @@ public record NumberedFiles(Vfs vfs, String directory, String suffix, String kin
         }
         if (size != bytes) {
             throw NokvException.corruption(path, Math.min(size, bytes),
-                    "the " + kind + " has " + size + " bytes, the manifest says " + bytes);
+                    "the " + kind + " has " + size + " bytes, but the manifest says " + bytes);
         }
     }
 }

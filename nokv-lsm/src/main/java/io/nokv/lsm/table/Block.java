@@ -134,19 +134,19 @@ final class Block extends Cached {
         for (int i = 0; i < count; i++) {
             int next = scan.read(at);
             if (next < 0) {
-                return "an entry that does not fit into its block";
+                return "an entry extends past the end of its block";
             }
             if (i % INTERVAL == 0) {
                 if (scan.shared != 0) {
-                    return "an entry with a prefix where none can be";
+                    return "an entry has a key prefix at a position that allows none";
                 }
                 baseKey = scan.own;
             }
             if (scan.shared > baseKey || scan.shared + scan.own < 1) {
-                return "an entry with an impossible key";
+                return "an entry has an invalid key";
             }
             if (EntryKind.ofHead(scan.head) == null) {
-                return "an entry of no known kind";
+                return "an entry has an unknown kind";
             }
             if (wide) {
                 INTS.set(bytes, startsAt + 4 * i, at - base);
@@ -156,7 +156,7 @@ final class Block extends Cached {
             at = next;
         }
         clearBuckets();
-        return at == end ? null : "bytes behind the last entry";
+        return at == end ? null : "unexpected bytes after the last entry";
     }
 
     /** Where entry {@code i} begins. */

@@ -67,11 +67,11 @@ final class BlockFormat {
         int rawBytes = in.getInt(storedBytes + 1);
         Compression compression = Compression.ofCode(framed[storedBytes]);
         if (compression == null || rawBytes < 0 || rawBytes > MAX_RAW_BYTES) {
-            throw NokvException.corruption(path, offset, "the block has an unknown form");
+            throw NokvException.corruption(path, offset, "the block has an unknown encoding");
         }
         byte[] raw = compression.decompress(framed, storedBytes, rawBytes);
         if (raw == null) {
-            throw NokvException.corruption(path, offset, "the block does not decompress");
+            throw NokvException.corruption(path, offset, "the block cannot be decompressed");
         }
         return raw;
     }
@@ -96,11 +96,11 @@ final class BlockFormat {
             throw NokvException.corruption(path, at, "the footer does not match its checksum");
         }
         if (in.getInt(FOOTER_BYTES - 16) != VERSION) {
-            throw NokvException.corruption(path, at, "table format " + in.getInt(FOOTER_BYTES - 16));
+            throw NokvException.corruption(path, at, "unknown table format " + in.getInt(FOOTER_BYTES - 16));
         }
         Place parts = new Place(in.getLong(), in.getInt());
         if (parts.offset < 0 || parts.bytes < 0 || parts.end() != at) {
-            throw NokvException.corruption(path, at, "the list of parts does not lie before the footer");
+            throw NokvException.corruption(path, at, "the table's list of sections does not end at the footer");
         }
         return parts;
     }

@@ -61,7 +61,7 @@ final class FrameBuffer {
         }
         int rawBytes = view.getInt(trailer + 1);
         if (Compression.ofCode(bytes[trailer]) == null || rawBytes < 0 || rawBytes > BlockFormat.MAX_RAW_BYTES) {
-            throw NokvException.corruption(path, offset, "the block has an unknown form");
+            throw NokvException.corruption(path, offset, "the block has an unknown encoding");
         }
         return rawBytes;
     }
@@ -72,7 +72,7 @@ final class FrameBuffer {
         int stored = framedBytes - BlockFormat.TRAILER_BYTES;
         Compression compression = Compression.ofCode(bytes[at + stored]);
         if (!compression.decompress(bytes, at, stored, into, intoAt, rawBytes)) {
-            throw NokvException.corruption(path, offset, "the block does not decompress");
+            throw NokvException.corruption(path, offset, "the block cannot be decompressed");
         }
     }
 }

@@ -101,13 +101,14 @@ final class TableIndex {
             long bytes = in.varint();
             details[count] = in.varint(Integer.MAX_VALUE);
             if (bytes < BlockFormat.TRAILER_BYTES || bytes > end - offsets[count]) {
-                throw new NokvException(FailureCode.CORRUPTION, "a piece of " + bytes + " bytes in the index");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "invalid partition size of " + bytes + " bytes in the index");
             }
             offsets[count + 1] = offsets[count] + bytes;
             count++;
         }
         if (offsets[count] != end) {
-            throw new NokvException(FailureCode.CORRUPTION, "the index does not cover its pieces");
+            throw new NokvException(FailureCode.CORRUPTION, "the index does not cover its partitions");
         }
         return new TableIndex(keys.toBytes(), Arrays.copyOf(keyEnds, count), Arrays.copyOf(sequences, count),
                 Arrays.copyOf(offsets, count + 1), Arrays.copyOf(details, count));

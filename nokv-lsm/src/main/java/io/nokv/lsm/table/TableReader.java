@@ -60,7 +60,7 @@ public final class TableReader {
     static TableReader open(TableStore store, TableMeta meta) {
         String path = store.path(meta.number());
         if (meta.bytes() < BlockFormat.FOOTER_BYTES) {
-            throw NokvException.corruption(path, 0, "too short for a table");
+            throw NokvException.corruption(path, 0, "the file is too short to be a table");
         }
         TableTail tail = TableTail.read(store.files(), path, meta);
         BlockFormat.Place listed = tail.listed();
@@ -77,7 +77,7 @@ public final class TableReader {
                 : placed(path, deleted.offset(), () -> DeletionsBlock.decode(tail.raw(deleted)));
         if (meta.traits().rangeDeletions() != (deletions == null ? 0 : deletions.count())) {
             throw NokvException.corruption(path, described.offset(),
-                    "deletions of ranges that the manifest does not know");
+                    "the table has range tombstones that the manifest does not list");
         }
         return new TableReader(store, path, meta, index, properties, deletions);
     }
@@ -225,7 +225,8 @@ public final class TableReader {
         int rawBytes = frame.rawBytes(offset, (int) in.blocks.bytes(number));
         int count = in.blocks.detail(number);
         if (count < 1 || count > rawBytes) {
-            throw NokvException.corruption(path, offset, count + " entries in a block of " + rawBytes + " bytes");
+            throw NokvException.corruption(path, offset,
+                    "invalid count of " + count + " entries in a block of " + rawBytes + " bytes");
         }
         return rawBytes;
     }
@@ -292,7 +293,7 @@ public final class TableReader {
                     boolean inOrder = order < 0 || order == 0 && sequenceBefore > cursor.sequence;
                     byte[] userKey = Arrays.copyOfRange(key, 1, key.length);
                     if (!inOrder || partition.blocks.find(cursor.familyCode(), userKey, cursor.sequence) != at) {
-                        throw NokvException.corruption(path, partition.blocks.offset(at), "an entry out of its place");
+                        throw NokvException.corruption(path, partition.blocks.offset(at), "an entry is out of order");
                     }
                     Family family = Family.ofCode(cursor.familyCode());
                     boolean known = family != null && partition.filter.mayContain(
@@ -300,7 +301,7 @@ public final class TableReader {
                             && knowsPrefix(partition, family, userKey);
                     if (!known) {
                         throw NokvException.corruption(path, partition.blocks.offset(at),
-                                "an entry that its filter does not know");
+                                "an entry is missing from its filter");
                     }
                     before = key;
                     sequenceBefore = cursor.sequence;
@@ -309,10 +310,11 @@ public final class TableReader {
             }
         }
         if (entries != meta.entries()) {
-            throw NokvException.corruption(path, 0, entries + " entries, the manifest says " + meta.entries());
+            throw NokvException.corruption(path, 0,
+                    "the table has " + entries + " entries, but the manifest says " + meta.entries());
         }
         if (FileChecksum.of(store.files(), path, meta.bytes()) != meta.checksum()) {
-            throw NokvException.corruption(path, 0, "the file does not match the checksum that the manifest has of it");
+            throw NokvException.corruption(path, 0, "the file does not match its checksum in the manifest");
         }
     }
 

@@ -28,7 +28,7 @@ final class BuiltDirectory implements AutoCloseable {
         this.target = target;
         this.path = in(store, String.format("%06d", number) + SUFFIX);
         if (target.isEmpty() || vfs.exists(target)) {
-            throw new NokvException(FailureCode.FILE_EXISTS, target + ": the directory exists already");
+            throw new NokvException(FailureCode.FILE_EXISTS, target + ": the directory already exists");
         }
         vfs.makeDirectories(path);
     }

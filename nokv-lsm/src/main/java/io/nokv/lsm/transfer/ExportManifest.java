@@ -79,7 +79,7 @@ record ExportManifest(Set<Family> families, Range range, long sequence, List<Exp
         byte[] bytes = VfsIo.readAll(vfs, path);
         int body = bytes.length - 4;
         if (body < 8 || crc(bytes, body) != ByteBuffer.wrap(bytes).getInt(body)) {
-            throw NokvException.corruption(path, 0, "the export's description does not match its checksum");
+            throw NokvException.corruption(path, 0, "the export manifest does not match its checksum");
         }
         try {
             return decode(new ByteReader(bytes, 0, body), path);
@@ -90,19 +90,20 @@ record ExportManifest(Set<Family> families, Range range, long sequence, List<Exp
 
     private static ExportManifest decode(ByteReader in, String path) {
         if (in.u32() != MAGIC) {
-            throw new NokvException(FailureCode.CORRUPTION, "not the description of an export");
+            throw new NokvException(FailureCode.CORRUPTION, "not an export manifest");
         }
         int version = in.u32();
         if (version != VERSION) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    path + " at offset 4: export format " + version + ", this program reads " + VERSION);
+                    path + " at offset 4: export format " + version + " is not supported; this release reads format "
+                            + VERSION);
         }
         long sequence = in.varint();
         Set<Family> families = EnumSet.noneOf(Family.class);
         for (int left = in.varint(Family.values().length); left > 0; left--) {
             Family family = Family.ofCode(in.u8());
             if (family == null) {
-                throw new NokvException(FailureCode.CORRUPTION, "an unknown family");
+                throw new NokvException(FailureCode.CORRUPTION, "unknown column family");
             }
             families.add(family);
         }
@@ -127,7 +128,7 @@ record ExportManifest(Set<Family> families, Range range, long sequence, List<Exp
                     && Arrays.compareUnsigned(table.smallest(), table.largest()) <= 0
                     && (before == null || Arrays.compareUnsigned(before, table.smallest()) < 0);
             if (!inOrder || !holds(table.smallest()) || !holds(table.largest())) {
-                throw new NokvException(FailureCode.CORRUPTION, "the bounds of " + table.name() + " are impossible");
+                throw new NokvException(FailureCode.CORRUPTION, "the key bounds of " + table.name() + " are invalid");
             }
             before = table.largest();
         }

@@ -64,11 +64,11 @@ public final class Intake {
     public void refuseWithin(WriteBatch batch) {
         for (WriteBatch.Op op : batch.ops()) {
             if (op instanceof WriteBatch.Op.DeleteRange) {
-                throw NokvException.invalid("no range is deleted beside an ingest");
+                throw NokvException.invalid("a batch cannot both ingest files and delete a range");
             }
             if (families().contains(op.family()) && range().contains(op.key())) {
-                throw NokvException.invalid("key " + Bytes.show(op.key()) + " of family " + op.family()
-                        + " is written beside an ingest of its range");
+                throw NokvException.invalid("key " + Bytes.show(op.key()) + " of column family " + op.family()
+                        + " is written in the same batch as an ingest of its range");
             }
         }
     }
@@ -95,7 +95,7 @@ public final class Intake {
             long size = vfs.size(path);
             if (size != table.bytes()) {
                 throw NokvException.corruption(path, Math.min(size, table.bytes()),
-                        "the file has " + size + " bytes, the export's description says " + table.bytes());
+                        "the file has " + size + " bytes, but the export manifest says " + table.bytes());
             }
             begun.add(meta.number());
             if (link) {
@@ -169,7 +169,7 @@ public final class Intake {
                         entry.keyOffset() + entry.keyLength()));
                 if (last != null && Arrays.compareUnsigned(last, key) >= 0 || !manifest.holds(key)
                         || entry.kind() != EntryKind.PUT) {
-                    throw NokvException.corruption(path, 0, "row " + entries + " does not belong there");
+                    throw NokvException.corruption(path, 0, "row " + entries + " is invalid or out of place");
                 }
                 first = first == null ? key : first;
                 last = key;
@@ -178,10 +178,10 @@ public final class Intake {
         }
         if (entries != meta.entries() || !Arrays.equals(first, meta.smallest())
                 || !Arrays.equals(last, meta.largest())) {
-            throw NokvException.corruption(path, 0, "the file does not hold the rows that it should");
+            throw NokvException.corruption(path, 0, "the file does not contain the expected rows");
         }
         if (store.checksum(meta) != meta.checksum()) {
-            throw NokvException.corruption(path, 0, "the file does not match the checksum in the export's description");
+            throw NokvException.corruption(path, 0, "the file does not match its checksum in the export manifest");
         }
     }
 

@@ -102,12 +102,13 @@ public final class Manifest implements AutoCloseable {
         while (at < end) {
             byte[] payload = read(bytes, number, at);
             if (payload == null) {
-                throw NokvException.corruption(path, at, "unreadable record; the manifest goes on to " + end);
+                throw NokvException.corruption(path, at,
+                        "unreadable record before the end of the manifest at offset " + end);
             }
             int next = at + recordBytes(payload.length);
             for (int i = at + FRAME_BYTES + payload.length; i < next; i++) {
                 if (bytes[i] != 0) {
-                    throw NokvException.corruption(path, i, "bytes between two records");
+                    throw NokvException.corruption(path, i, "unexpected bytes between two records");
                 }
             }
             at = next;
@@ -217,7 +218,7 @@ public final class Manifest implements AutoCloseable {
         int space = text.lastIndexOf(' ');
         String head = space < 0 ? "" : text.substring(0, space);
         if (!head.startsWith("nokv " + PREFIX) || !text.equals(head + " " + crcText(head) + "\n")) {
-            throw NokvException.corruption(path, 0, "not the name of a manifest");
+            throw NokvException.corruption(path, 0, "invalid manifest name");
         }
         return Long.parseLong(head.substring(5 + PREFIX.length()));
     }
@@ -266,7 +267,8 @@ public final class Manifest implements AutoCloseable {
         for (int at = hole + ALIGNMENT; at < bytes.length; at += ALIGNMENT) {
             if (read(bytes, number, at) != null) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        path + " at offset " + hole + ": unreadable record, though a later one at " + at + " is whole");
+                        path + " at offset " + hole + ": unreadable record, although a later record at offset " + at
+                                + " is intact");
             }
         }
     }

@@ -99,7 +99,7 @@ public final class Version {
         for (VersionEdit.Removed r : edit.removed()) {
             if (next.get(r.level()).remove(r.table()) == null) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "table " + r.table() + " is dropped from level " + r.level() + ", where it is not");
+                        "cannot drop table " + r.table() + " from level " + r.level() + ", which does not contain it");
             }
         }
         for (VersionEdit.Added a : edit.added()) {

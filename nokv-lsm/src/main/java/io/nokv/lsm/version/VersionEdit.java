@@ -76,7 +76,7 @@ public record VersionEdit(List<Added> added, List<Removed> removed, List<ValueFi
                 Added before = tables.remove(r.table);
                 if (before == null || before.level != r.level) {
                     throw new NokvException(FailureCode.CORRUPTION,
-                            "table " + r.table + " is dropped from level " + r.level + ", where it is not");
+                            "cannot drop table " + r.table + " from level " + r.level + ", which does not contain it");
                 }
             }
             for (Added a : edit.added) {
@@ -87,7 +87,7 @@ public record VersionEdit(List<Added> added, List<Removed> removed, List<ValueFi
             for (long number : edit.removedValues) {
                 if (values.remove(number) == null) {
                     throw new NokvException(FailureCode.CORRUPTION,
-                            "value file " + number + " is dropped, but is not there");
+                            "cannot drop value file " + number + ", which does not exist");
                 }
             }
             for (ValueFileMeta file : edit.addedValues) {
@@ -134,7 +134,7 @@ public record VersionEdit(List<Added> added, List<Removed> removed, List<ValueFi
         int version = in.u32();
         if (version != VERSION) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    "manifest format " + version + ", this program reads " + VERSION);
+                    "manifest format " + version + " is not supported; this release reads format " + VERSION);
         }
         List<Added> added = new ArrayList<>();
         List<Removed> removed = new ArrayList<>();
@@ -171,7 +171,7 @@ public record VersionEdit(List<Added> added, List<Removed> removed, List<ValueFi
     private static byte[] key(ByteReader in) {
         byte[] key = in.bytes();
         if (key.length == 0) {
-            throw new NokvException(FailureCode.CORRUPTION, "a table bound without a family");
+            throw new NokvException(FailureCode.CORRUPTION, "a table bound has no column family");
         }
         return key;
     }

@@ -33,7 +33,7 @@ final class MemFile implements VfsFile {
             throw new NokvException(FailureCode.IO_ERROR, path + ": opened before the power was cut");
         }
         if (toWrite && !writable) {
-            throw new NokvException(FailureCode.IO_ERROR, path + ": the file is open for reading");
+            throw new NokvException(FailureCode.IO_ERROR, path + ": the file is open read-only");
         }
         return content;
     }

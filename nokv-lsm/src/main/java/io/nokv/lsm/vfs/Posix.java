@@ -67,7 +67,8 @@ final class Posix {
         String os = System.getProperty("os.name").toLowerCase(Locale.ROOT);
         MAC = os.contains("mac");
         if (!MAC && !os.contains("linux")) {
-            throw new NokvException(FailureCode.IO_ERROR, "files on " + os + " are not supported: Linux and macOS are");
+            throw new NokvException(FailureCode.IO_ERROR,
+                    "the operating system " + os + " is not supported; use Linux or macOS");
         }
         CREATE = MAC ? 0x200 : 0x40;
         EXCLUSIVE = MAC ? 0x800 : 0x80;

@@ -46,7 +46,7 @@ final class RealFile implements VfsFile {
 
     private void enterToWrite() {
         if (!writable) {
-            throw new NokvException(FailureCode.IO_ERROR, path + ": the file is open for reading");
+            throw new NokvException(FailureCode.IO_ERROR, path + ": the file is open read-only");
         }
         enter();
     }

@@ -40,7 +40,7 @@ public final class RealVfs implements Vfs {
     private Path resolve(String path) {
         Path resolved = root.resolve(VfsPath.checked(path)).normalize();
         if (!resolved.startsWith(root)) {
-            throw NokvException.invalid(path + ": leads out of the root");
+            throw NokvException.invalid(path + ": the path is outside the root directory");
         }
         return resolved;
     }

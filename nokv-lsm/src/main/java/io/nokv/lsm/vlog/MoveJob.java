@@ -198,7 +198,8 @@ public final class MoveJob {
         try {
             log.syncNames();
         } catch (NokvException e) {
-            throw new NokvException(FailureCode.IO_ERROR, "the name of a value file was not synced: " + e.getMessage(),
+            throw new NokvException(FailureCode.IO_ERROR,
+                    "cannot sync the directory of a value file: " + e.getMessage(),
                     e);
         }
     }

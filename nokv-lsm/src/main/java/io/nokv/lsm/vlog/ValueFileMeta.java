@@ -37,7 +37,7 @@ public record ValueFileMeta(long number, long bytes, Family family, int generati
         long bytes = in.varint();
         Family family = Family.ofCode(in.u8());
         if (family == null) {
-            throw new NokvException(FailureCode.CORRUPTION, "value file " + number + " is of no known family");
+            throw new NokvException(FailureCode.CORRUPTION, "value file " + number + " has an unknown column family");
         }
         return new ValueFileMeta(number, bytes, family, in.u8(), ValueShare.decode(in));
     }

@@ -27,7 +27,7 @@ final class ValueFileReader {
     static ValueFileReader open(ValueLog log, ValueFileMeta meta) {
         String path = log.path(meta.number());
         if (meta.bytes() < ValueFormat.HEADER_BYTES + ValueFormat.FOOTER_BYTES) {
-            throw NokvException.corruption(path, 0, "too short for a value file");
+            throw NokvException.corruption(path, 0, "the file is too short to be a value file");
         }
         byte[] header = new byte[ValueFormat.HEADER_BYTES];
         log.files().read(path, 0, ByteBuffer.wrap(header));
@@ -98,8 +98,8 @@ final class ValueFileReader {
         }
         int record = moved.find(pointer.origin(), pointer.offset());
         if (record < 0) {
-            throw NokvException.corruption(path, 0, "the value first written to offset " + pointer.offset()
-                    + " of value file " + pointer.origin() + " is not there");
+            throw NokvException.corruption(path, 0, "the value originally written at offset " + pointer.offset()
+                    + " of value file " + pointer.origin() + " is missing");
         }
         return moved.place(record);
     }
@@ -119,7 +119,7 @@ final class ValueFileReader {
         }
         byte[] value = ValueFormat.value(record);
         if (value == null || value.length != pointer.valueBytes()) {
-            throw NokvException.corruption(path, place, "the value does not decode");
+            throw NokvException.corruption(path, place, "the value cannot be decoded");
         }
         return value;
     }

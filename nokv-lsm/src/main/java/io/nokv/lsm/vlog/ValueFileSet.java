@@ -54,7 +54,7 @@ public final class ValueFileSet {
         for (long number : removed) {
             if (next.remove(number) == null) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "value file " + number + " is dropped, but is not there");
+                        "cannot drop value file " + number + ", which does not exist");
             }
         }
         for (ValueFileMeta meta : added) {
@@ -72,9 +72,9 @@ public final class ValueFileSet {
         for (ValueShare pointedTo : live.values()) {
             ValueShare there = held.get(pointedTo.origin());
             if (there == null || there.values() < pointedTo.values() || there.bytes() < pointedTo.bytes()) {
-                throw new NokvException(FailureCode.CORRUPTION, "tables point to " + pointedTo.values()
-                        + " values of value file " + pointedTo.origin() + ", and there are "
-                        + (there == null ? 0 : there.values()));
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "tables refer to " + pointedTo.values() + " values of value file " + pointedTo.origin()
+                                + ", but it has " + (there == null ? 0 : there.values()));
             }
         }
     }

@@ -48,10 +48,10 @@ final class ValueFormat {
             throw NokvException.corruption(path, 0, "the header does not match its checksum");
         }
         if (in.getInt(8) != VERSION) {
-            throw NokvException.corruption(path, 8, "value file format " + in.getInt(8));
+            throw NokvException.corruption(path, 8, "unknown value file format " + in.getInt(8));
         }
         if (in.get(20) != meta.family().code() || (in.get(21) & 0xFF) != meta.generation()) {
-            throw NokvException.corruption(path, 20, "the value file is not the one the manifest knows");
+            throw NokvException.corruption(path, 20, "the value file does not match its manifest entry");
         }
     }
 
@@ -140,7 +140,7 @@ final class ValueFormat {
                 && parsed.indexAt == HEADER_BYTES + meta.recordBytes() && parsed.indexAt + parsed.indexBytes == at
                 && parsed.records == meta.values();
         if (!agrees) {
-            throw NokvException.corruption(path, at, "the value file is not the one the manifest knows");
+            throw NokvException.corruption(path, at, "the value file does not match its manifest entry");
         }
         return parsed;
     }

@@ -46,7 +46,7 @@ final class ValueIndex {
         ByteReader in = new ByteReader(bytes);
         int count = Math.toIntExact(meta.values());
         if (count > bytes.length) {
-            throw new NokvException(FailureCode.CORRUPTION, "an index too short for " + count + " values");
+            throw new NokvException(FailureCode.CORRUPTION, "the index is too short for " + count + " values");
         }
         long[] origins = new long[count];
         long[] offsets = new long[count];
@@ -65,7 +65,7 @@ final class ValueIndex {
             places[i + 1] = places[i] + recordBytes;
             if (recordBytes < ValueFormat.RECORD_HEADER_BYTES || i > 0 && (origin < origins[i - 1]
                     || origin == origins[i - 1] && offset <= offsets[i - 1])) {
-                throw new NokvException(FailureCode.CORRUPTION, "an index out of order");
+                throw new NokvException(FailureCode.CORRUPTION, "the index is out of order");
             }
         }
         in.end();

@@ -79,7 +79,7 @@ public final class ValueLog implements AutoCloseable {
         ValueFileHandle file = set.file(pointer.origin());
         if (file == null) {
             throw NokvException.corruption(path(pointer.origin()), pointer.offset(),
-                    "a pointer to a value file that is not there");
+                    "a pointer refers to a value file that does not exist");
         }
         byte[] value = file.reader(this).read(pointer);
         reads.increment();

@@ -58,7 +58,7 @@ public final class BatchCodec {
     /** INVALID_ARGUMENT when the batch is empty or too large for a record. */
     public static byte[] encode(WriteBatch batch) {
         if (batch.isEmpty()) {
-            throw NokvException.invalid("a batch without operations");
+            throw NokvException.invalid("a batch must contain at least one operation");
         }
         List<WriteBatch.Op> ops = batch.ops();
         long bytes = varintBytes(ops.size());
@@ -70,8 +70,8 @@ public final class BatchCodec {
             };
         }
         if (bytes > LogFormat.MAX_PAYLOAD_BYTES) {
-            throw NokvException.invalid("a batch of " + batch.payloadBytes() + " bytes; at most "
-                    + LogFormat.MAX_PAYLOAD_BYTES + " fit into one");
+            throw NokvException.invalid("batch of " + batch.payloadBytes() + " bytes exceeds the limit of "
+                    + LogFormat.MAX_PAYLOAD_BYTES + " bytes");
         }
         byte[] out = new byte[(int) bytes];
         int at = varint(out, 0, ops.size());

@@ -36,7 +36,7 @@ final class Channels {
     /** A record of a channel that nobody here consumes is kept: it is somebody's. */
     void replayed(LogPlace place, byte[] bytes, LogFormat.Frame frame) {
         if (frame.payloadBytes() < LogFormat.STREAM_HEAD_BYTES) {
-            throw new NokvException(FailureCode.CORRUPTION, "a stream record without a head");
+            throw new NokvException(FailureCode.CORRUPTION, "a stream record has no header");
         }
         ByteReader in = new ByteReader(bytes, frame.payloadAt(), LogFormat.STREAM_HEAD_BYTES);
         int channel = in.u8();
@@ -79,8 +79,8 @@ final class Channels {
             for (LogRecord record : records) {
                 int bytes = record.bytes().length;
                 if (bytes > LogFormat.MAX_PAYLOAD_BYTES - LogFormat.STREAM_HEAD_BYTES) {
-                    throw NokvException.invalid("a record of " + bytes + " bytes for the log; at most "
-                            + (LogFormat.MAX_PAYLOAD_BYTES - LogFormat.STREAM_HEAD_BYTES) + " fit into one");
+                    throw NokvException.invalid("log record of " + bytes + " bytes exceeds the limit of "
+                            + (LogFormat.MAX_PAYLOAD_BYTES - LogFormat.STREAM_HEAD_BYTES) + " bytes");
                 }
                 payloads.add(new ByteWriter(LogFormat.STREAM_HEAD_BYTES + bytes).u8(consumer.channel())
                         .u8(record.kind()).u64(record.stream()).raw(record.bytes()).finish());

@@ -83,7 +83,7 @@ final class GroupCommit {
         }
         if (cause != null) {
             throw new NokvException(FailureCode.READ_ONLY,
-                    "the store takes no writes since this failure: " + cause.getMessage(), cause);
+                    "the store rejects writes after this failure: " + cause.getMessage(), cause);
         }
         if (closed) {
             throw new NokvException(FailureCode.CLOSED, "the log is closed");

@@ -65,7 +65,7 @@ final class LogFormat {
         int end = Math.min(at + frame.recordBytes(), bytes.length);
         for (int i = frame.payloadAt() + frame.payloadBytes(); i < end; i++) {
             if (bytes[i] != 0) {
-                throw NokvException.corruption(path, i, "bytes between two records");
+                throw NokvException.corruption(path, i, "unexpected bytes between two records");
             }
         }
     }

@@ -80,7 +80,7 @@ final class LogReplay {
         if (header != null) {
             if (header.sequence > wanted) {
                 throw NokvException.corruption(files.segment(firstSegment), 0,
-                        "the log begins with batch " + header.sequence + " where " + wanted + " is needed");
+                        "the log begins with batch " + header.sequence + ", expected " + wanted);
             }
             nextSequence = header.sequence;
         }
@@ -106,7 +106,8 @@ final class LogReplay {
             if (nextHeader == null) {
                 if (nextSequence < wanted) {
                     throw NokvException.corruption(files.segment(number), end,
-                            "the log ends before batch " + nextSequence + ", but tables hold all before " + wanted);
+                            "the log ends before batch " + nextSequence + ", but the tables contain all batches before "
+                                    + wanted);
                 }
                 return new End(number, end, nextSequence, unused, Arrays.copyOfRange(bytes, (int) syncedTo, (int) end));
             }
@@ -131,7 +132,8 @@ final class LogReplay {
         int version = in.u32();
         if (version != LogFormat.VERSION) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    files.segment(segment) + ": log format " + version + ", this program reads " + LogFormat.VERSION);
+                    files.segment(segment) + ": log format " + version + " is not supported; this release reads format "
+                            + LogFormat.VERSION);
         }
         return new Header(in.u64(), in.u64(), frame.sequence());
     }
@@ -140,8 +142,8 @@ final class LogReplay {
     private long replay(long segment, byte[] bytes, Header header, long requiredEnd) {
         String path = files.segment(segment);
         if (header.sequence != nextSequence) {
-            throw NokvException.corruption(path, 0, "the segment begins with batch " + header.sequence
-                    + " where " + nextSequence + " must follow");
+            throw NokvException.corruption(path, 0,
+                    "the segment begins with batch " + header.sequence + ", expected " + nextSequence);
         }
         sink.segment(segment);
         syncedTo = 0;
@@ -153,7 +155,7 @@ final class LogReplay {
             }
             if (frame.sequence() != nextSequence) {
                 throw NokvException.corruption(path, at,
-                        "batch " + frame.sequence() + " where " + nextSequence + " must follow");
+                        "found batch " + frame.sequence() + ", expected " + nextSequence);
             }
             switch (frame.type()) {
                 case LogFormat.TYPE_BATCH -> {
@@ -181,7 +183,8 @@ final class LogReplay {
             at += frame.recordBytes();
         }
         if (requiredEnd >= 0 && at != requiredEnd) {
-            throw NokvException.corruption(path, at, "unreadable record; the segment goes on to " + requiredEnd);
+            throw NokvException.corruption(path, at,
+                    "unreadable record before the end of the segment at offset " + requiredEnd);
         }
         if (requiredEnd < 0) {
             refuseSyncedRecordsAfter(files, segment, bytes, at);

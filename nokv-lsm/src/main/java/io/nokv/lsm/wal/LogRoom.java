@@ -52,7 +52,7 @@ final class LogRoom {
                 LogHold holder = retention.oldest(engine, clock.monotonicNanos());
                 if (holder != null && clock.monotonicNanos() - began >= limits.patienceNanos()) {
                     throw new NokvException(FailureCode.OVERLOADED, "the log is full: it has " + retention.bytes()
-                            + " of at most " + limits.hardBytes() + " bytes; " + holder);
+                            + " bytes, and the limit is " + limits.hardBytes() + " bytes; " + holder);
                 }
                 if (patience != null) {
                     patience.cancel();

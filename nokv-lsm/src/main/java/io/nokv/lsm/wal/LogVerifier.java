@@ -47,7 +47,8 @@ final class LogVerifier {
         while (at < end) {
             LogFormat.Frame frame = LogFormat.read(content, segment, at);
             if (frame == null || at + frame.recordBytes() > end) {
-                throw NokvException.corruption(path, at, "unreadable record; the segment goes on to " + end);
+                throw NokvException.corruption(path, at,
+                        "unreadable record before the end of the segment at offset " + end);
             }
             LogFormat.requireZeroPadding(content, at, frame, path);
             at += frame.recordBytes();

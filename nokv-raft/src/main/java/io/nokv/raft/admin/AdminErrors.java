@@ -41,13 +41,13 @@ final class AdminErrors {
             case RegionRefusal.RegionNotFound r -> notFound(r.regionId());
             case RegionRefusal.Overloaded r -> of(AdminReason.OVERLOADED, r.what() + " is full");
             case RegionRefusal.Degraded r ->
-                of(AdminReason.DEGRADED, "region " + r.regionId() + " is degraded here: " + r.why());
+                of(AdminReason.DEGRADED, "region " + r.regionId() + " is degraded on this store: " + r.why());
             case RegionRefusal.Frozen r -> of(AdminReason.FROZEN, "region " + r.regionId() + " is being merged");
         };
     }
 
     static StatusRuntimeException notFound(long regionId) {
-        return of(AdminReason.REGION_NOT_FOUND, "region " + regionId + " is not here");
+        return of(AdminReason.REGION_NOT_FOUND, "region " + regionId + " is not on this store");
     }
 
     /** Messages of failures name files of this machine: they go to the log, not to the caller. */

@@ -49,7 +49,7 @@ final class ArchiveFiles {
             throw failed(Status.DATA_LOSS, AdminReason.DAMAGED, e.getMessage());
         } finally {
             if (!whole) {
-                call.cancel("the archive was not written", null);
+                call.cancel("cannot write the archive", null);
                 part.toFile().delete();
             }
         }
@@ -126,7 +126,7 @@ final class ArchiveFiles {
         } catch (StatusException e) {
             throw failed(e);
         } catch (TimeoutException _) {
-            throw failed(Status.DEADLINE_EXCEEDED, null, "the store takes no more");
+            throw failed(Status.DEADLINE_EXCEEDED, null, "the store stopped accepting data");
         } catch (InterruptedException e) {
             throw failed(Status.CANCELLED.withCause(e), null, "the caller was interrupted");
         }
@@ -139,7 +139,7 @@ final class ArchiveFiles {
         } catch (StatusException e) {
             throw failed(e);
         } catch (TimeoutException _) {
-            throw failed(Status.DEADLINE_EXCEEDED, null, "the store says nothing more");
+            throw failed(Status.DEADLINE_EXCEEDED, null, "the store stopped sending data");
         } catch (InterruptedException e) {
             throw failed(Status.CANCELLED.withCause(e), null, "the caller was interrupted");
         }

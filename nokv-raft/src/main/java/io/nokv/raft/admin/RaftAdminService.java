@@ -82,7 +82,7 @@ public final class RaftAdminService extends RaftAdminGrpc.RaftAdminImplBase {
         topology("SplitRegion", out, () -> {
             if (request.getKeysCount() == 0 || request.getKeysCount() > MAX_SPLIT_KEYS) {
                 throw AdminErrors.of(AdminReason.INVALID_ARGUMENT,
-                        "a region is split at 1 to " + MAX_SPLIT_KEYS + " keys, not " + request.getKeysCount());
+                        "a split must have 1 to " + MAX_SPLIT_KEYS + " keys, not " + request.getKeysCount());
             }
             return store().split(header(request.getRegionId(), request.hasEpoch(), request.getEpoch()),
                     request.getKeysList().stream().map(ByteString::toByteArray).toList());
@@ -178,7 +178,8 @@ public final class RaftAdminService extends RaftAdminGrpc.RaftAdminImplBase {
         answer("ListRegions", out, () -> {
             int limit = request.getLimit() == 0 ? MAX_PAGE : request.getLimit();
             if (limit < 1 || limit > MAX_PAGE) {
-                throw AdminErrors.of(AdminReason.INVALID_ARGUMENT, "a page has 1 to " + MAX_PAGE + " regions");
+                throw AdminErrors.of(AdminReason.INVALID_ARGUMENT,
+                        "the page size must be between 1 and " + MAX_PAGE + " regions");
             }
             ListRegionsResponse.Builder page = ListRegionsResponse.newBuilder();
             for (var status : store().regions()) {
@@ -208,7 +209,7 @@ public final class RaftAdminService extends RaftAdminGrpc.RaftAdminImplBase {
 
     private static void positive(String what, long id) {
         if (id <= 0) {
-            throw AdminErrors.of(AdminReason.INVALID_ARGUMENT, what + " is positive, not " + id);
+            throw AdminErrors.of(AdminReason.INVALID_ARGUMENT, what + " must be positive, not " + id);
         }
     }
 

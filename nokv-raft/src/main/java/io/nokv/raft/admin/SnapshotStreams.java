@@ -145,7 +145,8 @@ final class SnapshotStreams {
         public void onCompleted() {
             complete = true;
             if (taking == null) {
-                fail(AdminErrors.of(AdminReason.INVALID_ARGUMENT, "an import begins with the ids of the region"));
+                fail(AdminErrors.of(AdminReason.INVALID_ARGUMENT,
+                        "the first message of an import must contain the region's ids"));
                 return;
             }
             // The end may come while the last portion is still being dealt with.

@@ -71,7 +71,7 @@ public final class ArchiveReader {
         int at = 0;
         while (at < portion.length) {
             if (ended) {
-                throw ArchiveFormat.damaged(offset, "something follows its end");
+                throw ArchiveFormat.damaged(offset, "unexpected data after the end of the archive");
             }
             int some = Math.min(portion.length - at, wanted - have.size());
             have.write(portion, at, some);
@@ -85,7 +85,7 @@ public final class ArchiveReader {
     /** Nothing more comes. CORRUPTION when the archive is not whole. */
     public void finish() {
         if (!ended) {
-            throw ArchiveFormat.damaged(offset + have.size(), "it ends too early");
+            throw ArchiveFormat.damaged(offset + have.size(), "the archive is truncated");
         }
     }
 
@@ -94,7 +94,7 @@ public final class ArchiveReader {
         byte[] record = have.toByteArray();
         if (offset == 0) {
             if (ByteBuffer.wrap(record).getInt() != ArchiveFormat.MAGIC) {
-                throw ArchiveFormat.damaged(0, "it is no archive of a region");
+                throw ArchiveFormat.damaged(0, "not a region archive");
             }
             next(record.length);
             return;
@@ -102,7 +102,7 @@ public final class ArchiveReader {
         int body = ByteBuffer.wrap(record).getInt(1);
         if (record.length == ArchiveFormat.FRONT_BYTES) {
             if (body < 0 || body > ArchiveFormat.MOST_BODY_BYTES) {
-                throw ArchiveFormat.damaged(offset, "a record of " + body + " bytes");
+                throw ArchiveFormat.damaged(offset, "invalid record size of " + body + " bytes");
             }
             wanted = ArchiveFormat.FRONT_BYTES + body + ArchiveFormat.CRC_BYTES;
             return;
@@ -131,10 +131,10 @@ public final class ArchiveReader {
 
     private void read(int type, byte[] record, int length) {
         if ((type == ArchiveFormat.HEAD) != (region == null)) {
-            throw wrong("it has one head, at its beginning");
+            throw wrong("the header must appear exactly once, at the start");
         }
         if (type != ArchiveFormat.PIECE && leftOfFile > 0) {
-            throw wrong(leftOfFile + " bytes are missing of " + lastName);
+            throw wrong(leftOfFile + " bytes of " + lastName + " are missing");
         }
         ByteReader in = new ByteReader(record, ArchiveFormat.FRONT_BYTES, length);
         switch (type) {
@@ -144,7 +144,7 @@ public final class ArchiveReader {
                 long size = in.varint();
                 in.end();
                 if (size < 0 || name.compareTo(lastName) <= 0) {
-                    throw wrong("a file " + name + " of " + size + " bytes after " + lastName);
+                    throw wrong("unexpected file " + name + " of " + size + " bytes after " + lastName);
                 }
                 lastName = name;
                 leftOfFile = size;
@@ -153,7 +153,8 @@ public final class ArchiveReader {
             }
             case ArchiveFormat.PIECE -> {
                 if (length == 0 || length > leftOfFile) {
-                    throw wrong("a piece of " + length + " bytes where " + leftOfFile + " are missing");
+                    throw wrong("found a chunk of " + length + " bytes, but only " + leftOfFile
+                            + " bytes of the file remain");
                 }
                 leftOfFile -= length;
                 bytes += length;
@@ -161,26 +162,26 @@ public final class ArchiveReader {
             }
             case ArchiveFormat.END -> {
                 if (in.varint() != files || in.varint() != bytes) {
-                    throw wrong("its end is that of another one");
+                    throw wrong("the trailer belongs to a different archive");
                 }
                 in.end();
                 ended = true;
                 sink.end();
             }
-            default -> throw wrong("a record of type " + type);
+            default -> throw wrong("unknown record type " + type);
         }
     }
 
     private void head(ByteReader in) {
         int format = in.u8();
         if (format != ArchiveFormat.FORMAT) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "an archive of format " + format
-                    + ", this program reads " + ArchiveFormat.FORMAT);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "archive format " + format
+                    + " is not supported; this release reads format " + ArchiveFormat.FORMAT);
         }
         ArchivedRegion read = new ArchivedRegion(RegionDescriptor.decode(in.bytes()), in.varint(), in.varint());
         in.end();
         if (read.index() <= 0 || read.term() <= 0 || read.region().id() <= 0 || read.region().range().isEmpty()) {
-            throw wrong("a region that cannot be: " + read);
+            throw wrong("invalid region: " + read);
         }
         region = read;
         sink.head(read);
@@ -191,7 +192,7 @@ public final class ArchiveReader {
         String name = new String(bytes, StandardCharsets.UTF_8);
         if (bytes.length == 0 || bytes.length > MOST_NAME_BYTES || name.equals(".") || name.equals("..")
                 || name.indexOf('/') >= 0 || name.indexOf(0) >= 0) {
-            throw wrong("a file name that is none");
+            throw wrong("invalid file name");
         }
         return name;
     }

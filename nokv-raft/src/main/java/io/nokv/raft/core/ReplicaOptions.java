@@ -37,7 +37,7 @@ public record ReplicaOptions(int electionTicks, int heartbeatTicks, long promise
     public ReplicaOptions {
         if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || promiseNanos < 0 || maxClockDriftPpm < 0
                 || maxClockDriftPpm >= MILLION || budgets.inflightMessages < 1) {
-            throw NokvException.invalid("no replica can run with electionTicks " + electionTicks + ", heartbeatTicks "
+            throw NokvException.invalid("invalid replica options: electionTicks " + electionTicks + ", heartbeatTicks "
                     + heartbeatTicks + ", promiseNanos " + promiseNanos + ", maxClockDriftPpm " + maxClockDriftPpm
                     + ", " + budgets);
         }

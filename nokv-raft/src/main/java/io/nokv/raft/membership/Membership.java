@@ -39,15 +39,15 @@ public record Membership(MemberSet voters, MemberSet outgoing, MemberSet learner
     private static String problem(MemberSet voters, MemberSet outgoing, MemberSet learners, MemberSet learnersNext,
             boolean autoLeave) {
         if (voters.isEmpty()) {
-            return "a group has a voter";
+            return "a group must have at least one voter";
         }
         if (learners.meets(voters) || learners.meets(outgoing)) {
-            return "learners do not vote: " + learners;
+            return "learners must not be voters: " + learners;
         }
         if (!outgoing.containsAll(learnersNext) || learnersNext.meets(voters)) {
-            return "who becomes a learner later is an outgoing voter now: " + learnersNext;
+            return "future learners must be outgoing voters: " + learnersNext;
         }
-        return autoLeave && outgoing.isEmpty() ? "only a joint membership is left" : null;
+        return autoLeave && outgoing.isEmpty() ? "only a joint membership can be left" : null;
     }
 
     /** A group of {@code voters}. */
@@ -152,7 +152,7 @@ public record Membership(MemberSet voters, MemberSet outgoing, MemberSet learner
         boolean autoLeave = in.u8() != 0;
         String problem = problem(sets[0], sets[1], sets[2], sets[3], autoLeave);
         if (problem != null) {
-            throw new NokvException(FailureCode.CORRUPTION, "no membership: " + problem);
+            throw new NokvException(FailureCode.CORRUPTION, "invalid membership: " + problem);
         }
         return new Membership(sets[0], sets[1], sets[2], sets[3], autoLeave);
     }

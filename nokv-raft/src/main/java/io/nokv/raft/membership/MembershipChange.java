@@ -87,7 +87,7 @@ public sealed interface MembershipChange {
                 yield new EnterJoint(steps, autoLeave);
             }
             case 3 -> new LeaveJoint();
-            default -> throw new NokvException(FailureCode.CORRUPTION, "membership change of kind " + kind);
+            default -> throw new NokvException(FailureCode.CORRUPTION, "unknown membership change kind " + kind);
         };
     }
 
@@ -106,7 +106,7 @@ public sealed interface MembershipChange {
             case 1 -> new Step.AddVoter(id);
             case 2 -> new Step.AddLearner(id);
             case 3 -> new Step.Remove(id);
-            default -> throw new NokvException(FailureCode.CORRUPTION, "membership step of kind " + kind);
+            default -> throw new NokvException(FailureCode.CORRUPTION, "unknown membership step kind " + kind);
         };
     }
 }

@@ -80,7 +80,7 @@ public record RegionDescriptor(long id, KeyRange range, RegionEpoch epoch, List<
         ByteReader in = new ByteReader(bytes);
         int format = in.u8();
         if (format != FORMAT) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "region descriptor of format " + format);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "unknown region descriptor format " + format);
         }
         long id = in.varint();
         byte[] from = in.bytes();
@@ -94,7 +94,7 @@ public record RegionDescriptor(long id, KeyRange range, RegionEpoch epoch, List<
             int role = in.u8();
             if (Peer.Role.ofCode(role) == null) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "peer " + peerId + " of region " + id + " with role " + role);
+                        "peer " + peerId + " of region " + id + " has the invalid role " + role);
             }
             peers.add(new Peer(peerId, storeId, Peer.Role.ofCode(role)));
         }

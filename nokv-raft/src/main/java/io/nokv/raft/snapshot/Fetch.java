@@ -145,22 +145,22 @@ final class Fetch {
     }
 
     private static NokvException refused(TransferMessage.Sorry sorry) {
-        return new NokvException(sorry.code(), "the store that offers the snapshot says: " + sorry.why());
+        return new NokvException(sorry.code(), "the store that sends the snapshot reported: " + sorry.why());
     }
 
     private void damaged(NokvException last) {
         counters.piecesDamaged.increment();
         if (++damaged > MAX_DAMAGED) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "the snapshot arrives damaged again and again: " + last.getMessage(), last);
+                    "the snapshot was repeatedly damaged in transfer: " + last.getMessage(), last);
         }
     }
 
     private void checkSpace(long bytes) {
         long free = staging.vfs().freeBytes();
         if (free - options.spareBytes() < bytes) {
-            throw new NokvException(FailureCode.NO_SPACE, directory + ": " + bytes + " bytes of a snapshot do not fit, "
-                    + free + " are free and " + options.spareBytes() + " are to stay so");
+            throw new NokvException(FailureCode.NO_SPACE, directory + ": no space for a snapshot of " + bytes
+                    + " bytes; " + free + " bytes are free, of which " + options.spareBytes() + " are reserved");
         }
     }
 
@@ -303,7 +303,7 @@ final class Fetch {
         int length = piece.bytes().length;
         if (length != manifest.chunkLength(place.file(), place.chunk())
                 || Manifest.crc(piece.bytes(), 0, length) != manifest.crc(place.file(), place.chunk())) {
-            damaged(new NokvException(FailureCode.CORRUPTION, "piece " + place.chunk() + " of "
+            damaged(new NokvException(FailureCode.CORRUPTION, "chunk " + place.chunk() + " of "
                     + manifest.files().get(place.file()).name() + " does not match its checksum"));
             askedAtNanos.remove(place);
             send(List.of(place));
@@ -341,7 +341,7 @@ final class Fetch {
                 return message;
             }
             if (now - heardAtNanos >= options.silenceNanos()) {
-                throw new NokvException(FailureCode.TIMEOUT, "the store that offers the snapshot is silent for "
+                throw new NokvException(FailureCode.TIMEOUT, "the store that sends the snapshot has not responded for "
                         + (now - heardAtNanos) / 1_000_000 + " ms");
             }
             if (now - untilNanos >= 0) {

@@ -97,7 +97,7 @@ record Manifest(int chunkBytes, List<Item> files) {
         ByteReader in = new ByteReader(bytes, 0, body);
         int chunkBytes = in.varint(16 << 20);
         if (chunkBytes < 1) {
-            throw damaged("pieces of " + chunkBytes + " bytes");
+            throw damaged("invalid chunk size of " + chunkBytes + " bytes");
         }
         List<Item> files = new ArrayList<>();
         for (int left = in.varint(MAX_FILES); left > 0; left--) {
@@ -105,7 +105,7 @@ record Manifest(int chunkBytes, List<Item> files) {
             long size = in.varint();
             long chunks = Math.ceilDiv(size, (long) chunkBytes);
             if (size < 0 || chunks * 4 > in.remaining()) {
-                throw damaged("a file of " + size + " bytes");
+                throw damaged("invalid file size of " + size + " bytes");
             }
             int[] crcs = new int[(int) chunks];
             for (int i = 0; i < crcs.length; i++) {
@@ -125,12 +125,12 @@ record Manifest(int chunkBytes, List<Item> files) {
         String name = new String(bytes, StandardCharsets.UTF_8);
         if (bytes.length == 0 || bytes.length > MAX_NAME_BYTES || name.equals(".") || name.equals("..")
                 || name.indexOf('/') >= 0 || name.indexOf(0) >= 0) {
-            throw damaged("a file name that is none");
+            throw damaged("invalid file name");
         }
         return name;
     }
 
     private static NokvException damaged(String what) {
-        return new NokvException(FailureCode.CORRUPTION, "the list of files of a snapshot: " + what);
+        return new NokvException(FailureCode.CORRUPTION, "invalid snapshot manifest: " + what);
     }
 }

@@ -110,7 +110,8 @@ public final class NetSnapshotTransfer implements SnapshotTransfer {
         int version = in.u8();
         if (version != OFFER_VERSION) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    "an offer of a snapshot in format " + version + ", this program reads " + OFFER_VERSION);
+                    "snapshot offer format " + version + " is not supported; this release reads format "
+                            + OFFER_VERSION);
         }
         long id = in.u64();
         in.end();
@@ -148,7 +149,7 @@ public final class NetSnapshotTransfer implements SnapshotTransfer {
             if (running.size() >= options.maxFetches() || beingRemoved.contains(directory)) {
                 counters.fetchesRefused.increment();
                 result.fail(new NokvException(FailureCode.OVERLOADED,
-                        running.size() + " snapshots are being fetched already"));
+                        running.size() + " snapshots are already being fetched"));
                 return result;
             }
             keptSinceNanos.remove(directory);

@@ -36,7 +36,7 @@ final class Offer {
     /** What {@code store} is told instead of pieces, or null. */
     NokvException refusal(long store) {
         return released && !takers.containsKey(store)
-                ? new NokvException(FailureCode.FILE_NOT_FOUND, "the snapshot is offered no more")
+                ? new NokvException(FailureCode.FILE_NOT_FOUND, "the snapshot is no longer available")
                 : broken;
     }
 }

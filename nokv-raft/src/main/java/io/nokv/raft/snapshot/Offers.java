@@ -139,7 +139,7 @@ final class Offers {
             refusal = refusal(offer, store, id);
             if (refusal == null && offer.manifest == null) {
                 refusal = new TransferMessage.Sorry(id, FailureCode.INVALID_ARGUMENT,
-                        "pieces are asked for by a manifest, which nobody was given");
+                        "chunks were requested before the manifest");
             }
             if (refusal == null) {
                 used(offer, store);
@@ -178,7 +178,7 @@ final class Offers {
 
     private TransferMessage refusal(Offer offer, long store, long id) {
         NokvException why = offer == null
-                ? new NokvException(FailureCode.FILE_NOT_FOUND, "the snapshot is offered no more")
+                ? new NokvException(FailureCode.FILE_NOT_FOUND, "the snapshot is no longer available")
                 : offer.refusal(store);
         return why == null ? null : new TransferMessage.Sorry(id, why.code(), why.getMessage());
     }
@@ -270,7 +270,7 @@ final class Offers {
             VfsIo.readFully(file, offset, ByteBuffer.wrap(bytes));
         }
         if (Manifest.crc(bytes, 0, length) != offer.manifest.crc(place.file(), place.chunk())) {
-            throw NokvException.corruption(path, offset, "the bytes are not those that were offered");
+            throw NokvException.corruption(path, offset, "the data does not match the offered snapshot");
         }
         return bytes;
     }

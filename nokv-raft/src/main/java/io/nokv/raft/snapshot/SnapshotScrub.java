@@ -53,7 +53,7 @@ public final class SnapshotScrub {
                 if (Manifest.crc(bytes, 0, bytes.length) != manifest.crc(file, piece)
                         && !Arrays.equals(bytes, new byte[bytes.length])) {
                     throw NokvException.corruption(path, offset,
-                            "a piece of a snapshot does not match its checksum; the node will fetch it again");
+                            "a snapshot chunk does not match its checksum; the node will fetch it again");
                 }
             }
         }

@@ -23,7 +23,7 @@ public record SnapshotTransferOptions(String directory, int chunkBytes, int wind
     /** INVALID_ARGUMENT naming what cannot be. */
     public SnapshotTransferOptions {
         if (directory == null || directory.isEmpty()) {
-            throw NokvException.invalid("snapshots on their way need a directory of their own");
+            throw NokvException.invalid("snapshot transfers require their own directory");
         }
         inRange("chunkBytes", chunkBytes, 512, 16 << 20);
         inRange("window", window, 1, 1_024);
@@ -39,7 +39,8 @@ public record SnapshotTransferOptions(String directory, int chunkBytes, int wind
     private static void inRange(String what, long value, long least, long most) {
         if (value < least || value > most) {
             throw NokvException
-                    .invalid(what + " of a snapshot transfer is " + least + " to " + most + ", not " + value);
+                    .invalid(what + " of a snapshot transfer must be between " + least + " and " + most + ", not "
+                            + value);
         }
     }
 

@@ -63,7 +63,7 @@ sealed interface TransferMessage {
     static TransferMessage decode(byte[] message) {
         ByteReader in = new ByteReader(message);
         if (in.u8() != SnapshotTransfer.MESSAGE_KIND) {
-            throw new NokvException(FailureCode.CORRUPTION, "not a message about snapshots");
+            throw new NokvException(FailureCode.CORRUPTION, "not a snapshot transfer message");
         }
         int type = in.u8();
         long offer = in.u64();
@@ -84,7 +84,8 @@ sealed interface TransferMessage {
                 yield new Sorry(offer, code(code), new String(in.bytes(), StandardCharsets.UTF_8));
             }
             case 7 -> new Done(offer);
-            default -> throw new NokvException(FailureCode.CORRUPTION, "an unknown message about snapshots: " + type);
+            default ->
+                throw new NokvException(FailureCode.CORRUPTION, "unknown snapshot transfer message type " + type);
         };
         in.end();
         return read;

@@ -113,7 +113,7 @@ public final class RaftLogs implements LogConsumer {
             case RecordCodec.IMAGE -> {
                 Content image = RecordCodec.content(record);
                 if (image.base() == null || image.hardState() == null) {
-                    throw new NokvException(FailureCode.CORRUPTION, "an image that lacks a part");
+                    throw new NokvException(FailureCode.CORRUPTION, "a log image is incomplete");
                 }
                 remember(log.image(image, in, cache::drop));
             }
@@ -127,7 +127,7 @@ public final class RaftLogs implements LogConsumer {
                 forget(log);
             }
             case RecordCodec.DAMAGED -> log.damaged(RecordCodec.damage(record), in, cache::drop);
-            default -> throw new NokvException(FailureCode.CORRUPTION, "raft record of kind " + kind);
+            default -> throw new NokvException(FailureCode.CORRUPTION, "unknown Raft record kind " + kind);
         }
     }
 

@@ -63,7 +63,7 @@ final class RecordCodec {
     static Content content(ByteReader in) {
         int flags = in.u8();
         if (flags > (HAS_STATE | HAS_BASE | HAS_ENTRIES)) {
-            throw new NokvException(FailureCode.CORRUPTION, "a raft record with flags " + flags);
+            throw new NokvException(FailureCode.CORRUPTION, "invalid Raft record flags " + flags);
         }
         HardState state = (flags & HAS_STATE) == 0 ? null : EntryCodec.hardState(in);
         Base base = (flags & HAS_BASE) == 0 ? null : base(in);

@@ -153,8 +153,9 @@ final class StoredLog {
             outline = new Outline(first - 1);
         }
         if (first != outline.last() + 1 || first <= base.index()) {
-            throw new NokvException(FailureCode.CORRUPTION, "region " + region + " has entries up to "
-                    + outline.last() + ", after " + base + ", and then " + entries.getFirst());
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "the log of region " + region + " has a gap: its entries after " + base + " end at "
+                            + outline.last() + ", and the next is " + entries.getFirst());
         }
         Part part = new Part(region, in.record, in.replayed, in.position, entries);
         parts.add(part);
@@ -200,8 +201,9 @@ final class StoredLog {
                     + ", but its first entry is " + begins);
         }
         if (hardState.commit() > outline.last() || hardState.term() < termAt(outline.last())) {
-            throw new NokvException(FailureCode.CORRUPTION, "the log of region " + region + " ends at "
-                    + outline.last() + " of term " + termAt(outline.last()) + ", which does not go with " + hardState);
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "the log of region " + region + " ends at index " + outline.last() + " of term "
+                            + termAt(outline.last()) + ", which is inconsistent with " + hardState);
         }
     }
 

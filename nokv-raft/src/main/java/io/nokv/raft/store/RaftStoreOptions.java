@@ -73,7 +73,7 @@ public record RaftStoreOptions(int loops, long tickNanos, ReplicaOptions replica
         if (loops < 1 || tickNanos < 1 || limits.pendingRequests < 1 || limits.frameBytes < 1 || log.keep < 0
                 || sleepTicks < 0) {
             throw NokvException
-                    .invalid("no store can run with " + loops + " loops, ticks of " + tickNanos + " ns, " + limits
+                    .invalid("invalid store options: " + loops + " loops, ticks of " + tickNanos + " ns, " + limits
                             + ", " + log + ", sleepTicks " + sleepTicks + ", " + topology);
         }
     }

@@ -40,7 +40,7 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
 
         Incoming(ServerCall<Frame, Welcome> call) {
             this.call = call;
-            timeout = loop.schedule(() -> refuse(Refusal.NO_HELLO, "no hello came"),
+            timeout = loop.schedule(() -> refuse(Refusal.NO_HELLO, "no hello message was received"),
                     net.options().connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
             net.calls().add(this);
             call.request(1);
@@ -54,7 +54,7 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
             if (from == null) {
                 greet(frame);
             } else if (frame.hello() != null) {
-                refuse(Refusal.NO_HELLO, "a second hello");
+                refuse(Refusal.NO_HELLO, "received a second hello message");
             } else if (!net.fits(cluster)) {
                 // This store has learned its cluster since the hello.
                 refuse(Refusal.OTHER_CLUSTER, "this store belongs to another cluster");
@@ -67,10 +67,10 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
             Hello hello = frame.hello();
             if (hello == null || !frame.messages().isEmpty() || hello.getFromStore() == 0
                     || Carry.lane(hello.getLane()) == null) {
-                refuse(Refusal.NO_HELLO, "a call begins with a hello that names a store and a lane");
+                refuse(Refusal.NO_HELLO, "a call must begin with a hello message that names a store and a lane");
             } else if (hello.getProtocol() != Carry.PROTOCOL) {
                 refuse(Refusal.OTHER_PROTOCOL,
-                        "this is protocol " + Carry.PROTOCOL + ", not " + hello.getProtocol());
+                        "this store uses protocol " + Carry.PROTOCOL + ", not " + hello.getProtocol());
             } else if (!net.fits(hello.getClusterId())) {
                 refuse(Refusal.OTHER_CLUSTER, "this store belongs to another cluster");
             } else if (hello.getToStore() != net.store()) {
@@ -118,7 +118,7 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
 
         /** The store is going. */
         void shutDown() {
-            onLoop(() -> refuse(Refusal.CLOSING, "the store is going"));
+            onLoop(() -> refuse(Refusal.CLOSING, "the store is shutting down"));
         }
 
         private void onLoop(Runnable work) {

@@ -152,7 +152,7 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
     }
 
     private static RuntimeException damaged(String what) {
-        return Status.INVALID_ARGUMENT.withDescription("not a frame of a lane: " + what).asRuntimeException();
+        return Status.INVALID_ARGUMENT.withDescription("invalid frame: " + what).asRuntimeException();
     }
 
     /** A stream of which is known how much is left. */
@@ -175,7 +175,7 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
                 value |= (long) (next & 0x7F) << shift;
                 if (next < 0x80) {
                     if (next < 0 || value > Integer.MAX_VALUE) {
-                        throw damaged("an impossible number");
+                        throw damaged("an invalid number");
                     }
                     return (int) value;
                 }

@@ -105,7 +105,7 @@ public final class GrpcNet implements Net, AutoCloseable {
     public static GrpcNet start(long store, GrpcNetOptions options, StoreCredentials credentials,
             StoreAddresses addresses, Clock clock, Entropy entropy, ServerServiceDefinition... others) {
         if (store == 0) {
-            throw NokvException.invalid("no store has the id 0");
+            throw NokvException.invalid("the store id must not be 0");
         }
         GrpcNet net = new GrpcNet(store, options, credentials, addresses, clock, entropy);
         net.listen(List.of(others));

@@ -38,7 +38,7 @@ public record GrpcNetOptions(String clusterId, String host, int port, int loops,
         /** INVALID_ARGUMENT when nothing would fit. */
         public LaneLimit {
             if (messages < 1 || bytes < 1) {
-                throw NokvException.invalid("a queue of " + messages + " messages and " + bytes + " bytes holds none");
+                throw NokvException.invalid("invalid queue size of " + messages + " messages and " + bytes + " bytes");
             }
         }
     }
@@ -46,7 +46,7 @@ public record GrpcNetOptions(String clusterId, String host, int port, int loops,
     /** INVALID_ARGUMENT naming the value that cannot be. */
     public GrpcNetOptions {
         if (clusterId == null || clusterId.isBlank() || clusterId.length() > 64) {
-            throw NokvException.invalid("a cluster id has 1 to 64 characters: '" + clusterId + "'");
+            throw NokvException.invalid("a cluster id must be 1 to 64 characters long: '" + clusterId + "'");
         }
         if (host == null || host.isBlank()) {
             throw NokvException.invalid("a store needs an address to listen on");
@@ -68,14 +68,15 @@ public record GrpcNetOptions(String clusterId, String host, int port, int loops,
     private static void inRange(String what, long value, long least, long most) {
         if (value < least || value > most) {
             throw NokvException
-                    .invalid(what + " of the network between stores is " + least + " to " + most + ", not " + value);
+                    .invalid(what + " of the network between stores must be between " + least + " and " + most
+                            + ", not " + value);
         }
     }
 
     private static void positive(String what, Duration value) {
         if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
             throw NokvException
-                    .invalid(what + " of the network between stores is 1 ms to 1 day, not " + value);
+                    .invalid(what + " of the network between stores must be between 1 ms and 1 day, not " + value);
         }
     }
 

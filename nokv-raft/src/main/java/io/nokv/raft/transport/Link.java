@@ -57,7 +57,7 @@ final class Link extends ClientCall.Listener<Welcome> {
                     .setFromStore(net.store()).setToStore(outlet.store()).setLane(Carry.wire(outlet.lane())).build()));
             timeout = loop.schedule(this::late, options.connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
         } catch (IllegalArgumentException e) {
-            fail("'" + address + "' is no address: " + e.getMessage());
+            fail("'" + address + "' is not a valid address: " + e.getMessage());
         }
     }
 

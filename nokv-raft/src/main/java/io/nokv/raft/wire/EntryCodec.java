@@ -40,7 +40,8 @@ public final class EntryCodec {
         long index = in.varint();
         int kind = in.u8();
         if (kind >= KINDS.length) {
-            throw new NokvException(FailureCode.CORRUPTION, "entry " + term + "/" + index + " of kind " + kind);
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "entry " + term + "/" + index + " has the unknown kind " + kind);
         }
         return new Entry(term, index, KINDS[kind], in.bytes());
     }

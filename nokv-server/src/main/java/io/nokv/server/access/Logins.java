@@ -72,7 +72,7 @@ public final class Logins implements Authenticator {
         if (header == null) {
             User certified = caller.certified() == null ? null : users.find(caller.certified());
             if (certified == null) {
-                throw refused("a user and a password are needed");
+                throw refused("a user name and a password are required");
             }
             if (!certified.login()) {
                 throw refused("role " + certified.name() + " is not permitted to log in");
@@ -80,7 +80,7 @@ public final class Logins implements Authenticator {
             return Principals.of(certified);
         }
         if (!caller.confidential()) {
-            throw refused("a password is taken over TLS only");
+            throw refused("passwords are accepted only over TLS");
         }
         Right right = remembered.getIfPresent(hash(header));
         if (right == null) {
@@ -98,18 +98,18 @@ public final class Logins implements Authenticator {
         }
         String header = caller.authorization();
         if (!header.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
-            throw refused("the authorization must be Basic, with user and password");
+            throw refused("the Authorization header must use the Basic scheme, with a user name and a password");
         }
         String text;
         try {
             text = new String(Base64.getDecoder().decode(header.substring(BASIC.length()).strip()),
                     StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {
-            throw refused("the authorization is not in Base64");
+            throw refused("the Authorization header is not valid Base64");
         }
         int colon = text.indexOf(':');
         if (colon < 0) {
-            throw refused("the authorization has no password");
+            throw refused("the Authorization header contains no password");
         }
         String name = text.substring(0, colon);
         User user = withPassword(name);

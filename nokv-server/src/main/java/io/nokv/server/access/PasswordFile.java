@@ -14,7 +14,7 @@ public final class PasswordFile {
         try {
             text = Files.readString(file);
         } catch (IOException e) {
-            throw new IOException(file + " cannot be read", e);
+            throw new IOException("cannot read " + file, e);
         }
         String first = text.lines().findFirst().orElse("").stripTrailing();
         if (first.isEmpty()) {

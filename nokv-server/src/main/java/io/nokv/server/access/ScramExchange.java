@@ -37,7 +37,7 @@ final class ScramExchange implements PasswordExchange {
     }
 
     private static NamespaceException malformed() {
-        return new NamespaceException(Reason.NOT_AUTHENTICATED, "the login is no message of SCRAM-SHA-256");
+        return new NamespaceException(Reason.NOT_AUTHENTICATED, "malformed SCRAM-SHA-256 message");
     }
 
     @Override

@@ -89,7 +89,7 @@ public final class UserQuotas {
                 if (delay > MAX_DELAY_NANOS) {
                     refusedRequests.increment();
                     throw new NamespaceException(Reason.OVERLOADED,
-                            exceeded(quota.maxRequestsPerSecond(), "requests a second", "maxRequestsPerSecond"));
+                            exceeded(quota.maxRequestsPerSecond(), "requests per second", "maxRequestsPerSecond"));
                 }
                 if (delay > 0) {
                     WaitFree.refuse();

@@ -87,7 +87,7 @@ public record Backup(String name, long version, String layout, List<Part> parts)
             int format = list.path("format").asInt();
             if (format != FORMAT) {
                 throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                        "the backup " + name + " has format " + format + ", and this program knows " + FORMAT);
+                        "backup " + name + " has format " + format + ", but this release supports " + FORMAT);
             }
             List<Part> parts = new ArrayList<>();
             for (JsonNode part : list.path("parts")) {
@@ -97,7 +97,7 @@ public record Backup(String name, long version, String layout, List<Part> parts)
             Backup read = new Backup(list.path("name").asText(), Long.parseLong(list.path("version").asText()),
                     list.path("layout").asText(), parts);
             if (!read.name.equals(name)) {
-                throw damaged(name, "it is the list of the backup " + read.name);
+                throw damaged(name, "it belongs to a different backup, " + read.name);
             }
             return read;
         } catch (JsonProcessingException | NumberFormatException e) {
@@ -106,6 +106,6 @@ public record Backup(String name, long version, String layout, List<Part> parts)
     }
 
     private static NokvException damaged(String name, String why) {
-        return new NokvException(FailureCode.CORRUPTION, name + SUFFIX + ": the list of the backup is damaged: " + why);
+        return new NokvException(FailureCode.CORRUPTION, name + SUFFIX + ": the backup's file list is damaged: " + why);
     }
 }

@@ -99,7 +99,8 @@ public final class BackupDirectory implements AutoCloseable {
 
     private static Vfs directory(Path place) {
         if (Files.isRegularFile(place)) {
-            throw NokvException.invalid(place + " is a file; backups are in a directory, or in a file named *.tar");
+            throw NokvException
+                    .invalid(place + " is a regular file; a backup location must be a directory or a file named *.tar");
         }
         return new RealVfs(place);
     }
@@ -109,8 +110,8 @@ public final class BackupDirectory implements AutoCloseable {
         if (!files.exists(MARK)) {
             Optional<String> other = EmptyDirectory.firstForeignName(files, MARK);
             if (other.isPresent()) {
-                throw NokvException.invalid(shown + " has something else than backups ("
-                        + other.get() + "); name an empty or a new one");
+                throw NokvException.invalid(shown + " contains files that are not backups (such as " + other.get()
+                        + "); specify an empty or new location");
             }
             VfsIo.replace(files, "", MARK, FORMAT);
         }
@@ -124,7 +125,7 @@ public final class BackupDirectory implements AutoCloseable {
         } catch (NokvException e) {
             throw e.code() != FailureCode.LOCKED
                     ? e
-                    : new NokvException(FailureCode.LOCKED, "another backup into " + shown + " is under way", e);
+                    : new NokvException(FailureCode.LOCKED, "another backup to " + shown + " is in progress", e);
         }
     }
 
@@ -140,9 +141,9 @@ public final class BackupDirectory implements AutoCloseable {
         }
         byte[] mark = VfsIo.readAll(files, MARK);
         if (!Arrays.equals(mark, FORMAT)) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "the backups in " + shown
-                    + " have a format that this program does not know: "
-                    + new String(mark, StandardCharsets.UTF_8).strip());
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                    "the backups in " + shown + " have a format that this release does not support: "
+                            + new String(mark, StandardCharsets.UTF_8).strip());
         }
     }
 
@@ -156,7 +157,7 @@ public final class BackupDirectory implements AutoCloseable {
     public Backup find(String name) {
         List<String> names = names();
         if (names.isEmpty()) {
-            throw NokvException.invalid("no backup in " + shown + " is complete");
+            throw NokvException.invalid(shown + " contains no complete backup");
         }
         if (name != null && !names.contains(name)) {
             throw NokvException.invalid("there is no backup " + name + " in " + shown + "; the newest is "
@@ -276,9 +277,10 @@ public final class BackupDirectory implements AutoCloseable {
         }
         if (at[0] != part.bytes() || (int) checksum.getValue() != part.checksum()) {
             files.delete(path + UNFINISHED);
-            throw new NokvException(FailureCode.CORRUPTION, part.name() + " of the database is damaged: it has "
-                    + at[0] + " bytes with checksum " + Part.hex((int) checksum.getValue()) + ", and was written as "
-                    + part.bytes() + " with " + Part.hex(part.checksum()));
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "database file " + part.name() + " is damaged: it has " + at[0] + " bytes with checksum "
+                            + Part.hex((int) checksum.getValue()) + ", expected " + part.bytes()
+                            + " bytes with checksum " + Part.hex(part.checksum()));
         }
         files.rename(path + UNFINISHED, path);
     }
@@ -294,7 +296,7 @@ public final class BackupDirectory implements AutoCloseable {
             }
             long bytes = files.size(path);
             if (bytes != part.bytes()) {
-                damages.add(path + " has " + bytes + " of " + part.bytes() + " bytes");
+                damages.add(path + " has " + bytes + " bytes, expected " + part.bytes());
             } else if (checksum(part, _ -> {}) != part.checksum()) {
                 damages.add(path + " is damaged: its checksum does not match");
             }
@@ -370,7 +372,7 @@ public final class BackupDirectory implements AutoCloseable {
             } catch (RuntimeException e) {
                 throw e;
             } catch (Exception e) {
-                throw new NokvException(FailureCode.IO_ERROR, shown + ": the lock was not released", e);
+                throw new NokvException(FailureCode.IO_ERROR, shown + ": cannot release the lock", e);
             }
         }
     }

@@ -32,8 +32,8 @@ public final class Restore {
     public static ClusterRestore.Share asNode(BackupDirectory backups, Backup backup, Path directory,
             NokvConfig config) {
         if (!backup.hasRows()) {
-            throw NokvException.invalid("the backup " + backup.name() + " holds the files of one machine; restore it"
-                    + " without --as-node, and let the other nodes join that server");
+            throw NokvException.invalid("backup " + backup.name()
+                    + " is of a single server; restore it without --as-node, and then join the other nodes to that server");
         }
         requireWhole(backups, backup);
         return ClusterRestore.run(new RowBackups(backups).reader(backup), directory, config);

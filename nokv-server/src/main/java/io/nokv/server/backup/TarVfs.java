@@ -60,8 +60,9 @@ final class TarVfs implements Vfs {
             if (end + BLOCK_BYTES > file.size()) {
                 throw last == null
                         ? foreign()
-                        : new NokvException(FailureCode.CORRUPTION, archive + " is cut off after " + file.size()
-                                + " bytes, in " + last + " or behind it; tar -x makes a directory of what is left");
+                        : new NokvException(FailureCode.CORRUPTION,
+                                archive + " is truncated after " + file.size() + " bytes, in or after " + last
+                                        + "; use tar -x to extract the remaining files into a directory");
             }
             VfsIo.readFully(file, end, ByteBuffer.wrap(block));
             if (TarHeader.isEnd(block)) {
@@ -74,7 +75,7 @@ final class TarVfs implements Vfs {
             if (header == null) {
                 throw last == null
                         ? foreign()
-                        : NokvException.corruption(archive, end, "the header behind " + last + " is damaged");
+                        : NokvException.corruption(archive, end, "the header after " + last + " is damaged");
             }
             if (header.regular()) {
                 members.put(header.name(), new Member(end + BLOCK_BYTES, header.bytes()));
@@ -85,7 +86,7 @@ final class TarVfs implements Vfs {
     }
 
     private NokvException foreign() {
-        return NokvException.invalid(archive + " is no tar archive, or its beginning is damaged");
+        return NokvException.invalid(archive + " is not a tar archive, or its first header is damaged");
     }
 
     private static long padded(long bytes) {
@@ -126,8 +127,8 @@ final class TarVfs implements Vfs {
         Member member = new Member(pending.offset, pending.bytes);
         if (member.bytes > TarHeader.MAX_BYTES
                 || to.getBytes(StandardCharsets.UTF_8).length > TarHeader.MAX_NAME_BYTES) {
-            throw NokvException.invalid(to + " with " + member.bytes + " bytes does not fit into a tar archive;"
-                    + " back up into a directory");
+            throw NokvException.invalid(
+                    to + " (" + member.bytes + " bytes) is too large for a tar archive; back up to a directory");
         }
         long next = member.offset + padded(member.bytes);
         long written = member.offset + member.bytes;

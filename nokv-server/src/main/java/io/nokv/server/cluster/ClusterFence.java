@@ -44,7 +44,7 @@ final class ClusterFence {
         if (Releases.isOlder(node)) {
             if (!Releases.UPGRADE.equals(foreign.put(address, Releases.UPGRADE))) {
                 LOG.log(System.Logger.Level.ERROR,
-                        "the node at " + address + " " + Releases.UPGRADE + ". They exchange no data");
+                        "the node at " + address + " " + Releases.UPGRADE + ". This node exchanges no data with it");
             }
             return false;
         }
@@ -53,8 +53,7 @@ final class ClusterFence {
             return true;
         }
         if (ClusterIds.replaces(other, own)) {
-            fence("the cluster " + own + " of this node was replaced by the recovered cluster " + other + " at "
-                    + address
+            fence("this node's cluster " + own + " was replaced by the recovered cluster " + other + " at " + address
                     + "; to use this machine again, move its data directory away and start it with an empty one");
         } else if (!other.equals(foreign.put(address, other))) {
             LOG.log(System.Logger.Level.ERROR, "the node at " + address + " belongs to the cluster " + other

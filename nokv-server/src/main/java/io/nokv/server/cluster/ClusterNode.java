@@ -291,8 +291,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 }
             } catch (RuntimeException e) {
                 if (!closing) {
-                    LOG.log(System.Logger.Level.ERROR, "this node cannot take part", e);
-                    end("this node cannot take part: " + e);
+                    LOG.log(System.Logger.Level.ERROR, "this node cannot participate in the cluster", e);
+                    end("this node cannot participate in the cluster: " + e);
                 }
             }
         });
@@ -429,7 +429,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         Patience patience = Patience.ofClient(ports, () -> false);
         while (!isCoordinator() || namespace.executor().ifOpen() == null) {
             if (patience.isOver()) {
-                throw new NokvException(FailureCode.TIMEOUT, "this node does not lead yet");
+                throw new NokvException(FailureCode.TIMEOUT, "this node is not the leader yet");
             }
             patience.pause();
         }
@@ -597,7 +597,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
             try {
                 return new Timestamp(namespace.executor().get().oldestSnapshot());
             } catch (NamespaceException e) {
-                throw new NokvException(FailureCode.OVERLOADED, "the snapshots cannot be read: " + e.getMessage(), e);
+                throw new NokvException(FailureCode.OVERLOADED, "cannot read the snapshots: " + e.getMessage(), e);
             }
         }
 
@@ -610,7 +610,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         public AutoCloseable leadRoot(LedRegion root) {
             AutoCloseable coordinator = control.leadRoot(root);
             scheduler.execute("first-user", () -> namespace.ensureUser(() -> !root.isClosed()));
-            LOG.log(System.Logger.Level.INFO, "node {0} leads", membership.id());
+            LOG.log(System.Logger.Level.INFO, "node {0} is the leader", membership.id());
             return coordinator;
         }
     }

@@ -122,8 +122,8 @@ public final class ClusterRecovery {
                 return true;
             }
             if (plan.survivors().stream().noneMatch(report -> report.directory().equals(lost.identity.directory()))) {
-                throw NokvException.invalid("the plan has no report of this data directory, and counts node "
-                        + lost.identity.node() + " as lost; make it again with the reports of all survivors");
+                throw NokvException.invalid("the plan contains no report for this data directory and treats node "
+                        + lost.identity.node() + " as lost; create the plan again from the reports of all survivors");
             }
             requireOthersStopped(lost, plan.cluster());
             long dropped = withCopy(node, lost, (copy, report) -> {
@@ -152,10 +152,12 @@ public final class ClusterRecovery {
         NodeIdentity identity = NodeIdentity.read(files);
         if (identity == null || !files.exists(DataDirectory.ENGINE)) {
             throw NokvException
-                    .invalid("the directory holds no node of a cluster; name the surviving node's with --data");
+                    .invalid("the data directory does not belong to a cluster node; "
+                            + "specify the directory of a surviving node with --data");
         }
         if (config.cluster().isGateway()) {
-            throw NokvException.invalid("a gateway cannot lead; remove \"cluster.role\" from its configuration first");
+            throw NokvException.invalid(
+                    "a gateway cannot become the leader; remove \"cluster.role\" from its configuration first");
         }
         RaftLogs logs = new RaftLogs(RaftLogOptions.defaults(), ports.scheduler());
         try (Engine node = open(DataDirectory.ENGINE, options.withLog(options.log().withConsumers(List.of(logs))))) {
@@ -205,12 +207,14 @@ public final class ClusterRecovery {
                 if (node != null && ClusterIds.replaces(node.getClusterId(), lost)
                         && !node.getClusterId().equals(newCluster)) {
                     throw NokvException
-                            .invalid("the cluster was recovered already: " + node.getClusterId() + " runs at "
-                                    + others.get(id) + "; start this node with an empty data directory to join it");
+                            .invalid("the cluster has already been recovered as " + node.getClusterId()
+                                    + ", which is running at " + others.get(id)
+                                    + "; start this node with an empty data directory to join it");
                 }
                 if (node != null && !lost.isEmpty() && node.getClusterId().equals(lost)) {
-                    throw NokvException.invalid("node " + id + " of the cluster runs at " + others.get(id)
-                            + ". If a majority still has its data, start those nodes instead; else stop all nodes first");
+                    throw NokvException.invalid("node " + id + " of the cluster is still running at " + others.get(id)
+                            + ". If a majority of the nodes still have their data, start them instead of recovering; "
+                            + "otherwise stop all nodes first");
                 }
             });
         }

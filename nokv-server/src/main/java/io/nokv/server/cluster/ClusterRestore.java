@@ -55,8 +55,9 @@ public final class ClusterRestore {
         long node = section.node();
         String address = members.get(node);
         if (address == null || section.isGateway()) {
-            throw NokvException.invalid("--as-node needs the configuration of a node that holds rows, with"
-                    + " \"cluster.node\" and \"cluster.members\"");
+            throw NokvException.invalid(
+                    "--as-node requires the configuration of a node that stores data, with \"cluster.node\" and "
+                            + "\"cluster.members\"");
         }
         List<RegionDescriptor> regions = regions(backup.index().slices(), List.copyOf(members.keySet()));
         List<RegionDescriptor> own = regions.stream().filter(region -> region.peerOn(node) != null).toList();

@@ -202,7 +202,9 @@ final class ClusterService extends ClusterNodeImplBase {
     public void join(JoinRequest request, StreamObserver<JoinResponse> out) {
         if (!request.getDirectoryId().isEmpty() && request.getProtocol() < Releases.PROTOCOL) {
             out.onError(Status.FAILED_PRECONDITION
-                    .withDescription("it runs release 0.2.0 or earlier, and the cluster a later one; upgrade it")
+                    .withDescription(
+                            "the joining node runs release 0.2.0 or earlier, but the cluster runs a later release; "
+                                    + "upgrade the node")
                     .asRuntimeException());
             return;
         }
@@ -265,7 +267,7 @@ final class ClusterService extends ClusterNodeImplBase {
                                 .asRuntimeException());
             } catch (RuntimeException e) {
                 LOG.log(host.isClosing() ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
-                        "a call about members failed", e);
+                        "a membership request failed", e);
                 out.onError(Status.INTERNAL.withDescription(e.toString()).asRuntimeException());
             }
         });

@@ -55,7 +55,7 @@ final class CoordinatorCalls {
         while (true) {
             Coordinator coordinator = host.control().node().coordinator();
             String leader = coordinator != null || isForwarded ? null : host.regions().rootLeaderAddress();
-            String why = "no node leads at the moment";
+            String why = "the cluster has no leader";
             try {
                 if (coordinator != null) {
                     return local.run(coordinator, again);

@@ -100,7 +100,7 @@ final class ForwardedCalls implements Leaders {
 
     private static NamespaceException unknownOutcome(RuntimeException last) {
         return new NamespaceException(Reason.UNKNOWN_OUTCOME,
-                "the change may or may not have happened: " + last.getMessage());
+                "the change may or may not have taken effect: " + last.getMessage());
     }
 
     /** Gives up when another node leads meanwhile: the one that was asked may be cut off. */
@@ -129,7 +129,7 @@ final class ForwardedCalls implements Leaders {
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw new NamespaceException(Reason.UNKNOWN_OUTCOME, "the thread that waited was interrupted");
+            throw new NamespaceException(Reason.UNKNOWN_OUTCOME, "interrupted while waiting for the leader");
         } finally {
             answer.cancel(true);
         }

@@ -58,7 +58,7 @@ final class GatewayStart {
                 .distinct().toList();
         if (seeds.isEmpty()) {
             throw NokvException.invalid(
-                    "a gateway never votes, and so cannot begin a cluster; name nodes of one in \"cluster.join\"");
+                    "a gateway cannot start a new cluster; list nodes of an existing cluster in \"cluster.join\"");
         }
         Releases.requireNoOlder(nodes, seeds);
         ListMembersResponse cluster = await(seeds);
@@ -90,7 +90,7 @@ final class GatewayStart {
                     if (!cluster.getClusterId().isEmpty()) {
                         return cluster;
                     }
-                    problem = seed + " belongs to no cluster yet";
+                    problem = seed + " does not belong to a cluster yet";
                 } catch (StatusRuntimeException e) {
                     problem = seed + ": " + e.getStatus().getDescription();
                 }
@@ -108,11 +108,11 @@ final class GatewayStart {
         if (member != null && member.getRole() != MemberRole.MEMBER_ROLE_GATEWAY
                 && !member.getNote().startsWith(MemberListing.LEAVING)) {
             throw NokvException.invalid("the data directory " + directory + " belongs to node " + old.node()
-                    + ", which is a store; take it out first"
-                    + " (nokv cluster remove " + old.node() + "), or remove \"cluster.role\"");
+                    + ", which stores data; remove that node first (nokv cluster remove " + old.node()
+                    + "), or delete \"cluster.role\" from the configuration");
         }
         LOG.log(System.Logger.Level.INFO,
-                "a gateway keeps no data; the directory {0} is not used any more and can be deleted", directory);
+                "a gateway stores no data; the directory {0} is no longer used and can be deleted", directory);
         if (member == null) {
             return;
         }

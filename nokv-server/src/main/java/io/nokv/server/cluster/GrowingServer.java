@@ -73,8 +73,8 @@ public final class GrowingServer implements AutoCloseable {
             return;
         }
         if (config.cluster().isGateway() || config.cluster().isStore()) {
-            throw NokvException.invalid("the configuration has \"cluster.role\", and " + directory
-                    + " belongs to no node of a cluster: name nodes of one in \"cluster.join\"");
+            throw NokvException.invalid("\"cluster.role\" is set, but " + directory
+                    + " does not belong to a cluster node; list nodes of an existing cluster in \"cluster.join\"");
         }
         alone = StandaloneServer.start(directory, config);
         config = on(alone.jdbcAddress(), alone.grpcAddress(), alone.httpAddress(), alone.postgresAddress());
@@ -145,12 +145,12 @@ public final class GrowingServer implements AutoCloseable {
         if (closed || ended.isDone() || isOpen && !isStopped || !FreeSpaceProbe.succeeds(new RealVfs(directory))) {
             return;
         }
-        LOG.log(System.Logger.Level.INFO, "there is space on the disk again: the database is opened again");
+        LOG.log(System.Logger.Level.INFO, "disk space is available again; reopening the database");
         try {
             stop();
         } catch (RuntimeException e) {
             // What it could not write; everything is released.
-            LOG.log(System.Logger.Level.DEBUG, "closed after its disk was full", e);
+            LOG.log(System.Logger.Level.DEBUG, "error while closing the database after the disk was full", e);
         }
         reopen();
     }
@@ -170,8 +170,8 @@ public final class GrowingServer implements AutoCloseable {
     }
 
     private void lose(RuntimeException why) {
-        LOG.log(System.Logger.Level.ERROR, "the database cannot be opened again", why);
-        ended.complete("the database cannot be opened again: " + why.getMessage());
+        LOG.log(System.Logger.Level.ERROR, "cannot reopen the database", why);
+        ended.complete("cannot reopen the database: " + why.getMessage());
     }
 
     /** Null when there is none. */
@@ -184,7 +184,7 @@ public final class GrowingServer implements AutoCloseable {
         } catch (NoSuchFileException e) {
             return null;
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.WARNING, "cannot read who is to be taken in", e);
+            LOG.log(System.Logger.Level.WARNING, "cannot read the cluster request file nokv.grow", e);
             return null;
         }
     }
@@ -197,7 +197,7 @@ public final class GrowingServer implements AutoCloseable {
             new ServerSocket(own.getPort(), 1, InetAddress.getByName(own.getHostString())).close();
             return null;
         } catch (ConfigException | NokvException | IOException e) {
-            return "it cannot take others in at " + address + ": " + e.getMessage();
+            return "it cannot listen for other nodes at " + address + ": " + e.getMessage();
         }
     }
 
@@ -219,15 +219,15 @@ public final class GrowingServer implements AutoCloseable {
         }
         String problem = problem(config, address);
         if (problem != null) {
-            LOG.log(System.Logger.Level.WARNING, "this server goes on alone, because " + problem);
+            LOG.log(System.Logger.Level.WARNING, "this server remains a single server, because " + problem);
             return;
         }
-        LOG.log(System.Logger.Level.INFO, "the database is opened again as that of the first node of a cluster");
+        LOG.log(System.Logger.Level.INFO, "reopening the database as the first node of a cluster");
         config = config.withCluster(config.cluster().with(address, null));
         stop();
         reopen();
         if (node != null) {
-            LOG.log(System.Logger.Level.INFO, "other nodes reach this one at {0}", address);
+            LOG.log(System.Logger.Level.INFO, "other nodes can reach this node at {0}", address);
         }
     }
 

@@ -113,7 +113,8 @@ final class GrpcNodeCalls implements NodeCalls {
         Promise<byte[]> answer = scheduler.promise();
         if (request.length > MAX_REQUEST_BYTES) {
             answer.fail(new NokvException(FailureCode.TOO_LARGE,
-                    "a transaction of " + request.length + " bytes; a cluster takes at most " + MAX_REQUEST_BYTES));
+                    "transaction of " + request.length + " bytes exceeds the cluster's limit of " + MAX_REQUEST_BYTES
+                            + " bytes"));
         } else {
             connections.computeIfAbsent(node, Connection::new).send(request, answer);
         }

@@ -91,7 +91,7 @@ final class MemberListing {
                     + (note.isEmpty() ? "" : "; " + note);
         }
         return note.isEmpty() && answer != null && answer.getJdbcAddress().isEmpty()
-                ? "is a dedicated store and answers no clients"
+                ? "is a storage-only node and does not serve clients"
                 : note;
     }
 

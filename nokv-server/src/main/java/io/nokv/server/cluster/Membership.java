@@ -218,10 +218,10 @@ final class Membership implements StoreAddresses, AutoCloseable {
                 return answer != null;
             }
             waitsFor = clusters.isEmpty()
-                    ? "waits for nodes " + others.keySet().stream().filter(id -> !answers.containsKey(id)).toList()
-                            + ": a new cluster needs all its members"
+                    ? "is waiting for nodes " + others.keySet().stream().filter(id -> !answers.containsKey(id)).toList()
+                            + ": a new cluster starts only when all its members are running"
                     : clusters.size() == 1
-                            ? NO_DATA + " and waits for a leader of the cluster " + clusters.getFirst()
+                            ? NO_DATA + " and is waiting for a leader of the cluster " + clusters.getFirst()
                             : NO_DATA + ", and the other members belong to different clusters " + clusters;
             if (round >= QUIET_ROUNDS && !waitsFor.equals(logged)) {
                 logged = waitsFor;

@@ -83,7 +83,7 @@ final class NodeExecutor implements Supplier<NamespaceExecutor>, AutoCloseable {
             Patience patience = Patience.ofClient(ports, isIsolated);
             while (!patience.await(opened, RETRY_NANOS)) {
                 if (patience.isOver()) {
-                    throw NamespaceException.of(patience.failure("no node of the cluster leads"));
+                    throw NamespaceException.of(patience.failure("the cluster has no leader"));
                 }
             }
         }

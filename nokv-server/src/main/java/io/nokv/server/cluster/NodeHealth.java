@@ -100,7 +100,7 @@ final class NodeHealth implements AutoCloseable {
     String reasonNotReady() {
         Joined now = joined;
         if (now == null || !isServed(now, NodeRegions.FIRST, regions.rootLeader())) {
-            return "no node leads";
+            return "the cluster has no leader";
         }
         if (regions.namespace().executor().ifOpen() == null) {
             return "the namespace is not open yet";
@@ -133,7 +133,7 @@ final class NodeHealth implements AutoCloseable {
     }
 
     private static String unreachable(long region) {
-        return "no node that this one can reach leads region " + region;
+        return "this node cannot reach a leader of region " + region;
     }
 
     /** Returns the result of {@link #reasonNotReady} from less than a second ago; empty if the node was ready. */
@@ -175,7 +175,7 @@ final class NodeHealth implements AutoCloseable {
             LOG.log(System.Logger.Level.WARNING, ISOLATED + "; it rejects requests until it can");
             guarded.forEach(servers -> servers.disconnectPostgresClients(isolatedFailure()));
         } else if (before && !isolated) {
-            LOG.log(System.Logger.Level.INFO, "this node reaches its cluster again");
+            LOG.log(System.Logger.Level.INFO, "this node can reach its cluster again");
         }
     }
 

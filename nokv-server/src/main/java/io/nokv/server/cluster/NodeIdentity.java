@@ -77,7 +77,7 @@ record NodeIdentity(String directory, long node, String cluster, String address,
             return JSON.readValue(VfsIo.readAll(vfs, FILE), NodeIdentity.class);
         } catch (IOException e) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    FILE + " does not say which node this is: " + e.getMessage(),
+                    "cannot read the node identity from " + FILE + ": " + e.getMessage(),
                     e);
         }
     }

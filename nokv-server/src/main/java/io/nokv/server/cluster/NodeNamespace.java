@@ -117,14 +117,14 @@ final class NodeNamespace implements AutoCloseable {
                 FirstUser.make(users, config.adminPasswordFile());
                 if (Exposure.needsUsers(config) && users.isEmpty()) {
                     LOG.log(System.Logger.Level.WARNING,
-                            "there is no user, and others than this machine can connect: nobody may do"
-                                    + " anything until \"adminPasswordFile\" in nokv.json names a password for the first one");
+                            "the server accepts remote connections but has no users, so all requests are "
+                                    + "rejected; set \"adminPasswordFile\" in nokv.json to create the first administrator");
                 }
                 return;
             } catch (NokvException | NamespaceException e) {
                 if (!NodeExecutor.isRetryable(e)) {
                     LOG.log(leads.getAsBoolean() ? System.Logger.Level.WARNING : System.Logger.Level.DEBUG,
-                            "cannot make the first user: {0}", e.toString());
+                            "cannot create the first user: {0}", e.toString());
                     return;
                 }
                 ports.scheduler().pause(RETRY_NANOS);

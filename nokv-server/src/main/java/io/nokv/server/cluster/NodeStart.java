@@ -60,16 +60,17 @@ final class NodeStart {
                 && stored.instead() != cluster.node()) {
             throw NokvException.invalid("the data directory " + shown + " belongs to node " + stored.node()
                     + (stored.cluster().isEmpty() ? "" : " of the cluster " + stored.cluster())
-                    + ", and the configuration says node " + cluster.node());
+                    + ", but the configuration specifies node " + cluster.node());
         }
         if (kind == DataDirectory.Kind.ONE_MACHINE && (!cluster.join().isEmpty() || cluster.members().size() > 1)) {
             throw NokvException.invalid(
-                    "the data directory " + shown + " holds the database of one machine. It can begin a cluster,"
-                            + " alone (--cluster-address); the other nodes join it with empty directories");
+                    "the data directory " + shown + " contains a single-server database; "
+                            + "start it with --cluster-address to make it the first node of a cluster, and join the other "
+                            + "nodes with empty directories");
         }
         if (kind == DataDirectory.Kind.NODE && stored == null && cluster.isAlone()) {
             throw NokvException.invalid("the data directory " + shown
-                    + " belongs to a node of a cluster and does not say which; start it with its configuration");
+                    + " belongs to a cluster node but does not record its node id; start it with that node's configuration");
         }
         NodeIdentity identity = stored == null
                 ? NodeIdentity.drawn(ports.entropy().nextLong(),
@@ -130,8 +131,8 @@ final class NodeStart {
                 }
             }
             if (ports.clock().monotonicNanos() - end > 0) {
-                throw new NokvException(FailureCode.TIMEOUT, "cannot join a cluster: none of " + cluster.join()
-                        + " takes this node in: " + last.getStatus().getDescription(), last);
+                throw new NokvException(FailureCode.TIMEOUT, "cannot join the cluster: none of " + cluster.join()
+                        + " accepted this node: " + last.getStatus().getDescription(), last);
             }
             ports.scheduler().pause(RETRY_NANOS);
         }
@@ -148,14 +149,14 @@ final class NodeStart {
         // Times pass, and are no news.
         String news = why.replaceAll("[0-9]+ (s|min)", "");
         if (!news.equals(told)) {
-            LOG.log(System.Logger.Level.WARNING, "this node waits to take part: {0}", why);
+            LOG.log(System.Logger.Level.WARNING, "this node is waiting to join the cluster: {0}", why);
         }
         return news;
     }
 
     static NokvException refused(StatusRuntimeException e) {
         return new NokvException(FailureCode.INVALID_ARGUMENT,
-                "the cluster refuses this node: " + e.getStatus().getDescription(), e);
+                "the cluster rejected this node: " + e.getStatus().getDescription(), e);
     }
 
     static NodeIdentity joined(NodeIdentity identity, JoinResponse answer) {
@@ -171,8 +172,8 @@ final class NodeStart {
     private void requireReachable(String address) {
         boolean allHere = cluster.join().stream().allMatch(NodeStart::isLoopback);
         if (isLoopback(address) && !allHere) {
-            throw NokvException.invalid("the nodes " + cluster.join() + " cannot reach this one at " + address
-                    + "; say where they can with --cluster-address HOST:PORT");
+            throw NokvException.invalid("the nodes " + cluster.join() + " cannot reach this node at " + address
+                    + "; specify a reachable address with --cluster-address HOST:PORT");
         }
     }
 

@@ -52,7 +52,7 @@ final class RangeCalls {
     private long directory(String mount, byte[] path) {
         String place = mount + ":" + NameEscapes.escape(path);
         if (path[0] != '/') {
-            throw refusal("cannot split at " + place + ": a path starts with '/'");
+            throw refusal("cannot split at " + place + ": the path must start with '/'");
         }
         Entry entry;
         try {

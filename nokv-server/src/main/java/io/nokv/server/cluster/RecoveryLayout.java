@@ -55,7 +55,7 @@ public record RecoveryLayout(List<RegionDescriptor> regions, Timestamp cut, Time
     public static RecoveryLayout of(RecoveryPlan plan) {
         List<Interval> intervals = intervals(plan);
         intervals.stream().filter(interval -> interval.candidates.isEmpty()).findFirst().ifPresent(gap -> {
-            throw NokvException.invalid("no report has a replica of the keys " + describe(gap.range)
+            throw NokvException.invalid("no report contains a replica of the key range " + describe(gap.range)
                     + "; add the reports of all surviving nodes, or restore a backup");
         });
         Set<Long> survivors = plan.addresses().keySet();
@@ -65,8 +65,8 @@ public record RecoveryLayout(List<RegionDescriptor> regions, Timestamp cut, Time
                                 .thenComparingLong(one -> one.region.epoch().confVersion())).region)
                 .distinct().filter(region -> !hasMajority(region, survivors)).toList();
         if (damaged.isEmpty()) {
-            throw NokvException.invalid("every region has a majority on the nodes " + survivors
-                    + ", so nothing needs a recovery; start them, and remove the lost nodes with nokv cluster remove");
+            throw NokvException.invalid("no recovery is needed: every region has a majority on the nodes " + survivors
+                    + "; start them, and remove the lost nodes with nokv cluster remove");
         }
         // The commits of a single region are in one log, of which every prefix is consistent.
         Timestamp cut = plan.keepLaterCommits() || intervals.size() == 1 ? Timestamp.MAX : consistentVersion(intervals);
@@ -118,9 +118,10 @@ public record RecoveryLayout(List<RegionDescriptor> regions, Timestamp cut, Time
                 .min().orElse(0);
         for (Interval interval : intervals) {
             if (interval.candidates.stream().noneMatch(one -> one.completeVersion() > 0 && one.isReadableAt(version))) {
-                throw NokvException.invalid("no surviving replica of the keys " + describe(interval.range)
-                        + " is known to be complete at a version that the others have, so transactions may be"
-                        + " incomplete; restore a backup, or accept that with --keep-later-commits");
+                throw NokvException.invalid("transactions may be incomplete: no surviving replica of the key range "
+                        + describe(interval.range)
+                        + " is known to be complete at a version that the other replicas also have; "
+                        + "restore a backup, or accept the risk with --keep-later-commits");
             }
         }
         return new Timestamp(version);

@@ -46,7 +46,7 @@ record ReplicaLayout(long revision, List<RegionDescriptor> all, List<KeyRange> r
     private static String problemOf(List<RegionStatus> replicas) {
         for (RegionStatus region : replicas) {
             if (region.lacksEntries()) {
-                return "catches up after losing acknowledged entries";
+                return "is catching up after losing acknowledged log entries";
             }
             if (region.state() == RegionStatus.State.STOPPED) {
                 return "its replica of region " + region.regionId() + " has stopped";

@@ -62,7 +62,7 @@ final class ReplicaServer implements AutoCloseable {
                 // Nobody may lead for a while, which others say; a port that is taken is for people to free.
                 if (!NodeExecutor.isRetryable(e) && !isClosed() && !told.equals(e.toString())) {
                     told = e.toString();
-                    LOG.log(System.Logger.Level.WARNING, "cannot serve reads of this replica yet: {0}", told);
+                    LOG.log(System.Logger.Level.WARNING, "cannot serve reads from this replica yet: {0}", told);
                 }
                 ports.scheduler().pause(RETRY_NANOS);
             }

@@ -54,8 +54,8 @@ final class ReplicaSync implements AutoCloseable {
      */
     long catchUp() {
         if (regions.replicationFactor() != 0 && !RegionMap.isWhole(regions.all())) {
-            throw NokvException.invalid("the files of this node are no backup: it has " + regions.all().size() + " of "
-                    + regions.routes().size() + " regions; use nokv backup of release 0.3.0 or later");
+            throw NokvException.invalid("cannot back up the files of this node: it has only " + regions.all().size()
+                    + " of " + regions.routes().size() + " regions; use nokv backup from release 0.3.0 or later");
         }
         Timestamp version = regions.kv().store().catchUp(BACKUP_NANOS);
         save(new CompleteVersion(version, List.of(KeyRange.ALL)));
@@ -72,7 +72,8 @@ final class ReplicaSync implements AutoCloseable {
                 save(regions.kv().store().catchUpOwn(timeoutNanos));
             }
         } catch (NokvException e) {
-            LOG.log(System.Logger.Level.DEBUG, "the complete version of this node does not advance", e);
+            LOG.log(System.Logger.Level.DEBUG,
+                    "cannot advance the version at which the replicas of this node are complete", e);
         }
     }
 

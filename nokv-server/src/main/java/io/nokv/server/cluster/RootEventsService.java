@@ -71,7 +71,7 @@ final class RootEventsService extends RootEventsImplBase {
                     .forEachRemaining(page -> page.getEventsList().forEach(event -> events.add(eventOf(event))));
         } catch (StatusRuntimeException e) {
             throw new NokvException(FailureCode.OVERLOADED,
-                    "cannot read the root's events: " + e.getStatus().getDescription(), e);
+                    "cannot read the cluster events: " + e.getStatus().getDescription(), e);
         }
         return events;
     }
@@ -90,7 +90,8 @@ final class RootEventsService extends RootEventsImplBase {
     private RootEventsGrpc.RootEventsBlockingStub atLeader() {
         String leader = host.regions().rootLeaderAddress();
         if (leader == null) {
-            throw Status.UNAVAILABLE.withDescription("this node has no replica of the root and reaches no leader of it")
+            throw Status.UNAVAILABLE
+                    .withDescription("this node has no replica of the root region and cannot reach its leader")
                     .asRuntimeException();
         }
         return nodes.rootEvents(leader);
@@ -168,7 +169,8 @@ final class RootEventsService extends RootEventsImplBase {
                     .asRuntimeException());
         } else if (!subscribers.tryAcquire()) {
             out.onError(Status.RESOURCE_EXHAUSTED
-                    .withDescription("this node has " + MAX_SUBSCRIBERS + " subscribers of root events already")
+                    .withDescription(
+                            "this node has reached its limit of " + MAX_SUBSCRIBERS + " subscribers to cluster events")
                     .asRuntimeException());
         } else {
             // With a handler, sending to a subscriber that has left does not throw.
@@ -202,7 +204,7 @@ final class RootEventsService extends RootEventsImplBase {
         while (!out.isCancelled()) {
             requireOpen();
             if (!hasReplica()) {
-                throw Status.UNAVAILABLE.withDescription("this node no longer has a replica of the root")
+                throw Status.UNAVAILABLE.withDescription("this node no longer has a replica of the root region")
                         .asRuntimeException();
             }
             if (!out.isReady()) {
@@ -241,10 +243,10 @@ final class RootEventsService extends RootEventsImplBase {
         }
         long last = log.revision();
         if (request.getAfterRevision() > last) {
-            throw (isCurrent ? Status.OUT_OF_RANGE : Status.UNAVAILABLE).withDescription("revision "
-                    + request.getAfterRevision() + " is ahead of the last one "
-                    + (isCurrent ? "of the cluster" : "here")
-                    + ", " + last).asRuntimeException();
+            throw (isCurrent ? Status.OUT_OF_RANGE : Status.UNAVAILABLE)
+                    .withDescription("revision " + request.getAfterRevision() + " is ahead of the latest revision "
+                            + (isCurrent ? "of the cluster" : "on this node") + ", which is " + last)
+                    .asRuntimeException();
         }
         return request.getAfterRevision();
     }

@@ -63,8 +63,9 @@ final class SchedulingMessages {
                 .map(Operator.Kind::label).toList();
         int colon = id.indexOf(':');
         if (colon < 0 || !kinds.contains(id.substring(0, colon))) {
-            throw NokvException.invalid("only " + String.join(", ", kinds) + " can be cancelled, as KIND:REGION;"
-                    + " other operators follow from nokv cluster remove, drain and the replication factor");
+            throw NokvException.invalid("only " + String.join(", ", kinds)
+                    + " operators can be cancelled, as KIND:REGION; "
+                    + "the others result from nokv cluster remove, nokv cluster drain or the replication factor");
         }
         String region = id.substring(colon + 1);
         if (!region.matches("[1-9][0-9]{0,17}") || coordinator.route(Long.parseLong(region)) == null) {

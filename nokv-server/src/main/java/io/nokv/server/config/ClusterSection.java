@@ -59,12 +59,13 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
         }
         if (role.equals(GATEWAY) && (spare || !members.isEmpty())) {
             throw new ConfigException(
-                    "field \"cluster.role\" is \"" + GATEWAY + "\", which never votes: it has \"cluster.join\""
-                            + " in place of \"cluster." + (spare ? "spare" : "members") + "\"");
+                    "field \"cluster.role\" is \"" + GATEWAY
+                            + "\", and a gateway never votes; use \"cluster.join\" instead of \"cluster."
+                            + (spare ? "spare" : "members") + "\"");
         }
         if (members.size() > MOST_MEMBERS) {
-            throw new ConfigException("field \"cluster.members\" names " + members.size() + " nodes and may name "
-                    + MOST_MEMBERS);
+            throw new ConfigException(
+                    "field \"cluster.members\" lists " + members.size() + " nodes, but the limit is " + MOST_MEMBERS);
         }
         if (!members.isEmpty() && (node == 0 || !members.containsKey(node))
                 || members.isEmpty() && node != 0 && join.isEmpty()) {
@@ -74,7 +75,8 @@ public record ClusterSection(Integer node, Map<Integer, String> members, String 
         members.forEach((number, at) -> {
             if (number < 1 || number > MOST_NODE) {
                 throw new ConfigException(
-                        "field \"cluster.members\" has node " + number + "; nodes are 1 to " + MOST_NODE);
+                        "field \"cluster.members\" has the node id " + number + "; ids must be between 1 and "
+                                + MOST_NODE);
             }
             parse("cluster.members." + number, at);
         });

@@ -63,7 +63,7 @@ public final class ConfigLayers {
                     first = parser.nextToken();
                 }
                 if (first != null) {
-                    problems.add(place(file, parser) + "no valid JSON: one object is expected, and nothing behind it");
+                    problems.add(place(file, parser) + "invalid JSON: the file must contain exactly one object");
                 }
             }
         } catch (JsonProcessingException e) {
@@ -71,7 +71,7 @@ public final class ConfigLayers {
             String why = e.getOriginalMessage().lines().findFirst().orElse("")
                     .replaceAll("^Unrecognized token '.*?'", "a word without quotes");
             problems.add(file + ": line " + e.getLocation().getLineNr() + ", column " + e.getLocation().getColumnNr()
-                    + ": no valid JSON: " + why);
+                    + ": invalid JSON: " + why);
         } catch (NoSuchFileException e) {
             problems.add(file + ": no such file");
         } catch (IOException e) {
@@ -226,8 +226,8 @@ public final class ConfigLayers {
         return type == Boolean.class
                 ? "true or false"
                 : type == List.class
-                        ? "a list of texts: [\"...\"]"
-                        : type == Map.class ? "an object with texts: {\"...\": \"...\"}" : "a text: \"...\"";
+                        ? "a list of strings: [\"...\"]"
+                        : type == Map.class ? "an object with string values: {\"...\": \"...\"}" : "a text: \"...\"";
     }
 
     /** Everything that is wrong, with its place; empty when the configuration can be used. */
@@ -326,6 +326,6 @@ public final class ConfigLayers {
         Given given = values.get(field);
         return given != null
                 ? given.origin()
-                : tree().at("/" + field.replace('.', '/')).isMissingNode() ? DEFAULT : "follows from memoryBytes";
+                : tree().at("/" + field.replace('.', '/')).isMissingNode() ? DEFAULT : "derived from memoryBytes";
     }
 }

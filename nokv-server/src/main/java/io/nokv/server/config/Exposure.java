@@ -21,9 +21,10 @@ public final class Exposure {
             reached = peerHost;
         }
         if (reached != null) {
-            throw NokvException.invalid("others than this machine can connect to " + reached
-                    + ", and there is no TLS: name \"tls.certificate\" and \"tls.key\" in nokv.json, or allow it with"
-                    + " --insecure");
+            throw NokvException.invalid(reached
+                    + " accepts connections from other machines, but TLS is not configured; "
+                    + "set \"tls.certificate\" and \"tls.key\" in nokv.json, or allow unencrypted connections with "
+                    + "--insecure");
         }
     }
 

@@ -64,20 +64,23 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
         log = log == null ? new LogSection(null, null, null, null) : log;
         users = users == null ? UsersSection.none() : users;
         if (store.isElsewhere() && !cluster.isAlone()) {
-            throw new ConfigException("field \"store.url\" excludes a cluster: the database that it names replicates"
-                    + " the rows itself; \"store.active\" lets several servers serve it");
+            throw new ConfigException(
+                    "field \"store.url\" cannot be used in a cluster, because PostgreSQL replicates the data itself; "
+                            + "to run several servers, use \"store.active\"");
         }
         if (store.active() && store.peerAddress(listen).getHostString().matches("0\\.0\\.0\\.0|\\[?::0?\\]?")) {
-            throw new ConfigException("field \"store.peerAddress\" must be HOST:PORT with a host at which the other"
-                    + " active servers can reach this one, which " + store.peerAddress(listen).getHostString()
-                    + " is not");
+            throw new ConfigException(
+                    "field \"store.peerAddress\" must be a HOST:PORT that the other active servers can reach; "
+                            + "they cannot connect to " + store.peerAddress(listen).getHostString());
         }
         if (store.active() && tls.isOn() && tls.authority().isEmpty()) {
-            throw new ConfigException("field \"tls.authority\" is missing: active servers verify each other by it");
+            throw new ConfigException(
+                    "field \"tls.authority\" is missing; active servers need it to verify each other's certificates");
         }
         if (tls.isOn() && tls.authority().isEmpty() && !cluster.isAlone()) {
             throw new ConfigException(
-                    "field \"tls.authority\" is missing: the nodes of a cluster know each other by it");
+                    "field \"tls.authority\" is missing; "
+                            + "cluster nodes need it to verify each other's certificates");
         }
     }
 

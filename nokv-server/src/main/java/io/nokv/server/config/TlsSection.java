@@ -16,7 +16,7 @@ public record TlsSection(String certificate, String key, String authority, Boole
         authority = authority == null ? "" : authority;
         requireClientCertificate = requireClientCertificate != null && requireClientCertificate;
         if (certificate.isEmpty() != key.isEmpty()) {
-            throw new ConfigException("fields \"tls.certificate\" and \"tls.key\" belong together");
+            throw new ConfigException("fields \"tls.certificate\" and \"tls.key\" must be set together");
         }
         if (certificate.isEmpty() && !authority.isEmpty()) {
             throw new ConfigException("field \"tls.authority\" needs \"tls.certificate\" and \"tls.key\"");

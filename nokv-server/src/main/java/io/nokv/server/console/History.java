@@ -68,7 +68,7 @@ final class History implements AutoCloseable {
             add(Counts.of(host, System.currentTimeMillis()));
         } catch (RuntimeException e) {
             // The server opens or closes something at this moment.
-            LOG.log(Level.DEBUG, "a step of the history is missing", e);
+            LOG.log(Level.DEBUG, "a sample of the metrics history was skipped", e);
         }
     }
 

@@ -51,8 +51,8 @@ public final class BorrowedFiles extends ForwardingVfs {
         }
         return switch (mode) {
             case READ -> lender.open(source, mode);
-            case READ_WRITE -> throw new NokvException(FailureCode.IO_ERROR, source + ": cannot be written to");
-            case CREATE_NEW -> throw new NokvException(FailureCode.FILE_EXISTS, path + ": the file exists already");
+            case READ_WRITE -> throw new NokvException(FailureCode.IO_ERROR, source + ": the file is read-only");
+            case CREATE_NEW -> throw new NokvException(FailureCode.FILE_EXISTS, path + ": the file already exists");
             case CREATE_OR_TRUNCATE -> {
                 giveBack(path);
                 yield below.open(path, mode);

@@ -48,15 +48,16 @@ public final class DataDirectory {
             PosixFileAttributes attributes = Files.readAttributes(directory, PosixFileAttributes.class,
                     LinkOption.NOFOLLOW_LINKS);
             if (attributes.isSymbolicLink()) {
-                throw NokvException.invalid("the data directory " + directory + " is a symbolic link; name its target");
+                throw NokvException
+                        .invalid("the data directory " + directory + " is a symbolic link; specify its target instead");
             }
             if (!attributes.isDirectory()) {
                 throw NokvException.invalid("the data directory " + directory + " is not a directory");
             }
             if (attributes.permissions().contains(PosixFilePermission.OTHERS_WRITE)) {
-                throw NokvException.invalid("the data directory " + directory + " is writable by everybody (mode "
+                throw NokvException.invalid("the data directory " + directory + " is world-writable (mode "
                         + PosixFilePermissions.toString(attributes.permissions())
-                        + "), so its content cannot be trusted; take that right away (chmod o-w)");
+                        + "), so its content cannot be trusted; remove that permission with chmod o-w");
             }
         } catch (NoSuchFileException e) {
             make(directory);
@@ -84,7 +85,7 @@ public final class DataDirectory {
             while (above != null && !Files.exists(above)) {
                 above = above.getParent();
             }
-            throw new NokvException(e.code(), "the data directory " + directory + " cannot be made: "
+            throw new NokvException(e.code(), "cannot create the data directory " + directory + ": "
                     + (above == null || Files.isWritable(above) ? e.getMessage() : noPermission(above)), e);
         }
     }
@@ -100,8 +101,8 @@ public final class DataDirectory {
             // A directory above it is closed as well.
             owner = "";
         }
-        return "this user may not read and write in " + directory + owner
-                + "; run the command as its owner, or name another directory with --data";
+        return "the current user has no permission to read and write " + directory + owner
+                + "; run the command as its owner, or specify another directory with --data";
     }
 
     /** Why {@code directory} holds no database, as a sentence that names it; null when it holds one. */
@@ -110,8 +111,7 @@ public final class DataDirectory {
             Files.readAttributes(directory.resolve(FORMAT_FILE), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             return holdsDatabase(directory)
                     ? null
-                    : "no database in " + directory + ": its " + FORMAT_FILE
-                            + " is no file";
+                    : "no database in " + directory + ": its " + FORMAT_FILE + " is not a regular file";
         } catch (AccessDeniedException e) {
             return noPermission(directory);
         } catch (IOException e) {
@@ -121,15 +121,16 @@ public final class DataDirectory {
 
     private static String reasonForNoFormat(Path directory) {
         if (!Files.exists(directory)) {
-            return ", which does not exist; make one with nokv quickstart, nokv import or nokv server";
+            return ", which does not exist; create one with nokv quickstart, nokv import or nokv server";
         }
         if (!Files.isDirectory(directory)) {
-            return ", which is not a directory; name the right one with --data";
+            return ", which is not a directory; specify the data directory with --data";
         }
         try {
             return foreignName(directory)
-                    .map(name -> ", which holds something else (" + name + "); name the right one with --data")
-                    .orElse(", which is empty; make one with nokv quickstart, nokv import or nokv server");
+                    .map(name -> ", which contains other files (such as " + name
+                            + "); specify the data directory with --data")
+                    .orElse(", which is empty; create one with nokv quickstart, nokv import or nokv server");
         } catch (NokvException e) {
             return ", which cannot be read: " + e.getCause();
         }
@@ -170,7 +171,7 @@ public final class DataDirectory {
     static boolean isOfNode(String layout) {
         if (!isKnown(layout + "\n")) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    "the backup is of a data directory with a layout that this program does not know: " + layout);
+                    "the backup has a data format that this release does not support: " + layout);
         }
         return NODE_FORMATS.contains(layout + "\n");
     }
@@ -196,8 +197,8 @@ public final class DataDirectory {
         }
         Optional<String> other = EmptyDirectory.firstForeignName(vfs, FILLING);
         if (other.isPresent()) {
-            throw NokvException.invalid("the directory " + shown + " is not empty (it has " + other.get()
-                    + "), and nothing is restored over what is there; name an empty or a new one with --data");
+            throw NokvException.invalid("cannot restore into " + shown + ": the directory is not empty (it contains "
+                    + other.get() + "); specify an empty or new directory with --data");
         }
         VfsIo.replace(vfs, "", FILLING, new byte[0]);
     }
@@ -269,20 +270,21 @@ public final class DataDirectory {
             boolean ofNode = NODE_FORMATS.contains(format);
             if (isKnown(format) && ofNode != wanted.equals(NODE_FORMAT)) {
                 throw NokvException.invalid("the data directory " + shown + (ofNode
-                        ? " belongs to a node of a cluster; start the node with its configuration, or reach the cluster with a"
+                        ? " belongs to a cluster node; start the node with its configuration, or connect to the cluster with a"
                                 + " URL or --addr"
-                        : " holds the database of one machine, and this server is configured as a node of a cluster"));
+                        : " contains a single-server database, but this server is configured as a cluster node"));
             }
             if (!isKnown(format)) {
                 throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "the data directory " + shown
-                        + " has a layout that this program does not know: " + format.strip());
+                        + " has a format that this release does not support: " + format.strip());
             }
             return false;
         }
         Optional<String> other = EmptyDirectory.firstForeignName(vfs, FORMAT_FILE);
         if (other.isPresent()) {
-            throw NokvException.invalid("the directory " + shown + " is not empty and holds no NoKV database (it has "
-                    + other.get() + "); name an empty or a new one");
+            throw NokvException
+                    .invalid("the directory " + shown + " is not empty and contains no NoKV database (it contains "
+                            + other.get() + "); specify an empty or new directory");
         }
         VfsIo.replace(vfs, "", FORMAT_FILE, wanted.getBytes(StandardCharsets.UTF_8));
         return true;

@@ -248,8 +248,8 @@ public final class Database implements ServedDatabase, AutoCloseable {
         try {
             open.accept(database);
             database.namespace.copyWith(() -> {
-                throw new NamespaceException(Reason.UNSUPPORTED, "the rows are in " + store.address()
-                        + ": back them up as PostgreSQL does, with pg_dump --schema=nokv or with copies of the whole server");
+                throw new NamespaceException(Reason.UNSUPPORTED, "the data is stored in " + store.address()
+                        + "; back it up with PostgreSQL's tools, such as pg_dump --schema=nokv or a base backup");
             });
             return database;
         } catch (RuntimeException | Error e) {
@@ -299,8 +299,9 @@ public final class Database implements ServedDatabase, AutoCloseable {
         } catch (NokvException e) {
             if (e.code() == FailureCode.LOCKED) {
                 throw new NokvException(FailureCode.LOCKED,
-                        "the database in " + shown + " is open in another process; end that one, or reach it through "
-                                + "its server (jdbc:nokv://HOST:PORT)",
+                        "the database in " + shown
+                                + " is open in another process; stop that process, or connect to its server "
+                                + "(jdbc:nokv://HOST:PORT)",
                         e);
             }
             throw e;
@@ -410,8 +411,8 @@ public final class Database implements ServedDatabase, AutoCloseable {
 
     private Engine files() {
         if (!hasFiles()) {
-            throw NokvException.invalid("the rows are in " + shown + ", which has no files of NoKV: its own tools show"
-                    + " what they take, and its autovacuum gives space back");
+            throw NokvException.invalid("the data is stored in " + shown
+                    + ", not in NoKV's own files; use PostgreSQL's tools to see its size, and autovacuum to reclaim space");
         }
         return engine;
     }

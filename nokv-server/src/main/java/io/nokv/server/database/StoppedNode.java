@@ -24,7 +24,7 @@ public final class StoppedNode implements AutoCloseable {
     public static final String RECOVERING = "nokv.recovering";
     /** Where the copy is, in the data directory of the node. */
     static final String COPY = "copy";
-    static final String NO_VERSION = "this node lacks a region, or has no version at which all its regions are known to be complete";
+    static final String NO_VERSION = "this node is missing a region, or has no version at which all its regions are known to be complete";
 
     private static final System.Logger LOG = System.getLogger(StoppedNode.class.getName());
 
@@ -57,8 +57,8 @@ public final class StoppedNode implements AutoCloseable {
                 ofNode.withLog(options.log().withConsumers(List.of(logs))), ports));
         try {
             if (!ReplicaCut.hasAllRegions(stopped.node)) {
-                throw NokvException.invalid("this node lacks a region of its cluster, so it is no whole database;"
-                        + " run the command against the running cluster, with --addr");
+                throw NokvException.invalid("this node does not have all regions of its cluster; "
+                        + "run the command against the running cluster with --addr");
             }
             stopped.remove();
             stopped.node.checkpoint(COPY);
@@ -67,8 +67,8 @@ public final class StoppedNode implements AutoCloseable {
             if (version == null) {
                 LOG.log(System.Logger.Level.WARNING, NO_VERSION);
             } else if (!version.equals(Timestamp.MAX)) {
-                LOG.log(System.Logger.Level.INFO, "this node is read as of " + Instant.ofEpochMilli(version.millis())
-                        + ", the last moment at which it had all commits of all regions");
+                LOG.log(System.Logger.Level.INFO, "reading this node as of " + Instant.ofEpochMilli(version.millis())
+                        + ", the latest time at which it had all commits of all regions");
             }
             return stopped;
         } catch (RuntimeException | Error e) {

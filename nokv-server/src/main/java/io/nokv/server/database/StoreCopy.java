@@ -48,7 +48,7 @@ final class StoreCopy implements DatabaseCopy {
         StoreCopy copy() {
             if (!turns.tryAcquire()) {
                 throw new NokvException(FailureCode.OVERLOADED,
-                        MOST + " copies of the database are being made already; try again when one is complete");
+                        MOST + " backups of the database are already in progress; try again when one has finished");
             }
             try {
                 return new StoreCopy(this);
@@ -126,7 +126,7 @@ final class StoreCopy implements DatabaseCopy {
                 long from = at;
                 int read = source.ports.scheduler().offload("copy", () -> open.read(from, chunk.clear())).await();
                 if (read <= 0) {
-                    throw NokvException.corruption(open.path(), at, "the file ends too early");
+                    throw NokvException.corruption(open.path(), at, "unexpected end of file");
                 }
                 at += read;
                 next.accept(chunk.flip());

@@ -17,7 +17,7 @@ final class TemporaryDirectory implements AutoCloseable {
             this.path = Files.createTempDirectory("nokv-");
         } catch (IOException e) {
             throw new NokvException(FailureCode.IO_ERROR, "cannot create a temporary directory: " + e
-                    + "; name another place with NOKV_JAVA_OPTS=-Djava.io.tmpdir=DIR", e);
+                    + "; choose another location with NOKV_JAVA_OPTS=-Djava.io.tmpdir=DIR", e);
         }
     }
 

@@ -20,14 +20,15 @@ final class DataCheck {
             existing = existing.getParent();
         }
         if (existing == null || !Files.isDirectory(existing) || !Files.isWritable(existing)) {
-            found.add(Finding.problem("data", "this user may not write to " + existing + ", where " + directory + " is"
-                    + (existing != null && existing.equals(directory) ? "" : " to be"),
-                    "run this as the user of the server, or give that one the directory (chown)"));
+            found.add(Finding.problem("data",
+                    "the current user cannot write to " + existing + ", where " + directory + " is"
+                            + (existing != null && existing.equals(directory) ? " located" : " to be created"),
+                    "run this command as the server's user, or make that user the owner of the directory (chown)"));
             return found;
         }
         found.add(existing.equals(directory)
                 ? content(directory, storesRows)
-                : Finding.ok("data", directory + " does not exist and can be made"));
+                : Finding.ok("data", directory + " does not exist yet and can be created"));
         if (found.getFirst().severity() == Finding.Severity.OK) {
             found.addAll(DiskCheck.check(existing, true));
         }
@@ -38,7 +39,7 @@ final class DataCheck {
         try {
             DataDirectory.prepare(directory);
         } catch (NokvException e) {
-            return Finding.problem("data", e.getMessage(), "name another directory, or mend this one");
+            return Finding.problem("data", e.getMessage(), "specify another directory, or fix this one");
         }
         String unknown = DataDirectory.unknownLayout(directory);
         if (unknown != null) {
@@ -49,14 +50,14 @@ final class DataCheck {
             Optional<String> other = DataDirectory.foreignName(directory);
             if (other.isPresent()) {
                 return Finding.problem("data",
-                        directory + " is not empty and holds no NoKV database (it has " + other.get() + ")",
-                        "name an empty or a new directory");
+                        directory + " is not empty and contains no NoKV database (it contains " + other.get() + ")",
+                        "specify an empty or new directory");
             }
         }
         return Finding.ok("data", directory + switch (DataDirectory.kindOf(directory)) {
-            case NONE -> " holds no database so far";
-            case ONE_MACHINE -> " holds a database";
-            case NODE -> " holds a node of a cluster";
+            case NONE -> " contains no database yet";
+            case ONE_MACHINE -> " contains a database";
+            case NODE -> " contains a cluster node";
         });
     }
 }

@@ -47,7 +47,7 @@ final class DiskCheck {
             }
         } catch (IOException e) {
             found.add(Finding.problem("disk", "the disk of " + directory + " cannot be used: " + e,
-                    "look at the disk (dmesg) and at the rights of this user"));
+                    "check the disk (dmesg) and the permissions of the current user"));
         }
         return found;
     }
@@ -55,15 +55,16 @@ final class DiskCheck {
     static Finding kind(Path directory, String type) {
         if (MEMORY.contains(type)) {
             return Finding.problem("file system",
-                    directory + " is on " + type + ", which is gone with the machine's next start",
-                    "name a directory on a disk as \"data\"");
+                    directory + " is on " + type + ", which loses its contents on reboot",
+                    "set \"data\" to a directory on a persistent disk");
         }
         if (REMOTE.contains(type)) {
             return Finding.warning("file system", directory + " is on " + type
-                    + ": locks and syncs depend on another machine", "use a disk of this machine");
+                    + ": locks and syncs depend on another machine", "use a local disk");
         }
         if (type.equals("overlay")) {
-            return Finding.warning("file system", directory + " is in the layer of a container, and gone with it",
+            return Finding.warning("file system",
+                    directory + " is in the writable layer of a container and will be deleted with the container",
                     "mount a volume there");
         }
         return Finding.ok("file system", directory + " is on " + type);
@@ -72,12 +73,12 @@ final class DiskCheck {
     static Finding space(Path directory, long free, long total) {
         String message = Amounts.bytes(free) + " of " + Amounts.bytes(total) + " are free";
         if (free < LEAST_FREE) {
-            return Finding.problem("space", message + ": the database takes no writes",
-                    "delete something, retire snapshots, or enlarge the disk of " + directory);
+            return Finding.problem("space", message + ": the database rejects writes",
+                    "delete files, retire snapshots, or enlarge the disk of " + directory);
         }
         if (free < USUAL_FREE && free < total * USUAL_SHARE) {
-            return Finding.warning("space", message + ", and merging tables needs room for the largest level",
-                    "delete something or enlarge the disk of " + directory);
+            return Finding.warning("space", message + ", and compaction needs free space for the largest level",
+                    "delete files or enlarge the disk of " + directory);
         }
         return Finding.ok("space", message);
     }
@@ -106,19 +107,21 @@ final class DiskCheck {
     /** @param nanos sorted */
     static Finding sync(long[] nanos, boolean inMemory) {
         long usual = nanos[nanos.length / 2];
-        String message = "a sync takes " + Amounts.time(usual) + ", the longest of " + nanos.length + " "
-                + Amounts.time(nanos[nanos.length - 1]);
+        String message = "a sync typically takes " + Amounts.time(usual) + " (the slowest of " + nanos.length + " took "
+                + Amounts.time(nanos[nanos.length - 1]) + ")";
         if (usual < HONEST_NANOS && !inMemory) {
-            return Finding.problem("sync", message + ": no disk is that fast, so it says so before it has anything",
-                    "see that the disk, its controller or the virtual machine does not ignore flushes (cache mode \"unsafe\"): else a loss of power loses what was acknowledged");
+            return Finding.problem("sync",
+                    message + ": no disk is that fast, so it probably acknowledges writes before they are durable",
+                    "make sure that the disk, its controller or the virtual machine does not ignore flushes "
+                            + "(cache mode \"unsafe\"); otherwise a power failure loses acknowledged commits");
         }
         if (usual >= VERY_SLOW_NANOS) {
-            return Finding.problem("sync", message + ", and every change waits for one",
-                    "use an SSD, or see what else uses this disk (iostat -x 1)");
+            return Finding.problem("sync", message + ", and every commit waits for a sync",
+                    "use an SSD, or check what else is using this disk (iostat -x 1)");
         }
         if (usual >= SLOW_NANOS) {
-            return Finding.warning("sync", message + ", and every change waits for one",
-                    "use an SSD, or see what else uses this disk (iostat -x 1)");
+            return Finding.warning("sync", message + ", and every commit waits for a sync",
+                    "use an SSD, or check what else is using this disk (iostat -x 1)");
         }
         return Finding.ok("sync", message);
     }

@@ -40,12 +40,13 @@ public final class Doctor {
         List<String> wrong = layers.problems();
         if (!wrong.isEmpty()) {
             wrong.forEach(problem -> found
-                    .add(Finding.problem("configuration", problem, "mend that; nokv config show lists every field")));
+                    .add(Finding.problem("configuration", problem,
+                            "correct the configuration; nokv config show lists every field")));
             return found;
         }
         NokvConfig config = layers.config();
         Path directory = Path.of(config.data()).toAbsolutePath().normalize();
-        found.add(Finding.ok("configuration", "it can be used"));
+        found.add(Finding.ok("configuration", "valid"));
         found.addAll(MachineCheck.check(config));
         found.addAll(DataCheck.check(directory, !config.store().isElsewhere()));
         boolean runs = DataDirectory.isOpen(directory);
@@ -53,7 +54,7 @@ public final class Doctor {
         if (runs || isNamed) {
             found.addAll(HealthCheck.check(server.apply(config)));
         } else {
-            found.add(Finding.ok("server", "none runs on this data directory"));
+            found.add(Finding.ok("server", "no server is running on this data directory"));
         }
         return found;
     }

@@ -25,15 +25,15 @@ final class HealthCheck {
         try {
             Doctor.Answer ready = server.get("/readyz");
             found.add(ready.status() == 200
-                    ? Finding.ok("server", "it runs and takes requests at " + server)
-                    : Finding.problem("server", "it runs at " + server + " and should get no requests: "
-                            + ready.body().strip(), "wait if it has just started, else look at its log"));
+                    ? Finding.ok("server", "running and ready at " + server)
+                    : Finding.problem("server", "running at " + server + " but not ready: " + ready.body().strip(),
+                            "wait if the server has just started; otherwise check its log"));
             found.addAll(counters(new ObjectMapper().readTree(server.get("/debug/vars").body())));
             found.addAll(metrics(server.get("/metrics").body(), ProcessMetrics.version()));
         } catch (IOException e) {
             found.add(Finding.problem("server",
                     "a process has the database open, and " + server + " does not answer: " + e.getMessage(),
-                    "name the address of its HTTP port with --http, or look at its log"));
+                    "specify the server's HTTP address with --http, or check its log"));
         }
         return found;
     }
@@ -42,13 +42,14 @@ final class HealthCheck {
     static List<Finding> metrics(String text, String version) {
         List<Finding> found = new ArrayList<>();
         VERSION.matcher(text).results().map(running -> running.group(1)).filter(running -> !running.equals(version))
-                .forEach(running -> found.add(Finding.warning("version", "the server that runs is " + running
-                        + ", and this program " + version, "restart the server to run what is installed")));
+                .forEach(running -> found.add(Finding.warning("version",
+                        "the running server has version " + running + ", but this command has version " + version,
+                        "restart the server to run the installed version")));
         SILENT.matcher(text).results().filter(node -> Double.parseDouble(node.group(2)) >= SILENT_SECONDS)
                 .forEach(node -> found.add(Finding.warning("cluster",
-                        "node " + node.group(1) + " has not been heard for "
+                        "node " + node.group(1) + " has sent no heartbeat for "
                                 + Amounts.time((long) (Double.parseDouble(node.group(2)) * 1e9)),
-                        "look at its machine and its log; nokv cluster nodes lists all")));
+                        "check its machine and its log; nokv cluster nodes lists all nodes")));
         return found;
     }
 
@@ -56,20 +57,21 @@ final class HealthCheck {
         List<Finding> found = new ArrayList<>();
         JsonNode engine = vars.path("nokv_engine");
         if (engine.path("failure").isTextual()) {
-            found.add(Finding.problem("store", "it takes no writes: " + engine.path("failure").textValue(),
-                    "free space if the disk is full; after a failed write look at the disk (dmesg), then restart the server"));
+            found.add(Finding.problem("store", "writes are rejected: " + engine.path("failure").textValue(),
+                    "free some space if the disk is full; "
+                            + "after a failed write, check the disk (dmesg) and restart the server"));
         }
         long sync = engine.path("log").path("sync_times").path("p99_nanos").asLong();
         if (sync >= SLOW_SYNC_NANOS) {
             found.add(Finding.warning("store",
-                    "one in a hundred syncs of the log took " + Amounts.time(sync) + " or more",
-                    "see what else uses the disk (iostat -x 1)"));
+                    "the 99th percentile of log sync time is " + Amounts.time(sync),
+                    "check what else is using the disk (iostat -x 1)"));
         }
         long stopped = engine.path("stalls").path("stopped").asLong();
         if (stopped > 0) {
-            found.add(Finding.warning("store", Amounts.count(stopped, "write", "writes")
-                    + " had to wait until tables were merged",
-                    "writers are faster than the disk; raise \"memoryBytes\" or use a faster one"));
+            found.add(Finding.warning("store",
+                    Amounts.count(stopped, "write", "writes") + " stalled waiting for compaction",
+                    "writes arrive faster than the disk can handle; raise \"memoryBytes\" or use a faster disk"));
         }
         return found;
     }

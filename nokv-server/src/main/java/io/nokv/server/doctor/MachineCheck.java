@@ -39,39 +39,41 @@ final class MachineCheck {
     static Finding memory(long configured, long has) {
         String message = Amounts.bytes(has) + " for all processes of this machine or container";
         if (configured > has) {
-            return Finding.problem("memory", message + ", and \"memoryBytes\" is " + Amounts.bytes(configured)
-                    + ": the system kills the server when it uses that", "lower \"memoryBytes\" or raise the limit");
+            return Finding.problem("memory",
+                    message + ", but \"memoryBytes\" is " + Amounts.bytes(configured)
+                            + ": the system will kill the server before it can use that much",
+                    "lower \"memoryBytes\" or raise the limit");
         }
         if (has < LEAST_MEMORY) {
-            return Finding.warning("memory", message, "give the server 512 MiB at least");
+            return Finding.warning("memory", message, "give the server at least 512 MiB");
         }
         return Finding.ok("memory", message + (configured == 0
-                ? "; a heap of a quarter of that"
+                ? "; the heap can use a quarter of it"
                 : "; " + Amounts.bytes(configured) + " for the server"));
     }
 
     static Finding clock(Instant now, Optional<Boolean> isSynchronized) {
         if (now.isBefore(PAST)) {
-            return Finding.problem("clock", "it is " + now + " here, which is over", "set the clock");
+            return Finding.problem("clock", "the system time is " + now + ", which is in the past", "set the clock");
         }
         if (!isSynchronized.orElse(true)) {
-            return Finding.warning("clock", "nothing keeps the clock of this machine right",
-                    "run chrony or systemd-timesyncd: times of files and reads of the past follow the clock");
+            return Finding.warning("clock", "the system clock is not synchronized",
+                    "run chrony or systemd-timesyncd; file times and historical queries depend on the clock");
         }
-        return Finding.ok("clock", isSynchronized.isEmpty() ? "it is " + now : "it is kept right");
+        return Finding.ok("clock", isSynchronized.isEmpty() ? "the system time is " + now : "synchronized");
     }
 
     static Finding files(long limit) {
         return limit >= FILES
-                ? Finding.ok("open files", "a process may have " + limit)
-                : Finding.warning("open files", "a process may have " + limit + " only",
+                ? Finding.ok("open files", "the limit per process is " + limit)
+                : Finding.warning("open files", "the limit per process is only " + limit,
                         "raise the hard limit to " + FILES + " or more: ulimit -Hn, or LimitNOFILE of the service");
     }
 
     static Finding maps(long limit) {
         return limit >= MAPS
-                ? Finding.ok("memory maps", "a process may have " + limit)
-                : Finding.warning("memory maps", "a process may have " + limit + " only",
+                ? Finding.ok("memory maps", "the limit per process is " + limit)
+                : Finding.warning("memory maps", "the limit per process is only " + limit,
                         "sysctl vm.max_map_count=" + MAPS);
     }
 

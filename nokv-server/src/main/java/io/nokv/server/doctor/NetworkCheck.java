@@ -58,8 +58,8 @@ final class NetworkCheck {
         ports.forEach((field, port) -> {
             String why = port == 0 ? null : reasonTaken(config.listen(), port);
             if (why != null) {
-                taken.add(Finding.problem("ports", "nobody can listen on " + config.listen() + ":" + port + ": " + why,
-                        "end what uses it (ss -ltnp), or choose another \"" + field + "\""));
+                taken.add(Finding.problem("ports", "cannot listen on " + config.listen() + ":" + port + ": " + why,
+                        "stop the process that uses the port (ss -ltnp), or change \"" + field + "\""));
             }
         });
         return taken.isEmpty()
@@ -83,15 +83,15 @@ final class NetworkCheck {
         try {
             Instant end = ServerTls.validUntil(tls);
             if (end.isBefore(now)) {
-                return Finding.problem("certificate", tls.certificate() + " is over since " + end,
+                return Finding.problem("certificate", tls.certificate() + " expired on " + end,
                         "renew it; no restart is needed");
             }
             return end.isBefore(now.plus(SOON))
-                    ? Finding.warning("certificate", tls.certificate() + " ends on " + end,
+                    ? Finding.warning("certificate", tls.certificate() + " expires on " + end,
                             "renew it; no restart is needed")
-                    : Finding.ok("certificate", tls.certificate() + " is good until " + end);
+                    : Finding.ok("certificate", tls.certificate() + " is valid until " + end);
         } catch (NokvException e) {
-            return Finding.problem("certificate", e.getMessage(), "name files that belong together");
+            return Finding.problem("certificate", e.getMessage(), "specify a matching certificate and key");
         }
     }
 }

@@ -143,8 +143,10 @@ public final class OperatorEndpoint implements AutoCloseable {
             } catch (RuntimeException e) {
                 String incident = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
                 LOG.log(Level.ERROR,
-                        "incident " + incident + ": answering " + exchange.getRequestURI().getPath() + " failed", e);
-                answer = HttpAnswer.text(500, "internal error; the server's log says more under incident " + incident);
+                        "incident " + incident + ": the request for " + exchange.getRequestURI().getPath() + " failed",
+                        e);
+                answer = HttpAnswer.text(500,
+                        "internal error; for details, search the server log for incident " + incident);
             }
             exchange.getResponseHeaders().set("Content-Type", answer.type());
             exchange.getResponseHeaders().set("Cache-Control", "no-store");
@@ -169,7 +171,7 @@ public final class OperatorEndpoint implements AutoCloseable {
         String method = exchange.getRequestMethod();
         String path = exchange.getRequestURI().getPath();
         if (!method.equals("GET") && !method.equals("HEAD") && !path.startsWith(Pages.BELOW)) {
-            return HttpAnswer.text(405, "only GET and HEAD");
+            return HttpAnswer.text(405, "method not allowed; use GET or HEAD");
         }
         return switch (path) {
             case "/healthz" -> HttpAnswer.text(200, "ok");
@@ -190,7 +192,9 @@ public final class OperatorEndpoint implements AutoCloseable {
                 HttpAnswer page = page(exchange);
                 yield page != null
                         ? page
-                        : HttpAnswer.text(404, "there are /console/, /healthz, /readyz, /metrics and /debug/vars");
+                        : HttpAnswer.text(404,
+                                "not found; the available paths are /console/, /healthz, /readyz, /metrics and "
+                                        + "/debug/vars");
             }
         };
     }
@@ -220,8 +224,8 @@ public final class OperatorEndpoint implements AutoCloseable {
 
     private static HttpAnswer misled() {
         return HttpAnswer.text(421,
-                "ask for this server by its address, as in http://127.0.0.1:9101, or by the name that"
-                        + " \"listen\" in nokv.json has: other names could be those of other sites");
+                "unrecognized Host header; use the server's IP address, as in http://127.0.0.1:9101, or the name "
+                        + "set as \"listen\" in nokv.json. Other names are rejected to prevent DNS rebinding");
     }
 
     /** Null when the caller may see names. */
@@ -230,13 +234,14 @@ public final class OperatorEndpoint implements AutoCloseable {
             return misled();
         }
         if (!exchange.getRemoteAddress().getAddress().isLoopbackAddress()) {
-            return HttpAnswer.text(403, "names are shown to callers on the server's machine only");
+            return HttpAnswer.text(403, "file names are shown only to clients on the server's machine");
         }
         Caller caller = caller(exchange);
         if (mayAdminister.test(caller)) {
             return null;
         }
-        return HttpAnswer.text(caller.authorization() == null ? 401 : 403, "names are shown to administrators only");
+        return HttpAnswer.text(caller.authorization() == null ? 401 : 403,
+                "file names are shown only to administrators");
     }
 
     /** Stops at once; requests in progress get a second to end. */

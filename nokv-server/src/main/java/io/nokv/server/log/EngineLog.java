@@ -32,17 +32,18 @@ public final class EngineLog implements EngineListener {
     @Override
     public void on(EngineEvent event) {
         switch (event) {
-            case EngineEvent.Opened e -> say(Level.INFO, "the store is open after " + Amounts.time(e.nanos()) + ": "
-                    + Amounts.count(e.tables(), "table", "tables") + ", "
-                    + (e.replayedEntries() == 0
+            case EngineEvent.Opened e -> say(Level.INFO, "opened the store in " + Amounts.time(e.nanos()) + ": "
+                    + Amounts.count(e.tables(), "table", "tables") + ", " + (e.replayedEntries() == 0
                             ? "nothing to recover"
                             : Amounts.count(e.replayedEntries(), "entry", "entries") + " recovered from the log"),
                     null);
-            case EngineEvent.Failed e -> say(Level.ERROR, "the store takes no writes any more", e.cause());
-            case EngineEvent.SlowSync e -> sometimes("a sync of the log took " + Amounts.time(e.nanos())
-                    + ": the disk is slow, and every change waits for it", "sync");
-            case EngineEvent.Stalled e when e.nanos() >= STALL_NANOS -> sometimes("a write waited for "
-                    + Amounts.time(e.nanos()) + " until tables were merged: writers are faster than the disk",
+            case EngineEvent.Failed e -> say(Level.ERROR, "the store no longer accepts writes", e.cause());
+            case EngineEvent.SlowSync e -> sometimes(
+                    "a log sync took " + Amounts.time(e.nanos()) + ": the disk is slow, and every commit waits for it",
+                    "sync");
+            case EngineEvent.Stalled e when e.nanos() >= STALL_NANOS -> sometimes(
+                    "a write stalled for " + Amounts.time(e.nanos())
+                            + " waiting for compaction: writes arrive faster than the disk can handle",
                     "stall");
             default -> {
             }
@@ -63,6 +64,6 @@ public final class EngineLog implements EngineListener {
             return;
         }
         long unsaid = known.times().getAndSet(0);
-        say(Level.WARNING, message + (unsaid == 0 ? "" : "; " + unsaid + " times more since that was said last"), null);
+        say(Level.WARNING, message + (unsaid == 0 ? "" : "; " + unsaid + " similar messages were suppressed"), null);
     }
 }

@@ -47,12 +47,12 @@ public final class LogReload {
             if (!changed.equals(current)) {
                 current = changed;
                 ProcessLog.configure(changed);
-                LOG.log(Level.INFO, "the log has other settings now: level {0}, by package {1}", changed.level(),
+                LOG.log(Level.INFO, "reloaded the log settings: level {0}, by package {1}", changed.level(),
                         changed.levels());
             }
         } catch (RuntimeException e) {
-            LOG.log(Level.WARNING, "the configuration changed and cannot be used; everything stays as it is: "
-                    + e.getMessage());
+            LOG.log(Level.WARNING,
+                    "the changed configuration is invalid; keeping the previous settings: " + e.getMessage());
         }
     }
 

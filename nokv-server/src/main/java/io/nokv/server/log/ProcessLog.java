@@ -55,7 +55,7 @@ public final class ProcessLog extends Handler {
     public static synchronized void configure(LogSection section) {
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, thrown) -> System.getLogger("io.nokv.server").log(System.Logger.Level.ERROR,
-                        "the thread " + thread.getName() + " ended with a failure", thrown));
+                        "uncaught exception in thread " + thread.getName(), thrown));
         ProcessLog log = installed();
         if (log == null) {
             return;

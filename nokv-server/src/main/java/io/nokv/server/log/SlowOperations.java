@@ -51,7 +51,7 @@ public final class SlowOperations implements AutoCloseable {
     /** For the gRPC server. */
     public SlowCalls calls() {
         return new SlowCalls(fromNanos, (rpc, request, nanos, refusal) -> say(() -> rpc + place(request) + " took "
-                + Amounts.time(nanos) + (refusal == null ? "" : " and was refused: " + refusal)));
+                + Amounts.time(nanos) + (refusal == null ? "" : " and failed: " + refusal)));
     }
 
     /**
@@ -87,7 +87,7 @@ public final class SlowOperations implements AutoCloseable {
             while (true) {
                 String message = waiting.take().get();
                 long more = left.getAndSet(0);
-                LOG.log(Level.WARNING, message + (more == 0 ? "" : " (and " + more + " more like it)"));
+                LOG.log(Level.WARNING, message + (more == 0 ? "" : " (" + more + " similar messages were suppressed)"));
             }
         } catch (InterruptedException _) {
             // Closed.

@@ -65,7 +65,7 @@ public final class Posix implements AutoCloseable {
         String architecture = System.getProperty("os.arch");
         if (!system.equals("Linux") || !(architecture.equals("amd64") || ARM)) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    "reading a directory tree needs Linux on x86-64 or aarch64; this is " + system + " on "
+                    "importing a directory tree requires Linux on x86-64 or aarch64, but this is " + system + " on "
                             + architecture);
         }
         return new Posix();
@@ -300,7 +300,7 @@ public final class Posix implements AutoCloseable {
     private void put(byte[] name) {
         if (name.length >= MAX_PATH_BYTES) {
             throw new PosixException("path", NameEscapes.escape(Arrays.copyOf(name, 64)) + "...", 36,
-                    "a path of " + name.length + " bytes is longer than the system takes");
+                    "a path of " + name.length + " bytes exceeds the system's limit");
         }
         MemorySegment.copy(name, 0, path, ValueLayout.JAVA_BYTE, 0, name.length);
         path.set(ValueLayout.JAVA_BYTE, name.length, (byte) 0);

@@ -91,10 +91,10 @@ public final class StandaloneServer implements AutoCloseable {
         database = openDatabase(directory, config, whenLost);
         FirstUser.make(database.namespace().users(), config.adminPasswordFile());
         if (Exposure.needsUsers(config) && database.namespace().users().isEmpty()) {
-            throw NokvException.invalid("others than this machine can connect to " + host
-                    + ", and there is no user yet:"
-                    + " make an administrator with nokv user create NAME --superuser, name \"adminPasswordFile\" in nokv.json, or allow everything to everybody"
-                    + " with --insecure");
+            throw NokvException.invalid(host
+                    + " accepts connections from other machines, but the database has no users; "
+                    + "create an administrator with nokv user create NAME --superuser, set \"adminPasswordFile\" in "
+                    + "nokv.json, or allow full access without a login with --insecure");
         }
         clients = ClientServers.start(database, config, tls, this::reasonNotReady);
 

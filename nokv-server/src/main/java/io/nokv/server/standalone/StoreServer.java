@@ -141,7 +141,7 @@ public final class StoreServer implements AutoCloseable {
         if (!reason.equals(lastWaitReason)) {
             lastWaitReason = reason;
             LOG.log(isLocked ? Level.INFO : Level.WARNING,
-                    reason + "; this server stands by" + (httpAddress().isEmpty() ? "" : ", http=" + httpAddress()));
+                    reason + "; this server is a standby" + (httpAddress().isEmpty() ? "" : ", http=" + httpAddress()));
         }
     }
 

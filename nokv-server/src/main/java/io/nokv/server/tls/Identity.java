@@ -31,7 +31,7 @@ record Identity(X509Certificate[] chain, PrivateKey key) {
         X509Certificate[] chain = certificates(certificate);
         PrivateKey secret = key(key);
         if (!belong(chain[0].getPublicKey(), secret)) {
-            throw unusable(key + " is not the key of the certificate in " + certificate, null);
+            throw unusable("the private key in " + key + " does not match the certificate in " + certificate, null);
         }
         return new Identity(chain, secret);
     }
@@ -43,9 +43,9 @@ record Identity(X509Certificate[] chain, PrivateKey key) {
                 return all;
             }
         } catch (IOException | GeneralSecurityException e) {
-            throw unusable(file + " holds no certificates in PEM form: " + e.getMessage(), e);
+            throw unusable(file + " contains no PEM certificate: " + e.getMessage(), e);
         }
-        throw unusable(file + " holds no certificates in PEM form", null);
+        throw unusable(file + " contains no PEM certificate", null);
     }
 
     private static PrivateKey key(Path file) {
@@ -56,13 +56,13 @@ record Identity(X509Certificate[] chain, PrivateKey key) {
             throw unusable(file + " cannot be read: " + e.getMessage(), e);
         }
         if (!text.contains("-----BEGIN PRIVATE KEY-----")) {
-            throw unusable(file + " holds no private key in PKCS #8 form without a password (BEGIN PRIVATE KEY); "
-                    + "\"openssl pkcs8 -topk8 -nodes\" converts others", null);
+            throw unusable(file + " contains no unencrypted PKCS #8 private key (BEGIN PRIVATE KEY); "
+                    + "convert other keys with \"openssl pkcs8 -topk8 -nodes\"", null);
         }
         try (InputStream in = Files.newInputStream(file)) {
             return CertificateUtils.getPrivateKey(in);
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw unusable(file + " holds no private key that can be used", e);
+            throw unusable(file + " contains no usable private key", e);
         }
     }
 

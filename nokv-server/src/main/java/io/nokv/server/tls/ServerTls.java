@@ -103,10 +103,10 @@ public final class ServerTls implements AutoCloseable {
     private void look() {
         try {
             if (readIfChanged()) {
-                LOG.log(Level.INFO, "TLS files were read again");
+                LOG.log(Level.INFO, "reloaded the TLS files");
             }
         } catch (NokvException e) {
-            LOG.log(Level.WARNING, "the TLS files changed and cannot be used; those of before stay: " + e.getMessage());
+            LOG.log(Level.WARNING, "the changed TLS files are invalid; keeping the previous ones: " + e.getMessage());
         }
     }
 
@@ -217,7 +217,8 @@ public final class ServerTls implements AutoCloseable {
         private void verify(X509Certificate shown) throws CertificateException {
             List<String> names = Identity.names(shown);
             if (members.get().stream().noneMatch(host -> Identity.covers(names, host))) {
-                throw new CertificateException("the certificate is for " + names + " and for no node of this cluster");
+                throw new CertificateException(
+                        "the certificate is issued for " + names + ", which matches no node of this cluster");
             }
         }
     }

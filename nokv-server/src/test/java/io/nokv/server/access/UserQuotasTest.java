@@ -45,7 +45,7 @@ class UserQuotasTest implements Clock {
         assertEquals(List.of(250L, 500L, 750L, 1_000L), delaysMillis);
         NamespaceException refused = assertThrows(NamespaceException.class, () -> request("ada", 1));
         assertEquals(Reason.OVERLOADED, refused.reason());
-        assertEquals("user ada has reached the quota of 4 requests a second (users.maxRequestsPerSecond)",
+        assertEquals("user ada has reached the quota of 4 requests per second (users.maxRequestsPerSecond)",
                 refused.getMessage());
         assertTrue(quotas.metrics().contains("nokv_user_quota_delays_total 4\n"), quotas.metrics());
         assertTrue(quotas.metrics().contains("nokv_user_quota_refusals_total{quota=\"requests\"} 1\n"));

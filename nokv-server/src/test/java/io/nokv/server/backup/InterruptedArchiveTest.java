@@ -120,7 +120,7 @@ class InterruptedArchiveTest {
     void oneWriterAtATime() {
         Vfs disk = new MemVfs();
         try (BackupDirectory _ = open(disk)) {
-            assertTrue(assertThrows(NokvException.class, () -> open(disk)).getMessage().contains("under way"));
+            assertTrue(assertThrows(NokvException.class, () -> open(disk)).getMessage().contains("in progress"));
         }
     }
 }

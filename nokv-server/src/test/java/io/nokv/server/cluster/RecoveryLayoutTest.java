@@ -69,7 +69,7 @@ class RecoveryLayoutTest {
     @Test
     void anUnsafeOrNeedlessRecoveryIsRejected() {
         NodeReport first = node(1, 50, replica("", "m", 2, 9, 1, 4, 5));
-        assertRejected("no report has a replica", first);
+        assertRejected("no report contains a replica", first);
         assertRejected("same node", first, first);
         assertRejected("different clusters", first, new NodeReport("other", 2, "d", Map.of(), 0, 0, 0, List.of()));
         assertRejected("--keep-later-commits", first, node(2, 0, replica("m", "", 2, 9, 2, 4, 5)));

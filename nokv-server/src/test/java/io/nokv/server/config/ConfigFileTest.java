@@ -55,7 +55,7 @@ class ConfigFileTest {
         refused("{\"jdbc\": 5}", "field \"jdbc\"");
         refused("{\"data\": [1]}", "field \"data\"");
         refused("{\"data\": \"a\", \"data\": \"b\"}", "Duplicate");
-        refused("{\"data\": \"a\"", "no valid JSON");
+        refused("{\"data\": \"a\"", "invalid JSON");
         refused("{} {}", "line 1");
         refused("{\"engine\": {\"memtableBytes\": 1}}", "engine.memtableBytes");
         refused("{\"cluster\": {\"members\": {\"1\": \"a:1\"}}}", "cluster.node", "[1]");
@@ -88,7 +88,7 @@ class ConfigFileTest {
                 {"3", "did you mean \"jdbc.port\" or "},
                 {"4", "unknown field \"jdbc.prot\"; did you mean \"port\"?"}, {"4", "between 0 and 65535"},
                 {"5", "a time like \"30 s\", between 1 min and 365 d"}, {"6", "must be true or false"},
-                {"7", "belong together"},
+                {"7", "must be set together"},
                 {"8", "\"log.levels.io.nokv.raft\" is \"loud\" and must be one of trace, debug"}};
         assertEquals(expected.length, problems.size(), problems.toString());
         for (int i = 0; i < expected.length; i++) {

@@ -140,7 +140,7 @@ class ProcessLogTest {
         Files.writeString(file, "{ \"log\": { \"level\": \"loudest\" } }");
         reload.look();
         String said = said();
-        assertTrue(said.contains("everything stays as it is") && said.contains("loudest"), said);
+        assertTrue(said.contains("keeping the previous settings") && said.contains("loudest"), said);
         log.log(System.Logger.Level.DEBUG, "small things");
         assertTrue(said().endsWith(" DEBUG io.nokv.test: small things\n"));
     }

@@ -89,7 +89,7 @@ public interface SqlSession extends AutoCloseable {
 
     /** Sets the values that {@code current_setting} and {@code pg_settings} return. The map is immutable and has lower-case keys. */
     default void setSettings(Map<String, String> settings) {
-        throw new UnsupportedOperationException("this session has no settings");
+        throw new UnsupportedOperationException("this session does not support settings");
     }
 
     /** Gives the session functions, such as {@code set_config}, access to the client's connection. */
@@ -135,7 +135,7 @@ public interface SqlSession extends AutoCloseable {
 
     /** Starts to follow the changes below a directory, with the rights of the session's user. The caller must close the result. */
     default Notifications listen(String directory) {
-        throw new UnsupportedOperationException("this session cannot listen");
+        throw new UnsupportedOperationException("this session does not support LISTEN");
     }
 
     /** Rolls back and closes open results. */

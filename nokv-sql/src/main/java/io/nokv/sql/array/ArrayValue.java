@@ -60,7 +60,7 @@ public final class ArrayValue implements Datum {
 
     static void checkDimensions(int count) {
         if (count > MAX_DIMENSIONS) {
-            throw SqlState.LIMIT_EXCEEDED.failure("an array has at most " + MAX_DIMENSIONS + " dimensions");
+            throw SqlState.LIMIT_EXCEEDED.failure("an array can have at most " + MAX_DIMENSIONS + " dimensions");
         }
     }
 

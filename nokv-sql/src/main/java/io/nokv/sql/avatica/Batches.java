@@ -13,7 +13,7 @@ final class Batches {
     static PreparedSql change(PreparedSql prepared) {
         if (prepared.kind() != PreparedSql.Kind.CHANGE || prepared.returnsRows()) {
             throw Failures.of("0A000", "NOT_A_CHANGE",
-                    "a batch takes INSERT, UPDATE and DELETE without RETURNING only, not: " + prepared.sql());
+                    "a batch can contain only INSERT, UPDATE and DELETE without RETURNING, not: " + prepared.sql());
         }
         return prepared;
     }

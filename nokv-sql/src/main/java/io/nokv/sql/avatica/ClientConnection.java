@@ -136,7 +136,8 @@ final class ClientConnection {
     OpenStatement create(int id) {
         if (statements.size() >= limits.maxStatementsPerConnection()) {
             throw Failures.of("54000", "TOO_MANY_STATEMENTS",
-                    "this connection has " + statements.size() + " open statements, the most it may have");
+                    "this connection has reached its limit of " + statements.size()
+                            + " open statements; close some of them");
         }
         OpenStatement s = new OpenStatement(id);
         statements.put(id, s);
@@ -169,7 +170,8 @@ final class ClientConnection {
         }
         if (open >= limits.maxCursorsPerConnection()) {
             throw Failures.of("54000", "TOO_MANY_RESULTS",
-                    "this connection has " + open + " results that are not read to their end, the most it may have");
+                    "this connection has reached its limit of " + open
+                            + " open result sets; read them to the end or close them");
         }
     }
 

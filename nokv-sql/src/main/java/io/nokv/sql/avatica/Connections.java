@@ -55,7 +55,7 @@ final class Connections {
         }
         if (!sessions.take(1)) {
             throw Failures.of("53300", "TOO_MANY_CONNECTIONS",
-                    "the server has " + sessions.most() + " connections, the most it may have");
+                    "the server has reached its limit of " + sessions.most() + " connections");
         }
     }
 
@@ -92,7 +92,7 @@ final class Connections {
             }
         }
         if (t == null || t.idleSeconds < 0) {
-            return Failures.unknownConnection("this connection is not open at the server");
+            return Failures.unknownConnection("this connection is not open on the server");
         }
         String said = "this connection was closed after " + t.idleSeconds + " s without a request";
         return t.hadTransaction

@@ -28,8 +28,9 @@ public final class Failures {
 
     /** Without the vendor code by which a stock client reconnects. */
     static AvaticaRuntimeException transactionLost(String cause) {
-        return of("08006", "TRANSACTION_LOST", cause
-                + "; a transaction that was open is rolled back, and nothing was executed: roll back and run it again");
+        return of("08006", "TRANSACTION_LOST",
+                cause + "; any open transaction was rolled back, and this request was not executed; "
+                        + "roll back and retry the transaction");
     }
 
     /**

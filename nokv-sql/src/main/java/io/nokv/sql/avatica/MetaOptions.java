@@ -27,8 +27,8 @@ public record MetaOptions(String defaultMount, String productVersion, int maxCon
     /** INVALID_ARGUMENT naming the value that cannot be. */
     public MetaOptions {
         if (maxConnections < 1 || maxConnections > MOST_CONNECTIONS) {
-            throw NokvException.invalid("maxConnections of the SQL server is 1 to " + MOST_CONNECTIONS + ", not "
-                    + maxConnections);
+            throw NokvException.invalid("maxConnections of the SQL server must be between 1 and " + MOST_CONNECTIONS
+                    + ", not " + maxConnections);
         }
     }
 

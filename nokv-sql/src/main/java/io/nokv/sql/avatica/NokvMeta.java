@@ -181,7 +181,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     public void openConnection(ConnectionHandle ch, Map<String, String> info) {
         RequestContext context = RequestContext.current();
         if (ch.id == null || ch.id.isEmpty() || ch.id.length() > 128) {
-            throw Failures.of("08001", "BAD_CONNECTION_ID", "a connection id has 1 to 128 characters");
+            throw Failures.of("08001", "BAD_CONNECTION_ID", "a connection id must be 1 to 128 characters long");
         }
         OpenOptions open = OpenOptions.parse(info == null ? Map.of() : info, options.statementTimeoutMillis(),
                 options.dialect());
@@ -239,7 +239,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         if (commits && connections.find(ch.id, RequestContext.current().principal()) == null
                 && connections.mayHaveLost(ch.id)) {
             connections.told(ch.id);
-            throw Failures.transactionLost("this connection is not open at the server");
+            throw Failures.transactionLost("this connection is not open on the server");
         }
         return on(ch.id, c -> {
             if (!c.session.autoCommit() && commits) {
@@ -251,8 +251,8 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             SqlSession s = c.session;
             checkSchema(wanted.getSchema(), s.builtInCatalog());
             if (wanted.getCatalog() != null && !wanted.getCatalog().isEmpty()) {
-                throw Failures.of("3D000", "UNKNOWN_CATALOG", "catalogs are not used; '" + wanted.getCatalog()
-                        + "' does not exist");
+                throw Failures.of("3D000", "UNKNOWN_CATALOG",
+                        "catalog '" + wanted.getCatalog() + "' does not exist; NoKV does not use catalogs");
             }
             checkIsolation(wanted.getTransactionIsolation());
             if (wanted.isReadOnly() != null && wanted.isReadOnly() != s.readOnly()) {
@@ -271,8 +271,8 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
             return;
         }
         if (catalog.twins().stream().anyMatch(wanted::equalsIgnoreCase)) {
-            throw Failures.of("0A000", "SCHEMA_NOT_SUPPORTED", "a table without a schema is one of " + catalog.schema()
-                    + "; write " + wanted + " before the names of its tables");
+            throw Failures.of("0A000", "SCHEMA_NOT_SUPPORTED", "the default schema is always " + catalog.schema()
+                    + "; to use schema " + wanted + ", qualify the table names with it");
         }
         throw Failures.of("3F000", "UNKNOWN_SCHEMA", "schema '" + wanted + "' does not exist");
     }
@@ -283,7 +283,8 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 && level != Connection.TRANSACTION_READ_COMMITTED
                 && level != Connection.TRANSACTION_REPEATABLE_READ) {
             throw Failures.of("0A000", "ISOLATION_NOT_SUPPORTED",
-                    "transactions run at REPEATABLE READ (snapshot isolation); level " + level + " is not supported");
+                    "transaction isolation level " + level
+                            + " is not supported; transactions run at REPEATABLE READ (snapshot isolation)");
         }
     }
 
@@ -484,13 +485,13 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     @Override
     public boolean syncResults(StatementHandle h, org.apache.calcite.avatica.QueryState state, long offset) {
         throw Failures.of("24000", "NO_OPEN_RESULT",
-                "the result of statement " + h.id + " is gone; execute the statement again");
+                "the result of statement " + h.id + " is no longer available; execute the statement again");
     }
 
     @Override
     public Iterable<Object> createIterable(StatementHandle h, org.apache.calcite.avatica.QueryState state,
             Signature signature, List<TypedValue> values, Frame firstFrame) {
-        throw Failures.of("0A000", "NOT_REMOTE", "rows are read by fetch");
+        throw Failures.of("0A000", "NOT_REMOTE", "createIterable is not supported; read rows with fetch");
     }
 
     // Batches

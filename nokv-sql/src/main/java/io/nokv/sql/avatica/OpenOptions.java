@@ -52,7 +52,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
                 case "password" -> {
                     if (!value.isEmpty()) {
                         throw Failures.of("28000", "PASSWORD_NOT_SUPPORTED",
-                                "this server does not take passwords; connect without one");
+                                "this server does not accept passwords; connect without one");
                     }
                 }
                 default -> throw Failures.of("08001", "UNKNOWN_PROPERTY",
@@ -61,7 +61,7 @@ record OpenOptions(String user, String mount, ZoneId zone, boolean instants, lon
         }
         if (staleness > CallContext.MOST_STALENESS_MILLIS) {
             throw Failures.of("22023", "BAD_PROPERTY",
-                    "connection property 'maxStalenessMillis' is at most " + CallContext.MOST_STALENESS_MILLIS);
+                    "connection property 'maxStalenessMillis' must be at most " + CallContext.MOST_STALENESS_MILLIS);
         }
         return new OpenOptions(user, mount, zone, instants, timeout, staleness, dialect, snapshot);
     }

@@ -36,7 +36,7 @@ record Parameters(List<Object> values, List<Column.Type> types) {
         int given = bound == null ? 0 : bound.size();
         if (given != count) {
             throw Failures.of("07001", "PARAMETER_COUNT",
-                    "the statement has " + count + " parameters, " + given + " values were bound");
+                    "the statement has " + count + " parameters, but " + given + " values were bound");
         }
         List<Object> values = new ArrayList<>(given);
         List<Column.Type> types = new ArrayList<>(given);
@@ -93,7 +93,7 @@ record Parameters(List<Object> values, List<Column.Type> types) {
             case null -> null;
             case byte[] bytes -> "\\x" + HexFormat.of().formatHex(bytes);
             case List<?> _ -> throw Failures.of("0A000", "NOT_SUPPORTED",
-                    "an array parameter with several dimensions must be sent as its text");
+                    "a multidimensional array parameter must be sent as text");
             default -> element.toString();
         }).toList();
         return ArrayValue.of(DataTypes.of(Column.Type.TEXT), texts).toString();

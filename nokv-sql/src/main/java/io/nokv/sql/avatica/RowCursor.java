@@ -50,7 +50,7 @@ final class RowCursor implements AutoCloseable {
                 return last;
             }
             throw Failures.of("24000", "BAD_OFFSET",
-                    "rows before " + position + " were sent already; row " + offset + " cannot be fetched");
+                    "cannot fetch row " + offset + ": rows before " + position + " were already sent");
         }
         int limit = clamp(wantedRows);
         List<Object> rows = new ArrayList<>(Math.min(limit, 256));

@@ -43,8 +43,8 @@ final class ChangeRows {
                 continue;
             }
             if (rows.size() == Changes.MAX_ROWS) {
-                throw SqlState.LIMIT_EXCEEDED.failure("a statement changes at most " + Changes.MAX_ROWS
-                        + " rows; split it by a condition on the key");
+                throw SqlState.LIMIT_EXCEEDED.failure("a statement can change at most " + Changes.MAX_ROWS
+                        + " rows; split it with a condition on the key");
             }
             budget.charge(MemoryBudget.weight(row));
             rows.add(row);

@@ -130,10 +130,12 @@ final class EntryChanges {
                 ? type(text)
                 : target == null ? FileType.FILE : FileType.SYMLINK;
         if (type == FileType.SYMLINK && !byPath) {
-            throw SqlState.NOT_SUPPORTED.failure("a symlink needs a target; insert it into the table files");
+            throw SqlState.NOT_SUPPORTED
+                    .failure("a symlink requires a target; use INSERT INTO files with the column target");
         }
         if ((type == FileType.SYMLINK) != (target != null)) {
-            throw SqlState.INVALID_PARAMETER.failure("a symlink needs a target, and no other type has one");
+            throw SqlState.INVALID_PARAMETER
+                    .failure("column target is required for a symlink and not allowed for other types");
         }
         Integer mode = integer(row, "mode");
         long size = rows.given(row, "size") == null ? 0 : ((Number) rows.given(row, "size")).longValue();
@@ -159,7 +161,8 @@ final class EntryChanges {
         FileName name = FileName.of((byte[]) bytes);
         Object text = rows.given(row, "name");
         if (text != null && !FileName.ofEscaped((String) text).equals(name)) {
-            throw SqlState.INVALID_PARAMETER.failure("name and name_bytes differ: " + text + ", " + name);
+            throw SqlState.INVALID_PARAMETER
+                    .failure("columns name and name_bytes have different values: " + text + ", " + name);
         }
         return name;
     }
@@ -167,8 +170,8 @@ final class EntryChanges {
     private void requireNoAttributes(Object[] row) {
         for (String column : Iterables.concat(ATTRIBUTES, List.of("target", "xattrs"))) {
             if (rows.given(row, column) != null) {
-                throw SqlState.NOT_SUPPORTED.failure("a row with an inode is a further name for it and has its "
-                        + "attributes; leave out " + column);
+                throw SqlState.NOT_SUPPORTED.failure("cannot set column " + column
+                        + " together with inode: the row is a hard link and shares the attributes of that inode");
             }
         }
     }
@@ -180,7 +183,7 @@ final class EntryChanges {
                 return type;
             }
         }
-        throw SqlState.INVALID_TEXT.failure("'" + text + "' is no type of an inode");
+        throw SqlState.INVALID_TEXT.failure("invalid inode type '" + text + "'");
     }
 
     private Integer integer(Object[] row, String column) {
@@ -195,14 +198,14 @@ final class EntryChanges {
         }
         long id = ((Number) value).longValue();
         if (id < 0 || id > MAX_OWNER) {
-            throw SqlState.NUMERIC_OUT_OF_RANGE.failure(column + " must be 0 to " + MAX_OWNER + ": " + id);
+            throw SqlState.NUMERIC_OUT_OF_RANGE.failure(column + " must be between 0 and " + MAX_OWNER + ", not " + id);
         }
         return (int) id;
     }
 
     private static int requireMode(int mode) {
         if (mode < 0 || mode > 07777) {
-            throw SqlState.INVALID_PARAMETER.failure("mode must be 0 to 4095 (octal 7777): " + mode);
+            throw SqlState.INVALID_PARAMETER.failure("mode must be between 0 and 4095 (octal 7777), not " + mode);
         }
         return mode;
     }
@@ -233,7 +236,8 @@ final class EntryChanges {
         try {
             return millis == null ? null : (Long) Math.multiplyExact((Long) millis, 1_000_000L);
         } catch (ArithmeticException _) {
-            throw SqlState.NUMERIC_OUT_OF_RANGE.failure(column + " is too far from the year 1970");
+            throw SqlState.NUMERIC_OUT_OF_RANGE
+                    .failure(column + " is out of range; it must be between the years 1678 and 2261");
         }
     }
 

@@ -49,7 +49,7 @@ public final class IndexChanges {
             if (s.ifNotExists()) {
                 return name;
             }
-            throw SqlState.DUPLICATE_TABLE.failure("mount " + mount + " has an index " + name + " already");
+            throw SqlState.DUPLICATE_TABLE.failure("mount " + mount + " already has an index " + name);
         }
         return namespace.createIndex(mount, name, XattrName.ofEscaped(s.attribute())).name();
     }
@@ -57,7 +57,7 @@ public final class IndexChanges {
     private static boolean isReady(LocalNamespace namespace, String mount, String name) {
         return namespace.indexes(mount).stream().filter(index -> index.name().equals(name)).findFirst()
                 .orElseThrow(() -> new NamespaceException(Reason.INDEX_NOT_FOUND,
-                        "index " + name + " of mount " + mount + " was dropped while it was built"))
+                        "index " + name + " of mount " + mount + " was dropped while it was being built"))
                 .ready();
     }
 

@@ -34,12 +34,14 @@ final class ParentDirectories {
     Target create(String mount, String path, int uid, int gid) {
         if (!path.startsWith("/") || path.endsWith("/") || path.contains("//")) {
             throw SqlState.INVALID_NAME
-                    .failure("a path starts with / and has no empty name: '" + Casts.shorten(path) + "'");
+                    .failure("invalid path '" + Casts.shorten(path)
+                            + "': it must start with / and contain no empty component");
         }
         if (FileRow.depth(path) > NamespaceLimits.MAX_PATH_COMPONENTS
                 || NameEscapes.unescape(path).length > NamespaceLimits.MAX_PATH_BYTES) {
-            throw SqlState.PATH_TOO_LONG.failure("a path has at most " + NamespaceLimits.MAX_PATH_BYTES + " bytes and "
-                    + NamespaceLimits.MAX_PATH_COMPONENTS + " names: '" + Casts.shorten(path) + "'");
+            throw SqlState.PATH_TOO_LONG
+                    .failure("path exceeds the limit of " + NamespaceLimits.MAX_PATH_BYTES + " bytes or "
+                            + NamespaceLimits.MAX_PATH_COMPONENTS + " components: '" + Casts.shorten(path) + "'");
         }
         int slash = path.lastIndexOf('/');
         FileName name = FileName.ofEscaped(path.substring(slash + 1));

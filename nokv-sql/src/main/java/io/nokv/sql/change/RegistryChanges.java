@@ -55,7 +55,7 @@ final class RegistryChanges {
             case INSERT -> {
                 String name = (String) rows.required(row, "mount");
                 if (namespace.mounts().stream().anyMatch(m -> m.name().equals(name))) {
-                    conflict("mount " + name + " is registered already");
+                    conflict("mount " + name + " is already registered");
                     return;
                 }
                 namespace.registerMount(name);
@@ -66,8 +66,8 @@ final class RegistryChanges {
                 if (wanted.equals(Mount.State.RETIRED.name())) {
                     namespace.retireMount(name);
                 } else if (!wanted.equals(rows.known(row, "state"))) {
-                    throw SqlState.INVALID_PARAMETER.failure("mount " + name
-                            + " can only become RETIRED, and stays it, not " + wanted);
+                    throw SqlState.INVALID_PARAMETER.failure("cannot change the state of mount " + name + " to "
+                            + wanted + "; the only allowed change is to RETIRED, which is permanent");
                 }
             }
             case DELETE -> namespace.retireMount((String) rows.known(row, "mount"));
@@ -80,7 +80,7 @@ final class RegistryChanges {
             long scope = givenScope(row);
             for (Quota quota : namespace.quotas(mount)) {
                 if (quota.scope() == scope && (quota.limitBytes() != 0 || quota.limitInodes() != 0)) {
-                    conflict("mount " + mount + " has a quota " + QuotaScope.describe(scope) + " already");
+                    conflict("mount " + mount + " already has a quota " + QuotaScope.describe(scope));
                     return;
                 }
             }
@@ -109,12 +109,12 @@ final class RegistryChanges {
 
     private static long owner(String kind, long id) {
         if (id >>> Integer.SIZE != 0) {
-            throw SqlState.INVALID_PARAMETER.failure("a uid or gid is 0 to 4294967295, not " + id);
+            throw SqlState.INVALID_PARAMETER.failure("a uid or gid must be between 0 and 4294967295, not " + id);
         }
         return switch (kind.toUpperCase(Locale.ROOT)) {
             case "USER" -> QuotaScope.ofUser((int) id);
             case "GROUP" -> QuotaScope.ofGroup((int) id);
-            default -> throw SqlState.INVALID_PARAMETER.failure("an owner is a USER or a GROUP, not " + kind);
+            default -> throw SqlState.INVALID_PARAMETER.failure("the owner kind must be USER or GROUP, not " + kind);
         };
     }
 

@@ -128,7 +128,8 @@ public final class UserChanges {
         }
         if (password.startsWith("SCRAM-SHA-256$")) {
             throw SqlState.INVALID_PARAMETER
-                    .failure("the verifier in place of the password is damaged, or has more than 100,000 iterations");
+                    .failure(
+                            "the SCRAM verifier given as the password is malformed or has more than 100,000 iterations");
         }
         if (password.isEmpty()) {
             throw SqlState.INVALID_PARAMETER.failure("the password is empty");

@@ -74,11 +74,13 @@ final class XattrChanges {
         Object bytes = rows.given(row, "value");
         Object text = rows.given(row, "text");
         if (bytes == null && text == null) {
-            throw SqlState.NOT_NULL_VIOLATION.failure("an extended attribute has a value: give value or text");
+            throw SqlState.NOT_NULL_VIOLATION
+                    .failure("an extended attribute requires a value; set the column value or text");
         }
         byte[] encoded = text == null ? (byte[]) bytes : ((String) text).getBytes(StandardCharsets.UTF_8);
         if (bytes != null && !Arrays.equals((byte[]) bytes, encoded)) {
-            throw SqlState.INVALID_PARAMETER.failure("value and text differ; give one of them");
+            throw SqlState.INVALID_PARAMETER
+                    .failure("columns value and text have different values; set only one of them");
         }
         return encoded;
     }

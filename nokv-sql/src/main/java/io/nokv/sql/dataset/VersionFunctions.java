@@ -82,7 +82,7 @@ public final class VersionFunctions {
 
     private static long period(long version, Execution x) {
         if (version != 0 && version < VersionTime.MIN_VERSION) {
-            throw SqlState.VERSION_TOO_OLD.failure("version " + version + " cannot be read");
+            throw SqlState.VERSION_TOO_OLD.failure("version " + version + " is too old to be read");
         }
         return -(version == 0 ? x.view().version() : version);
     }

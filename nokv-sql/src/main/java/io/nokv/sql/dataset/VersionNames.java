@@ -63,7 +63,8 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
         List<Long> versions = snapshots.stream().map(SnapshotInfo::readVersion).distinct().toList();
         if (versions.size() > 1) {
             throw SqlState.INVALID_PARAMETER
-                    .failure("several snapshots have the label '" + label + "'; name one by its version: " + versions);
+                    .failure("several snapshots have the label '" + label + "'; specify one by its version: "
+                            + versions);
         }
         return versions.getFirst();
     }

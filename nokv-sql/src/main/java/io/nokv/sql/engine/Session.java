@@ -250,7 +250,7 @@ final class Session implements SqlSession {
     public void commit() {
         requireOpen();
         if (!transaction.inBlock()) {
-            throw SqlState.INVALID_TRANSACTION_STATE.failure("commit in autocommit mode");
+            throw SqlState.INVALID_TRANSACTION_STATE.failure("cannot commit in autocommit mode");
         }
         translated(() -> transaction.end(true));
     }

@@ -156,7 +156,8 @@ final class SessionChanges {
         Change change = run.plan().change();
         if (transaction.inBlock() || run.plan().locks()) {
             throw SqlState.ACTIVE_TRANSACTION
-                    .failure(change.tableName() + " changes at once and cannot be part of a transaction");
+                    .failure("changes to table " + change.tableName()
+                            + " take effect immediately and cannot be part of a transaction");
         }
         try (NamespaceView view = context.namespace.view(0)) {
             Execution execution = context.start(run, view);

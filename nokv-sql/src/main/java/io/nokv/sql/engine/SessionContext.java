@@ -104,10 +104,10 @@ final class SessionContext {
 
     private Execution.Terms terms(long timeoutMillis, boolean locks) {
         SqlFailure effectsRefused = transaction.isReadOnly()
-                ? SqlState.READ_ONLY_TRANSACTION.failure("snapshots cannot change in a read-only transaction")
+                ? SqlState.READ_ONLY_TRANSACTION.failure("cannot create or retire snapshots in a read-only transaction")
                 : transaction.inBlock() || locks
                         ? SqlState.ACTIVE_TRANSACTION
-                                .failure("snapshots are published and retired outside of transactions")
+                                .failure("cannot create or retire snapshots inside a transaction block")
                         : null;
         return new Execution.Terms(options.mount(), options.user(), options.zone(), options.ofPostgres(),
                 Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectsRefused, longScan(), this::topology,

@@ -64,7 +64,7 @@ final class SessionTransaction {
 
     void beginBlock(ControlStatement begin) {
         if (isInProgress()) {
-            throw SqlState.ACTIVE_TRANSACTION.failure("a transaction is in progress already");
+            throw SqlState.ACTIVE_TRANSACTION.failure("a transaction is already in progress");
         }
         block = true;
         blockReadOnly = begin == ControlStatement.BEGIN_READ_ONLY;
@@ -117,7 +117,7 @@ final class SessionTransaction {
 
     private void requireBlock() {
         if (!inBlock()) {
-            throw SqlState.NO_ACTIVE_TRANSACTION.failure("savepoints are for transactions");
+            throw SqlState.NO_ACTIVE_TRANSACTION.failure("savepoints can only be used in transactions");
         }
     }
 
@@ -139,7 +139,7 @@ final class SessionTransaction {
 
     void setReadOnlyMode(boolean on) {
         if (on != readOnly && txn != null) {
-            throw SqlState.ACTIVE_TRANSACTION.failure("read-only cannot change within a transaction");
+            throw SqlState.ACTIVE_TRANSACTION.failure("cannot change the read-only mode inside a transaction");
         }
         readOnly = on;
     }
@@ -161,7 +161,8 @@ final class SessionTransaction {
     void requireImmediate(String what) {
         requireWritable("change " + what);
         if (inBlock()) {
-            throw SqlState.ACTIVE_TRANSACTION.failure(what + " change at once and cannot be part of a transaction");
+            throw SqlState.ACTIVE_TRANSACTION
+                    .failure("changes to " + what + " take effect immediately and cannot be part of a transaction");
         }
     }
 

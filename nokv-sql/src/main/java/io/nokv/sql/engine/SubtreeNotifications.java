@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 record SubtreeNotifications(Namespace.Watch watch) implements Notifications {
     static Notifications open(LocalNamespace namespace, String directory, String mount) {
         if (!directory.startsWith("/") && !directory.contains(":/")) {
-            throw SqlState.NOT_SUPPORTED.failure("a channel is the path of a directory, as in LISTEN \"/data\"");
+            throw SqlState.NOT_SUPPORTED
+                    .failure("the channel name must be the path of a directory, as in LISTEN \"/data\"");
         }
         try (NamespaceView view = namespace.view(0)) {
             NamespacePath path = NamespacePath.parse(directory, mount);

@@ -83,7 +83,7 @@ final class TempCommands {
                 + Objects.requireNonNullElse(column.initial(), "NULL") + "\n) AS " + column.type() + ")")
                 .collect(Collectors.joining(", ", "SELECT ", "")), List.of());
         if (!typed.parameters().isEmpty()) {
-            throw SqlState.UNDEFINED_PARAMETER.failure("a default cannot have parameters");
+            throw SqlState.UNDEFINED_PARAMETER.failure("a DEFAULT expression cannot contain parameters");
         }
         List<TableColumn> columns = new ArrayList<>();
         Map<String, String> defaults = new TreeMap<>();
@@ -125,7 +125,7 @@ final class TempCommands {
     static List<Column> renamed(List<Column> columns, List<String> names) {
         if (names.size() > columns.size()) {
             throw SqlState.SYNTAX_ERROR
-                    .failure("the query has fewer columns than the " + names.size() + " that are named");
+                    .failure(names.size() + " column names are specified, but the query returns fewer columns");
         }
         List<Column> renamed = IntStream.range(0, columns.size()).mapToObj(i -> columns.get(i)
                 .withLabel(i < names.size() ? names.get(i) : columns.get(i).label().toLowerCase(Locale.ROOT))).toList();
@@ -195,7 +195,8 @@ final class TempCommands {
         TempSchema schema = tables.current();
         for (String name : drop.names()) {
             TempTable table = schema.definitions().tableOfIndex(name).orElseThrow(() -> SqlState.UNDEFINED_OBJECT
-                    .failure("index \"" + name + "\" is not an index of a temporary table; drop it by itself"));
+                    .failure("index \"" + name
+                            + "\" is not an index of a temporary table; drop it in a separate statement"));
             if (table.indexes().stream().anyMatch(index -> index.primary() && index.name().equals(name))) {
                 throw SqlState.DEPENDENT_OBJECTS.failure("cannot drop index " + name + ", which is a primary key");
             }

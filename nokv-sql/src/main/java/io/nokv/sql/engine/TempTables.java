@@ -54,7 +54,8 @@ final class TempTables implements AutoCloseable {
     void set(TempSchema schema) {
         if (schema.tables().size() + schema.definitions().views().size() > MAX_RELATIONS) {
             throw SqlState.LIMIT_EXCEEDED
-                    .failure("a session has at most " + MAX_RELATIONS + " temporary tables and views; drop some");
+                    .failure("a session can have at most " + MAX_RELATIONS
+                            + " temporary tables and views; drop some of them");
         }
         workspace = new Workspace(scratch, schema, random);
     }

@@ -121,14 +121,14 @@ public final class SqlErrors {
     private static String logged(String what, Throwable failure) {
         long incident = INCIDENTS.incrementAndGet();
         LOG.log(System.Logger.Level.ERROR, "incident " + incident + ": " + what, failure);
-        return "; the server's log says more under incident " + incident;
+        return "; for details, search the server log for incident " + incident;
     }
 
     private static SqlFailure refusal(Reason reason, RuntimeException refusal) {
         String more = switch (reason) {
             case INTERNAL -> logged("internal error in the namespace layer", refusal);
             case CORRUPTION -> logged("damaged data", refusal);
-            case IO_ERROR -> logged("reading or writing failed", refusal);
+            case IO_ERROR -> logged("storage I/O error", refusal);
             default -> "";
         };
         return SqlState.of(reason).failure(refusal.getMessage() + more, refusal);
@@ -159,7 +159,7 @@ public final class SqlErrors {
 
     private static String firstLine(String message) {
         if (message == null) {
-            return "not understood";
+            return "invalid statement";
         }
         int end = message.indexOf('\n');
         String line = end < 0 ? message : message.substring(0, end).stripTrailing();

@@ -174,7 +174,7 @@ public final class Accumulators {
     }
 
     private static RuntimeException tooLarge() {
-        return SqlState.NUMERIC_OUT_OF_RANGE.failure("the result of SUM does not fit into BIGINT");
+        return SqlState.NUMERIC_OUT_OF_RANGE.failure("the result of SUM is out of range for type BIGINT");
     }
 
     private static BigDecimal decimal(Number n) {
@@ -243,7 +243,7 @@ public final class Accumulators {
             @Override
             public void add(Object[] arguments, MemoryBudget budget) {
                 if (seen) {
-                    throw SqlState.CARDINALITY_VIOLATION.failure("a scalar subquery gave more than one row");
+                    throw SqlState.CARDINALITY_VIOLATION.failure("a scalar subquery returned more than one row");
                 }
                 value = arguments[0];
                 seen = true;

@@ -114,7 +114,7 @@ public final class FragmentRunner implements RegionScans.Program {
                 // The region has moved or lost its leader. The gateway sends the call again.
                 throw below;
             }
-            LOG.log(System.Logger.Level.DEBUG, "a fragment is left to its gateway", e);
+            LOG.log(System.Logger.Level.DEBUG, "a query fragment failed on this node; the gateway will execute it", e);
             return null;
         }
     }

@@ -95,7 +95,7 @@ public final class FunctionScans {
             mount = path.mount();
             parent = path.directory(view).inode();
         } else if (mount == null && a[2] == null) {
-            throw SqlState.NULL_NOT_ALLOWED.failure("READDIRPLUS of a NULL path");
+            throw SqlState.NULL_NOT_ALLOWED.failure("the path argument of READDIRPLUS must not be NULL");
         } else {
             parent = number(a[2], "parent");
             if (mount == null) {
@@ -275,7 +275,7 @@ public final class FunctionScans {
             case "" -> Missing.REFUSE;
             case "SKIP" -> Missing.SKIP;
             case "RECREATE" -> Missing.RECREATE;
-            default -> throw SqlState.INVALID_PARAMETER.failure("missing_files is SKIP or RECREATE, not " + a[2]);
+            default -> throw SqlState.INVALID_PARAMETER.failure("missing_files must be SKIP or RECREATE, not " + a[2]);
         };
         return x.namespace().restoreSubtree(path.mount(), path.directory(x.view()).inode(), number(a[1], "version"),
                 missing, _ -> x.tick());
@@ -286,7 +286,8 @@ public final class FunctionScans {
         NamespacePath path = NamespacePath.parse(path(a[0]), x.mount());
         NamespacePath to = NamespacePath.parse(path(a[1]), x.mount());
         if (!path.mount().equals(to.mount())) {
-            throw new NamespaceException(Reason.CROSS_MOUNT, "a copy of " + path + " cannot be " + to);
+            throw new NamespaceException(Reason.CROSS_MOUNT,
+                    "cannot clone " + path + " to " + to + ": they are in different mounts");
         }
         NamespaceView view = x.viewOf(a[2]);
         return x.namespace().cloneSubtree(path.mount(), path.directory(view).inode(), view.version(),

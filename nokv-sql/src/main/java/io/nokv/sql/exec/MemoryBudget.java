@@ -84,14 +84,14 @@ public final class MemoryBudget implements AutoCloseable {
             forgettable.forEach(Runnable::run);
         }
         if (usedBytes + rememberedBytes > limitBytes) {
-            throw SqlState.OUT_OF_MEMORY.failure("the statement needs more than its " + (limitBytes >> 20)
-                    + " MiB of memory for sorting, grouping or joining");
+            throw SqlState.OUT_OF_MEMORY.failure("the statement exceeds its memory limit of " + (limitBytes >> 20)
+                    + " MiB for sorting, grouping or joining");
         }
         if (usedBytes + rememberedBytes > takenBytes && !take()) {
-            throw SqlState.OUT_OF_MEMORY.failure("all statements together need more than the " + (shared.limit() >> 20)
-                    + " MiB that they have for sorting, grouping or joining; this one needs "
+            throw SqlState.OUT_OF_MEMORY.failure("running statements exceed their shared memory limit of "
+                    + (shared.limit() >> 20) + " MiB for sorting, grouping or joining (this one needs "
                     + (usedBytes + rememberedBytes >> 10)
-                    + " KiB of them. Run it when fewer run, or give the process more heap");
+                    + " KiB); try again when fewer statements are running, or increase the heap size");
         }
     }
 

@@ -171,7 +171,7 @@ public abstract class SubQueryAnswer {
 
         @Override
         Object of(Object[] left) {
-            throw SqlState.CARDINALITY_VIOLATION.failure("a scalar subquery gave more than one row");
+            throw SqlState.CARDINALITY_VIOLATION.failure("a scalar subquery returned more than one row");
         }
     }
 

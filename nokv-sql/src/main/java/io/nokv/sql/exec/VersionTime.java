@@ -22,14 +22,14 @@ public final class VersionTime {
      */
     public static long versionAsOf(long millis, long now, long latest) {
         if (millis > Math.max(now, latest >>> LOGICAL_BITS)) {
-            throw SqlState.VERSION_IN_FUTURE.failure("FOR SYSTEM_TIME AS OF a time in the future: "
-                    + java.time.Instant.ofEpochMilli(millis));
+            throw SqlState.VERSION_IN_FUTURE.failure(
+                    "the time in FOR SYSTEM_TIME AS OF is in the future: " + java.time.Instant.ofEpochMilli(millis));
         }
         if (millis >= now) {
             return latest;
         }
         if (millis < 0) {
-            throw SqlState.VERSION_TOO_OLD.failure("FOR SYSTEM_TIME AS OF a time before the epoch");
+            throw SqlState.VERSION_TOO_OLD.failure("the time in FOR SYSTEM_TIME AS OF is before 1970");
         }
         return Math.min(latest, (millis + 1 << LOGICAL_BITS) - 1);
     }

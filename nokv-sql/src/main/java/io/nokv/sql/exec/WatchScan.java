@@ -28,7 +28,8 @@ final class WatchScan implements Source {
     static WatchScan open(Execution x, Object[] a) {
         long seconds = a[2] == null ? 0 : Values.whole(a[2]);
         if (seconds < 0 || seconds > MOST_SECONDS) {
-            throw SqlState.INVALID_PARAMETER.failure("a watch waits 0 to " + MOST_SECONDS + " seconds, not " + seconds);
+            throw SqlState.INVALID_PARAMETER.failure(
+                    "the timeout of a watch must be between 0 and " + MOST_SECONDS + " seconds, not " + seconds);
         }
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
         long directory = path.directory(x.view()).inode();

@@ -222,7 +222,7 @@ public final class Window implements Operator {
         private long offset(Bound bound, int i) {
             Object value = bound.offset.eval(rows.get(i).input, x);
             if (value == null || Values.compare(value, 0L) < 0) {
-                throw SqlState.INVALID_PARAMETER.failure("the offset of a frame must not be negative: " + value);
+                throw SqlState.INVALID_PARAMETER.failure("the offset of a window frame must not be negative: " + value);
             }
             return Math.min(Integer.MAX_VALUE, ((Number) value).longValue());
         }

@@ -131,7 +131,8 @@ public final class Arithmetic {
     public static BigDecimal checked(BigDecimal value) {
         if (value.signum() != 0 && (long) value.precision() - value.scale() > MAX_WHOLE_DIGITS) {
             throw SqlState.NUMERIC_OUT_OF_RANGE
-                    .failure("a NUMERIC has at most " + MAX_WHOLE_DIGITS + " digits before the point");
+                    .failure("a NUMERIC value can have at most " + MAX_WHOLE_DIGITS
+                            + " digits before the decimal point");
         }
         if (value.precision() - (long) value.scale() < -MAX_SCALE) {
             return BigDecimal.valueOf(0, MAX_SCALE);

@@ -174,7 +174,7 @@ public final class Casts {
                 case LOCAL_TIMESTAMP -> (value, zone) -> LocalTimes.ofWall((Long) value, zone);
                 case TIMESTAMP -> (value, zone) -> LocalTimes.wall((Long) value, zone);
                 case TIME ->
-                    throw SqlState.DATATYPE_MISMATCH.failure("a TIME has no date and cannot become a TIMESTAMP");
+                    throw SqlState.DATATYPE_MISMATCH.failure("cannot cast TIME to TIMESTAMP: it has no date");
                 default -> (value, _) -> DateTimes.checked(((Number) value).longValue());
             };
             default -> throw SqlState.DATATYPE_MISMATCH.failure("cannot cast type " + from + " to " + target.id());
@@ -346,7 +346,7 @@ public final class Casts {
     }
 
     private static RuntimeException invalid(String text, String type) {
-        return SqlState.INVALID_TEXT.failure("'" + shorten(text) + "' is no " + type);
+        return SqlState.INVALID_TEXT.failure("'" + shorten(text) + "' is not a valid " + type);
     }
 
     public static String shorten(String text) {

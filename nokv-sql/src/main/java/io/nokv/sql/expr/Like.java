@@ -39,7 +39,7 @@ public final class Like {
     public static Like of(String pattern, String escape, boolean ignoreCase) {
         boolean escapes = escape != null && !escape.isEmpty();
         if (escapes && escape.codePointCount(0, escape.length()) != 1) {
-            throw SqlState.INVALID_ESCAPE.failure("ESCAPE takes one character, not '" + escape + "'");
+            throw SqlState.INVALID_ESCAPE.failure("ESCAPE must be a single character, not '" + escape + "'");
         }
         int mark = escapes ? escape.codePointAt(0) : -1;
         int[] points = pattern.codePoints().toArray();

@@ -76,8 +76,8 @@ final class NamespaceFunctions {
         return switch (foreign) {
             case NULL -> null;
             case UNEQUAL -> frame.inodeOf(named, path, Values.whole(version)) == null ? null : (Long) NO_INODE;
-            case FAIL -> throw SqlState.CROSS_MOUNT.failure("'" + path + "' is in mount " + named
-                    + ", the row in mount " + mount + ", where its inode number means something else");
+            case FAIL -> throw SqlState.CROSS_MOUNT.failure("path '" + path + "' is in mount " + named
+                    + ", but the row is in mount " + mount + "; inode numbers are valid only within their mount");
         };
     }
 

@@ -57,7 +57,8 @@ public final class NumberFormat {
             String element = pattern.substring(at, at + length).toUpperCase(java.util.Locale.ROOT);
             for (String refused : REFUSED) {
                 if (length == 1 && pattern.regionMatches(true, at, refused, 0, refused.length())) {
-                    throw SqlState.NOT_SUPPORTED.failure("to_char of numbers does not have " + refused);
+                    throw SqlState.NOT_SUPPORTED
+                            .failure("to_char does not support the pattern " + refused + " for numbers");
                 }
             }
             visitor.element(element);

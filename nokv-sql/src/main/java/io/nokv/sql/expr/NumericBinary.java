@@ -48,7 +48,7 @@ final class NumericBinary {
         int scale = in.readUnsignedShort();
         if (sign >= NOT_A_NUMBER) {
             throw new io.nokv.sql.api.SqlFailure("22023", "INVALID_PARAMETER",
-                    "a NUMERIC that is no finite number is not supported", null);
+                    "NaN and infinite NUMERIC values are not supported", null);
         }
         BigInteger digits = BigInteger.ZERO;
         for (int i = 0; i < count; i++) {

@@ -33,7 +33,7 @@ public final class ParameterValues {
     public static Object[] bind(List<Object> values, List<Column.Type> types, ZoneId zone) {
         if (values.size() != types.size()) {
             throw SqlState.INVALID_PARAMETER.failure(
-                    "the statement has " + types.size() + " parameters, " + values.size() + " values are bound");
+                    "the statement has " + types.size() + " parameters, but " + values.size() + " values were bound");
         }
         if (types.isEmpty()) {
             return NONE;
@@ -102,7 +102,8 @@ public final class ParameterValues {
         try {
             return number(value, type).longValueExact();
         } catch (ArithmeticException _) {
-            throw SqlState.NUMERIC_OUT_OF_RANGE.failure(value + " is out of the range of " + type + " or not whole");
+            throw SqlState.NUMERIC_OUT_OF_RANGE
+                    .failure(value + " is out of range for type " + type + " or is not an integer");
         }
     }
 
@@ -165,7 +166,7 @@ public final class ParameterValues {
             case Instant i when LocalTimes.startOf(LocalTimes.date(i.toEpochMilli(), zone), zone) == i.toEpochMilli() ->
                 LocalTimes.date(i.toEpochMilli(), zone);
             case LocalDateTime _,Instant _ ->
-                throw SqlState.NUMERIC_OUT_OF_RANGE.failure(value + " is a time and no DATE");
+                throw SqlState.NUMERIC_OUT_OF_RANGE.failure("cannot use " + value + " as a DATE: it has a time of day");
             case String s -> TimeText.date(s);
             default -> integer(value);
         };
@@ -183,6 +184,6 @@ public final class ParameterValues {
         String shown = value instanceof byte[] bytes
                 ? bytes.length + " bytes"
                 : "'" + Casts.shorten(value.toString()) + "'";
-        return SqlState.INVALID_TEXT.failure(shown + " is no " + type);
+        return SqlState.INVALID_TEXT.failure(shown + " is not a valid " + type);
     }
 }

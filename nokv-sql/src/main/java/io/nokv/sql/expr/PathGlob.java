@@ -37,7 +37,7 @@ public final class PathGlob {
             segments.add(List.of("*"));
         }
         if (segments.size() > MAX_SEGMENTS) {
-            throw invalid("has more than " + MAX_SEGMENTS + " names");
+            throw invalid("has more than " + MAX_SEGMENTS + " path components");
         }
     }
 
@@ -52,7 +52,7 @@ public final class PathGlob {
             char c = segment.charAt(at);
             end = c == '[' ? classEnd(segment, at) : c == '{' ? segment.indexOf('}', at) : at;
             if (end < 0) {
-                throw invalid("has a " + c + " that is not closed within its name");
+                throw invalid("has a " + c + " that is not closed within its path component");
             }
             List<String> choices = c == '{'
                     ? List.of(segment.substring(at + 1, end).split(",", -1))
@@ -61,7 +61,7 @@ public final class PathGlob {
                 throw invalid("has { or [ inside braces");
             }
             if (all.size() * choices.size() > MAX_ALTERNATIVES) {
-                throw invalid("has more than " + MAX_ALTERNATIVES + " alternatives for a name");
+                throw invalid("has more than " + MAX_ALTERNATIVES + " alternatives for one path component");
             }
             all = all.stream().flatMap(start -> choices.stream().map(choice -> start + choice)).toList();
         }

@@ -34,7 +34,7 @@ public final class Patterns {
     private static Pattern compile(String pattern, String flags) {
         if (pattern.length() > MAX_PATTERN_CHARS) {
             throw SqlState.LIMIT_EXCEEDED
-                    .failure("a regular expression has at most " + MAX_PATTERN_CHARS + " characters");
+                    .failure("regular expression exceeds the limit of " + MAX_PATTERN_CHARS + " characters");
         }
         // PostgreSQL takes the longest match, unless a quantifier is not greedy.
         int options = Pattern.DOTALL | (pattern.matches("(?s).*[*+?}]\\?.*") ? 0 : Pattern.LONGEST_MATCH);
@@ -46,7 +46,7 @@ public final class Patterns {
                 case 's' -> (options & ~Pattern.MULTILINE) | Pattern.DOTALL;
                 case 'g' -> options;
                 default -> throw SqlState.INVALID_PARAMETER
-                        .failure("invalid regular expression option: '" + flag + "'; there are c, g, i, n and s");
+                        .failure("invalid regular expression option: '" + flag + "'; use c, g, i, n or s");
             };
         }
         try {

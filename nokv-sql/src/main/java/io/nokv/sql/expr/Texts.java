@@ -18,13 +18,14 @@ public final class Texts {
     private Texts() {}
 
     public static RuntimeException tooLong() {
-        return SqlState.LIMIT_EXCEEDED.failure("a text of more than " + MAX_CHARS + " characters");
+        return SqlState.LIMIT_EXCEEDED.failure("text exceeds the limit of " + MAX_CHARS + " characters");
     }
 
     /** Of text or bytes, as SQL has it: positions before the start count. */
     public static Object substring(Object value, long from, long length) {
         if (length < 0) {
-            throw SqlState.INVALID_PARAMETER.failure("negative length of SUBSTRING: " + length);
+            throw SqlState.INVALID_PARAMETER
+                    .failure("the length argument of SUBSTRING must not be negative: " + length);
         }
         int size = length(value);
         long end = length > Long.MAX_VALUE - Math.max(0, from) ? Long.MAX_VALUE : from + length;
@@ -61,7 +62,7 @@ public final class Texts {
         long from = ((Number) v[2]).longValue();
         long length = v.length > 3 ? ((Number) v[3]).longValue() : with.codePointCount(0, with.length());
         if (from < 1) {
-            throw SqlState.INVALID_PARAMETER.failure("OVERLAY starts at 1 or later, not at " + from);
+            throw SqlState.INVALID_PARAMETER.failure("the start position of OVERLAY must be at least 1, not " + from);
         }
         return bounded(substring(v[0], 1, from - 1) + with + substring(v[0], from + length, Long.MAX_VALUE));
     }
@@ -130,7 +131,8 @@ public final class Texts {
     /** The n-th part, or, of a negative n, the n-th from the end. */
     public static String splitPart(String text, String delimiter, long n) {
         if (n == 0) {
-            throw SqlState.INVALID_PARAMETER.failure("SPLIT_PART counts from 1, or from -1 at the end; not from 0");
+            throw SqlState.INVALID_PARAMETER.failure(
+                    "the field position of SPLIT_PART must not be 0; use 1 for the first field or -1 for the last");
         }
         if (delimiter.isEmpty()) {
             return n == 1 || n == -1 ? text : "";

@@ -113,6 +113,6 @@ public final class TimeText {
     }
 
     private static RuntimeException invalid(String text, String type) {
-        return SqlState.INVALID_DATETIME.failure("'" + Casts.shorten(text) + "' is no " + type);
+        return SqlState.INVALID_DATETIME.failure("'" + Casts.shorten(text) + "' is not a valid " + type);
     }
 }

@@ -111,7 +111,7 @@ public final class Values {
         try {
             return decimal((Number) number).longValueExact();
         } catch (ArithmeticException | NumberFormatException _) {
-            throw SqlState.INVALID_PARAMETER.failure("a whole number is needed, not " + number);
+            throw SqlState.INVALID_PARAMETER.failure("expected an integer, not " + number);
         }
     }
 

@@ -41,7 +41,8 @@ final class TimeFields {
     static TimeField unit(Object name) {
         TimeField field = field(name);
         if (!field.isUnit() || field == TimeField.NANOSECOND) {
-            throw SqlState.INVALID_PARAMETER.failure("'" + name + "' is not a unit from microsecond to millennium");
+            throw SqlState.INVALID_PARAMETER
+                    .failure("unit '" + name + "' is not supported here; use a unit from microsecond to millennium");
         }
         return field;
     }

@@ -26,8 +26,8 @@ public record EndpointOptions(InetSocketAddress address, int maxRequestBytes, in
     /** INVALID_ARGUMENT naming the value that cannot be. */
     public EndpointOptions {
         if (maxRequestBytes < 1_024 || maxRequestBytes > MOST_REQUEST_BYTES) {
-            throw NokvException.invalid("maxRequestBytes of the SQL server is 1024 to " + MOST_REQUEST_BYTES + ", not "
-                    + maxRequestBytes);
+            throw NokvException.invalid("maxRequestBytes of the SQL server must be between 1024 and "
+                    + MOST_REQUEST_BYTES + ", not " + maxRequestBytes);
         }
     }
 

@@ -193,7 +193,7 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         boolean keepAlive = HttpUtil.isKeepAlive(request) && !endpoint.draining();
         if (refusedAsTooLarge) {
             refuse(ctx, bytes, keepAlive, Failures.of("54000", "REQUEST_TOO_LARGE",
-                    "the request has more than " + endpoint.options().maxRequestBytes() + " bytes"));
+                    "the request exceeds the limit of " + endpoint.options().maxRequestBytes() + " bytes"));
             return;
         }
         if (refusedAsCrowdedOut) {
@@ -204,11 +204,12 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         HttpHeaders headers = request.headers();
         if (TlsOnly.isMissing(ctx)) {
             refuse(ctx, bytes, false, Failures.of("08001", "TLS_REQUIRED",
-                    "this server takes TLS connections only; connect with sslmode=verify-full"));
+                    "this server accepts only TLS connections; connect with sslmode=verify-full"));
             return;
         }
         if (headers.contains(HttpHeaderNames.ORIGIN)) {
-            refuse(ctx, bytes, false, Failures.of("28000", "ORIGIN_REFUSED", "web pages cannot send requests here"));
+            refuse(ctx, bytes, false, Failures.of("28000", "ORIGIN_REFUSED",
+                    "requests from web pages (with an Origin header) are not allowed"));
             return;
         }
         String path = new QueryStringDecoder(request.uri()).path();

@@ -97,7 +97,7 @@ final class RequestDesk {
             try {
                 scheduler.executeLong("jdbc-statement", work);
             } catch (OutOfMemoryError e) {
-                LOG.warn("no thread for a statement: {}", e.getMessage());
+                LOG.warn("cannot start a thread for a statement: {}", e.getMessage());
                 end(refusal(envelope.body(), Failures.of("53000", "OVERLOADED",
                         "the server has no thread left for this statement; try again later")));
             }
@@ -142,7 +142,7 @@ final class RequestDesk {
             }
             if (!decode()) {
                 end(refusal(envelope.body(), Failures.of("08P01", "BAD_REQUEST",
-                        "the request is not a message of Avatica's protocol")));
+                        "the request is not a valid Avatica message")));
                 return;
             }
             if (meta.isBrief(request, envelope.context().principal())) {

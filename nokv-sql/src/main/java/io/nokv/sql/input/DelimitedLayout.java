@@ -51,9 +51,9 @@ record DelimitedLayout(byte delimiter, long headerLine) {
             if (sample.splitRows() > (table || sample.delimiter == '\t' ? 0 : sample.rows.size() / 2)) {
                 Row first = sample.rows.getFirst();
                 throw new InputException(
-                        "line " + first.line() + ": no header names the required columns; the line has "
+                        "line " + first.line() + ": no header with the required columns was found; the line contains "
                                 + cells(first).stream().limit(MAX_SAMPLE_ROWS).map(Cells::show).toList()
-                                + ". Name them by position, as in " + options.example("columns", "path,size")
+                                + ". Name the columns by position, as in " + options.example("columns", "path,size")
                                 + ", or by header, as in " + options.example("map", "path=NAME") + ", or use "
                                 + options.example("format", "list") + " for one path per line");
             }

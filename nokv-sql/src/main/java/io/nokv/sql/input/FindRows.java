@@ -75,7 +75,7 @@ final class FindRows implements RowSource {
         }
         char last = endsWithLiteral ? literals.charAt(literals.length() - 1) : ' ';
         if (last != '\n' && last != 0) {
-            throw new InputException("the format of find must end with \\n or \\0, but is " + format);
+            throw new InputException("the find -printf format must end with \\n or \\0, but is " + format);
         }
         terminator = last;
         linesPerRecord = literals.chars().filter(c -> c == last).count();
@@ -83,7 +83,8 @@ final class FindRows implements RowSource {
             lines.terminateWith((byte) last);
         }
         if (linesPerRecord > MAX_LINES_PER_RECORD) {
-            throw new InputException("the format of find has more than " + MAX_LINES_PER_RECORD + " terminators");
+            throw new InputException(
+                    "the find -printf format has more than " + MAX_LINES_PER_RECORD + " line terminators");
         }
         String expression = regex.toString();
         greedy = Pattern.compile(expression, Pattern.DOTALL);
@@ -99,7 +100,7 @@ final class FindRows implements RowSource {
     private static char escape(String text) {
         int known = "abfnrtv\\".indexOf(text);
         if (known < 0 && !text.matches("[0-7]+")) {
-            throw new InputException("the escape \\" + text + " in the format of find is not supported");
+            throw new InputException("the escape \\" + text + " in the find -printf format is not supported");
         }
         return known >= 0 ? "\007\b\f\n\r\t\013\\".charAt(known) : (char) (Integer.parseInt(text, 8) & 0xFF);
     }
@@ -150,7 +151,7 @@ final class FindRows implements RowSource {
         try {
             return parse(record.toString(), number);
         } catch (BoundedText.Exhausted _) {
-            return Row.malformed(number, "the line has too many separators of the format " + format);
+            return Row.malformed(number, "the line has more separators than the format " + format);
         }
     }
 

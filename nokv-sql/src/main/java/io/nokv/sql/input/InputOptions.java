@@ -51,8 +51,8 @@ public final class InputOptions {
         List<Object> _ = Arrays.asList(format(), delimiter(), quote(), header(), charset(), zone(), dateOrder(),
                 epochUnit(), spaces(), escaped(), mapping());
         if ((format() == InputFormat.FIND) != (printf() != null)) {
-            throw new InputException("the format find goes with " + name("printf")
-                    + ", which takes the argument of find's -printf");
+            throw new InputException("format find and " + name("printf")
+                    + " must be used together; pass the argument of find's -printf");
         }
     }
 

@@ -114,8 +114,8 @@ final class MountChecks {
         RexNode mount = numbers.stream().map(origin -> Origin.constant(origin.mounts())).filter(each -> each != null)
                 .findFirst().orElse(Paths.session(rex));
         if (!sameMountOrRoot(numbers, List.of(Origin.named(new Term.Constant(mount), Version.LATEST)))) {
-            requireOnlyMount(operation + " would merge inode numbers of different mounts; add the"
-                    + " column mount to it, or restrict each table to one mount with mount = '...'");
+            requireOnlyMount(operation + " would mix inode numbers of different mounts; "
+                    + "add the column mount to it, or restrict each table to one mount with mount = '...'");
         }
     }
 
@@ -129,8 +129,9 @@ final class MountChecks {
     }
 
     static RuntimeException unknownVersion(String function) {
-        return SqlState.NOT_SUPPORTED.failure("cannot determine the version at which " + function + " has to look;"
-                + " call it in a subquery that reads one version of the mount, or pass snapshot => to a table function");
+        return SqlState.NOT_SUPPORTED.failure("cannot determine which version " + function
+                + " must read; call it in a subquery that reads one version of the mount, or pass snapshot => to a "
+                + "table function");
     }
 
     /** Rejects the statement with this message unless the database has only one mount when it runs. */

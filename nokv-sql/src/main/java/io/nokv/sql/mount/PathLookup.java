@@ -114,8 +114,8 @@ final class PathLookup {
 
     /** Returns the error message for a call whose mount cannot be determined. */
     String unknownMount() {
-        return "it is not known in which mount " + shown()
-                + " has to look: compare the column mount with one value, or write the inode number";
+        return "cannot determine the mount for " + shown()
+                + "; compare the column mount with a single value, or use the inode number";
     }
 
     String shown() {

@@ -33,11 +33,13 @@ final class ChangeRules {
 
     static void requireDeletable(NamespaceTable table) {
         String remedy = switch (table) {
-            case INODES -> "rows of inodes go with their last name: DELETE FROM dentries or entries";
-            case SNAPSHOTS -> "snapshots are retired with the function RETIRE_SNAPSHOT";
-            case INDEXES -> "indexes go with DROP INDEX";
-            case SUBTREES -> "subtrees are changed with ChangeAuthority over gRPC, or with nokv authority";
-            case OPEN_FILES, LOCKS -> table.tableName() + " go with their session: DELETE FROM sessions";
+            case INODES -> "cannot delete from table inodes; "
+                    + "an inode is deleted with its last entry, so use DELETE FROM dentries or entries";
+            case SNAPSHOTS -> "cannot delete from table snapshots; use the function RETIRE_SNAPSHOT";
+            case INDEXES -> "cannot delete from table indexes; use DROP INDEX";
+            case SUBTREES -> "cannot delete from table subtrees; use nokv authority or the gRPC call ChangeAuthority";
+            case OPEN_FILES, LOCKS ->
+                "cannot delete from table " + table.tableName() + "; end the session with DELETE FROM sessions";
             default -> null;
         };
         if (remedy != null) {
@@ -56,17 +58,21 @@ final class ChangeRules {
             case QUOTAS -> Set.of("mount", "scope", "limit_bytes", "limit_inodes").contains(column.name());
             case OWNER_QUOTAS -> Set.of("mount", "owner", "id", "limit_bytes", "limit_inodes").contains(column.name());
             case INODES -> throw SqlState.NOT_PERMITTED
-                    .failure("inodes come with their first name: INSERT INTO entries" + TreeRewriter.at(target));
+                    .failure("cannot insert into table inodes; use INSERT INTO entries, which also creates the inode"
+                            + TreeRewriter.at(target));
             case SNAPSHOTS -> throw SqlState.NOT_PERMITTED
-                    .failure("snapshots are published with the function SNAPSHOT_SUBTREE" + TreeRewriter.at(target));
+                    .failure("cannot insert into table snapshots; use the function SNAPSHOT_SUBTREE"
+                            + TreeRewriter.at(target));
             case INDEXES ->
-                throw SqlState.NOT_PERMITTED.failure("indexes are made with CREATE INDEX" + TreeRewriter.at(target));
+                throw SqlState.NOT_PERMITTED
+                        .failure("cannot insert into table indexes; use CREATE INDEX" + TreeRewriter.at(target));
             case SESSIONS, OPEN_FILES, LOCKS, SUBTREES -> throw SqlState.NOT_PERMITTED
-                    .failure(table.tableName() + " are made by clients over gRPC" + TreeRewriter.at(target));
+                    .failure("cannot insert into table " + table.tableName() + "; its rows are created by gRPC calls"
+                            + TreeRewriter.at(target));
         };
         if (!allowed) {
             throw SqlState.NOT_PERMITTED.failure("column " + column.name() + " of " + table.tableName()
-                    + " cannot be set; name the columns to insert" + TreeRewriter.at(target));
+                    + " cannot be set; list the columns to insert" + TreeRewriter.at(target));
         }
     }
 

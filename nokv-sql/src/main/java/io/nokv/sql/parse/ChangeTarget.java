@@ -137,8 +137,8 @@ final class ChangeTarget {
 
     List<TableColumn> inserted(@Nullable SqlNodeList list) {
         if (isOfAllMounts()) {
-            throw SqlState.NOT_PERMITTED.failure("a row belongs to one mount: INSERT INTO " + tableName()
-                    + ", with the column mount for another one than the session's" + TreeRewriter.at(written));
+            throw SqlState.NOT_PERMITTED.failure("cannot insert into a table of all mounts; use INSERT INTO "
+                    + tableName() + ", and set the column mount to choose a mount" + TreeRewriter.at(written));
         }
         List<TableColumn> columns = list == null ? columns() : named(list);
         if (table != null) {
@@ -172,7 +172,7 @@ final class ChangeTarget {
         for (List<String> same : SYNONYMS) {
             if (table != null && names(columns).containsAll(same)) {
                 throw SqlState.DUPLICATE_COLUMN.failure("columns " + String.join(" and ", same)
-                        + " are the same thing; set one of them" + TreeRewriter.at(list));
+                        + " represent the same value; set only one of them" + TreeRewriter.at(list));
             }
         }
         return columns;

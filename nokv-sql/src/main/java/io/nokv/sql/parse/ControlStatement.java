@@ -16,7 +16,7 @@ public enum ControlStatement {
             case SessionCommand.End end -> end.commit() ? COMMIT : ROLLBACK;
             case SessionCommand.Assign set when set.assignments().getFirst().name().equals("TimeZone") ->
                 throw SqlState.NOT_SUPPORTED
-                        .failure("the time zone belongs to the connection: set its property timeZone");
+                        .failure("cannot set the time zone with SET over JDBC; use the connection property timeZone");
             case SessionCommand.Discard discard when discard.target().equals("TEMP") -> DISCARD_TEMP;
             case SessionCommand.Savepoint _,SessionCommand.Release _,SessionCommand.RollbackTo _ ->
                 throw SqlState.NOT_SUPPORTED.failure("savepoints are not supported");
@@ -40,7 +40,7 @@ public enum ControlStatement {
         for (SessionCommand.Assignment mode : begin.modes()) {
             if (mode.values().contains("serializable")) {
                 throw SqlState.NOT_SUPPORTED
-                        .failure("the isolation level is REPEATABLE READ, not: ISOLATION LEVEL SERIALIZABLE");
+                        .failure("ISOLATION LEVEL SERIALIZABLE is not supported; transactions run at REPEATABLE READ");
             }
             if (mode.name().equals("transaction_read_only")) {
                 readOnly = mode.values().contains("on");

@@ -20,8 +20,9 @@ public sealed interface IndexStatement extends ParsedStatement {
 
     /** Returns the error for any other index on a table of the namespace. */
     static SqlFailure unsupported() {
-        return SqlState.NOT_SUPPORTED.failure("an index is over the values of one extended attribute:"
-                + " CREATE INDEX ON xattrs (value) WHERE name = 'user.label'");
+        return SqlState.NOT_SUPPORTED.failure(
+                "an index must cover the values of one extended attribute, as in CREATE INDEX ON xattrs (value) "
+                        + "WHERE name = 'user.label'");
     }
 
     /** As PostgreSQL tells what was done. */

@@ -114,8 +114,8 @@ final class InsertRewriter {
             List<SqlNode> operands = row.getKind() == SqlKind.ROW ? ((SqlCall) row).getOperandList() : List.of(row);
             if (operands.size() != columns.size()) {
                 throw SqlState.SYNTAX_ERROR.failure(
-                        "a row of " + operands.size() + " values for " + columns.size() + " columns"
-                                + TreeRewriter.at(row));
+                        "the row has " + operands.size() + " values, but there are " + columns.size()
+                                + " target columns" + TreeRewriter.at(row));
             }
             rows.add(IntStream.range(0, operands.size()).mapToObj(i -> target.value(operands.get(i), columns.get(i)))
                     .toList());

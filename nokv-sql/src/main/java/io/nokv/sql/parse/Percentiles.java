@@ -44,7 +44,8 @@ final class Percentiles {
             return binding.getTypeFactory().createTypeWithNullability(value, true);
         }
         if (!SqlTypeUtil.isNumeric(value)) {
-            throw SqlState.UNDEFINED_FUNCTION.failure("percentile_cont is for numbers; percentile_disc takes others");
+            throw SqlState.UNDEFINED_FUNCTION
+                    .failure("percentile_cont requires a numeric argument; use percentile_disc for other types");
         }
         return binding.getTypeFactory().createTypeWithNullability(
                 binding.getTypeFactory().createSqlType(SqlTypeName.DOUBLE), true);
@@ -60,7 +61,7 @@ final class Percentiles {
         SqlNodeList order = call.operand(1);
         if (order.size() != 1) {
             throw SqlState.UNDEFINED_FUNCTION
-                    .failure(percentile.getOperator().getName() + " has one ORDER BY expression"
+                    .failure(percentile.getOperator().getName() + " requires exactly one ORDER BY expression"
                             + TreeRewriter.at(call));
         }
         SqlNode value = order.get(0);

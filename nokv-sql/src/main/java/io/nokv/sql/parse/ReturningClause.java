@@ -35,7 +35,8 @@ public final class ReturningClause {
         if (parsed.clauses().from() != null && query.getSelectList().stream()
                 .anyMatch(item -> item instanceof SqlIdentifier star && star.isStar() && star.names.size() == 1)) {
             throw SqlState.NOT_SUPPORTED.failure(
-                    "RETURNING has only the columns of the changed table; qualify * with its name" + at(query));
+                    "RETURNING can use only the columns of the changed table; qualify * with the table's name"
+                            + at(query));
         }
         ChangeTarget target = new ChangeTarget(ChangeRewriter.body(parsed.tree()), relations);
         NamespaceTable table = target.table();
@@ -44,7 +45,8 @@ public final class ReturningClause {
             return new ChangeRewriter.Rewritten(new TreeRewriter().rewrite(query), null, null);
         }
         if (table.changesAtOnce()) {
-            throw SqlState.NOT_SUPPORTED.failure("changes of " + table.tableName() + " return no rows" + at(query));
+            throw SqlState.NOT_SUPPORTED
+                    .failure("RETURNING is not supported for table " + table.tableName() + at(query));
         }
         SqlParserPos pos = target.position();
         query.setFrom(target.in(Catalog.ALL_MOUNTS));

@@ -324,7 +324,8 @@ final class TreeRewriter extends SqlShuttle {
     }
 
     private static RuntimeException wrongArguments(TableFunction function, SqlCall call) {
-        return SqlState.UNDEFINED_FUNCTION.failure("wrong arguments" + at(call) + ": " + function.signature());
+        return SqlState.UNDEFINED_FUNCTION
+                .failure("invalid function arguments" + at(call) + "; expected " + function.signature());
     }
 
     static String at(SqlNode node) {

@@ -68,7 +68,7 @@ final class ColumnMapping {
             }
         }
         if (!chosen.containsKey(PathField.PATH) && source.format() != InputFormat.JSONL) {
-            throw new InputException("none of the columns " + names + " is known as the path; name it, as in "
+            throw new InputException("cannot identify the path among the columns " + names + "; specify it, as in "
                     + options.example("map", "path=" + (names.isEmpty() ? "NAME" : names.getFirst())));
         }
     }
@@ -116,7 +116,7 @@ final class ColumnMapping {
         PathField field = PathField.of(name);
         if (field == null) {
             throw new InputException(options.name("map") + " names the unknown field \"" + name
-                    + "\"; name a field such as path, size or mtime, or an attribute such as user." + name);
+                    + "\"; use a field such as path, size or mtime, or an attribute such as user." + name);
         }
         return field;
     }

@@ -80,11 +80,11 @@ final class HardLinks implements AutoCloseable {
                 entry.get(PathField.LINK_COUNT, Long.MAX_VALUE));
         String problem = null;
         if (namesBefore >= limit) {
-            problem = "has more names than its \"link_count\"";
+            problem = "has more hard links than its \"link_count\"";
         } else if (namesBefore >= NamespaceLimits.MAX_LINKS) {
-            problem = "has more than " + NamespaceLimits.MAX_LINKS + " names";
+            problem = "has more than " + NamespaceLimits.MAX_LINKS + " hard links";
         } else if (!first.absorb(entry)) {
-            problem = "has other attributes in an earlier line";
+            problem = "has different attributes in an earlier line";
         }
         if (problem != null) {
             throw new InputException(places.apply(entry) + ": the inode of " + places.apply(first) + " " + problem

@@ -30,7 +30,7 @@ public final class ObjectKeys {
         }
         if (problem != null) {
             throw new InvalidValue(Rejection.Kind.INVALID_PATH,
-                    "a tree cannot hold the key " + Cells.show(key) + ": " + problem);
+                    "cannot load the key " + Cells.show(key) + " as a path: " + problem);
         }
         if (marker) {
             entry.type = FileType.DIRECTORY;

@@ -94,7 +94,7 @@ public final class PathList implements AutoCloseable {
         }
         PathEntry first = checked.firstInferredDirectory;
         if (first != null) {
-            notices.add("paths that have no type and are loaded as directories, because others are below them: "
+            notices.add("paths without a type that were loaded as directories because they contain other paths: "
                     + checked.inferredDirectories + ", the first is \"" + first.shownPath() + "\"");
         }
         cursor = new TreeCursor(byPath.cursor(), this::place, (_, _) -> {});

@@ -75,8 +75,8 @@ final class PathValues {
         String problem = path.isEmpty() ? null : TreePaths.problem(entry.path);
         if (problem != null) {
             Matcher url = URL_PREFIX.matcher(path);
-            throw new InvalidValue(Rejection.Kind.INVALID_PATH, "a tree cannot hold the path " + show(decoded) + ": "
-                    + problem + (url.lookingAt() ? "; use " + options.example("strip_prefix", url.group()) : ""));
+            throw new InvalidValue(Rejection.Kind.INVALID_PATH, "cannot load the path " + show(decoded) + ": " + problem
+                    + (url.lookingAt() ? "; use " + options.example("strip_prefix", url.group()) : ""));
         }
     }
 
@@ -87,7 +87,7 @@ final class PathValues {
         try {
             return format == InputFormat.S3_INVENTORY ? URLDecoder.decode(path, ISO_8859_1) : path;
         } catch (IllegalArgumentException _) {
-            throw new InvalidValue("the key " + show(path) + " is not URL-encoded, as those of an S3 Inventory are");
+            throw new InvalidValue("the key " + show(path) + " is not URL-encoded, which an S3 Inventory requires");
         }
     }
 

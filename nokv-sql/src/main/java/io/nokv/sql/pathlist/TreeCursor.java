@@ -57,9 +57,8 @@ final class TreeCursor {
     }
 
     private void rejectAsParent(PathEntry file, PathEntry directory) {
-        rejects.accept(file, "a tree cannot hold the file \"" + file.shownPath() + "\", because \""
-                + directory.shownPath() + (directory.isDirectory() ? "/\"" : "\"") + at(directory)
-                + " needs a directory of that name");
+        rejects.accept(file, "cannot load the file \"" + file.shownPath() + "\", because \"" + directory.shownPath()
+                + (directory.isDirectory() ? "/\"" : "\"") + at(directory) + " needs a directory of that name");
     }
 
     private String at(PathEntry entry) {

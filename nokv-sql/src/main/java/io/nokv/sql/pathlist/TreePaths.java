@@ -28,13 +28,13 @@ public final class TreePaths {
             }
             int length = i - start;
             if (length == 0) {
-                return "it has an empty name";
+                return "it has an empty component";
             }
             if (length > FileName.MAX_BYTES) {
-                return "it has a name of " + length + " bytes, and the limit is " + FileName.MAX_BYTES;
+                return "it has a component of " + length + " bytes, and the limit is " + FileName.MAX_BYTES;
             }
             if (length <= 2 && path[start] == '.' && path[i - 1] == '.') {
-                return "it has the name \"" + ".".repeat(length) + "\"";
+                return "it has the component \"" + ".".repeat(length) + "\"";
             }
             start = i + 1;
         }

@@ -203,7 +203,7 @@ final class CatalogSnapshot {
     Backend backend(String feature) {
         Backend backend = execution.terms().backend();
         if (backend == null) {
-            throw SqlState.NOT_SUPPORTED.failure(feature + " needs a connection over PostgreSQL's protocol");
+            throw SqlState.NOT_SUPPORTED.failure(feature + " requires a connection over the PostgreSQL protocol");
         }
         return backend;
     }

@@ -214,7 +214,7 @@ public final class SqlPlanner {
             Change change = rewritten.change();
             if (options.analyze() && change != null) {
                 throw SqlState.NOT_SUPPORTED.failure(
-                        "EXPLAIN ANALYZE runs queries, and no changes; explain the SELECT that finds the rows");
+                        "EXPLAIN ANALYZE supports only queries; explain the SELECT that finds the rows to change");
             }
             Converted converted = options.analyze() ? PlanNode.measured(() -> planned(rewritten)) : planned(rewritten);
             locks &= options.analyze();
@@ -306,8 +306,9 @@ public final class SqlPlanner {
                 if (String.valueOf(e.getMessage()).contains("failed to preserve datatypes")) {
                     if (validated instanceof SqlWith with
                             && with.withList.stream().anyMatch(item -> ((SqlWithItem) item).recursive.booleanValue())) {
-                        throw SqlState.DATATYPE_MISMATCH.failure("a column of a recursive query has another type in its"
-                                + " first part than overall; CAST it there");
+                        throw SqlState.DATATYPE_MISMATCH.failure(
+                                "a column of a recursive query has a different type in the non-recursive term than "
+                                        + "overall; CAST it in that term");
                     }
                     throw SqlState.NOT_SUPPORTED.failure("a correlated subquery of this shape is not supported");
                 }

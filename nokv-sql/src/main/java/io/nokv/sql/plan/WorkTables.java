@@ -40,7 +40,8 @@ final class WorkTables {
             if (NamedType.idOf(field.getType()) != NamedType.idOf(overall) && !SqlTypeUtil.inCharFamily(overall)) {
                 throw SqlState.DATATYPE_MISMATCH
                         .failure(
-                                "a column of a recursive query has another type in its first part than overall; CAST it there");
+                                "a column of a recursive query has a different type in the non-recursive term "
+                                        + "than overall; CAST it in that term");
             }
         }
     }
@@ -55,8 +56,9 @@ final class WorkTables {
             RelDataType type = field.getType();
             if (step instanceof Project project && project.getProjects().get(field.getIndex()) instanceof RexCall
                     && SqlTypeUtil.inCharFamily(type) && type.getPrecision() != RelDataType.PRECISION_NOT_SPECIFIED) {
-                throw SqlState.DATATYPE_MISMATCH.failure("column " + field.getName() + " of recursive query '"
-                        + name(recursion) + "' has type " + type + " in its first part; CAST it to VARCHAR there");
+                throw SqlState.DATATYPE_MISMATCH
+                        .failure("column " + field.getName() + " of recursive query '" + name(recursion) + "' has type "
+                                + type + " in the non-recursive term; CAST it to VARCHAR there");
             }
         }
     }

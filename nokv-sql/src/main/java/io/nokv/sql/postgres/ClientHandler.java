@@ -219,7 +219,7 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
                 }
                 if (endpoint.options().tls() != null && ctx.pipeline().get(SslHandler.class) == null) {
                     throw new SqlFailure("28000", "TLS_REQUIRED",
-                            "this server takes TLS connections only; use sslmode=verify-full", null);
+                            "this server accepts only TLS connections; use sslmode=verify-full", null);
                 }
                 endpoint.checkLoginsAccepted();
                 decoder.expectLetters();
@@ -460,8 +460,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
             }
             if (login.isDone()) {
                 if (!endpoint.limits().sessions().take(1)) {
-                    throw new SqlFailure("53300", "TOO_MANY_CONNECTIONS", "the server has "
-                            + endpoint.limits().sessions().most() + " connections, the most it may have", null);
+                    throw new SqlFailure("53300", "TOO_MANY_CONNECTIONS", "the server has reached its limit of "
+                            + endpoint.limits().sessions().most() + " connections", null);
                 }
                 open();
             }

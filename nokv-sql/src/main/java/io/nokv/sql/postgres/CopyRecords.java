@@ -33,7 +33,7 @@ final class CopyRecords implements CopyReceiver {
             ToLongFunction<List<List<Object>>> execute) {
         if (options.size() > 1) {
             throw SqlState.SYNTAX_ERROR
-                    .failure("COPY of the format " + options.get("format") + " takes no further option");
+                    .failure("COPY with format " + options.get("format") + " does not accept other options");
         }
         this.columns = columns;
         this.types = types;

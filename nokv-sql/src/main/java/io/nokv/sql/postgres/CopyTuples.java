@@ -123,7 +123,7 @@ final class CopyTuples implements CopyRows {
     @Override
     public void end() {
         if (!begun || has(1)) {
-            throw bad("unexpected end of the rows of COPY");
+            throw bad("unexpected end of COPY data");
         }
     }
 }

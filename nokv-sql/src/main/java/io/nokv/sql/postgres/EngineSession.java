@@ -131,7 +131,8 @@ final class EngineSession {
     /** Fails if the engine has lost the transaction with its leader. A statement would otherwise commit on its own. */
     private void requireNotLost() {
         if (inTransaction && sql.autoCommit() && !sql.inTransaction()) {
-            throw SqlState.CONFLICT.failure("the transaction was lost with its leader; use ROLLBACK and run it again");
+            throw SqlState.CONFLICT
+                    .failure("the transaction was aborted by a change of leader; use ROLLBACK and run it again");
         }
     }
 

@@ -39,7 +39,7 @@ final class Portals {
         }
         if (open.size() >= MAX_PORTALS) {
             throw new SqlFailure("54000", "TOO_MANY_RESULTS",
-                    "this connection has " + open.size() + " portals, the most it may have", null);
+                    "this connection has reached its limit of " + open.size() + " portals; close some of them", null);
         }
         open.put(name, portal);
     }

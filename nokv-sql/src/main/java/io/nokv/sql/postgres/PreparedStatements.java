@@ -18,7 +18,9 @@ final class PreparedStatements {
         }
         if (statements.size() >= MAX_STATEMENTS) {
             throw new SqlFailure("54000", "TOO_MANY_STATEMENTS",
-                    "this connection has " + statements.size() + " prepared statements, the most it may have", null);
+                    "this connection has reached its limit of " + statements.size()
+                            + " prepared statements; deallocate some of them",
+                    null);
         }
         statements.put(name, statement);
     }

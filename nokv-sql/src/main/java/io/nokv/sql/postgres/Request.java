@@ -78,7 +78,7 @@ sealed interface Request {
             case 'c' -> new CopyDone();
             case 'f' -> new CopyFail(in.text());
             case 'F' -> throw new SqlFailure("0A000", "NOT_SUPPORTED",
-                    "function calls of the protocol are not supported; use SELECT", null);
+                    "fast-path function calls are not supported; use SELECT", null);
             default -> throw MessageReader.malformed("unexpected message type '" + frame.type() + "'");
         };
         in.end();

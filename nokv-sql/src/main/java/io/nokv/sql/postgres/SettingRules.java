@@ -237,7 +237,7 @@ final class SettingRules {
     }
 
     static SqlFailure unsupported(String name, String text, String supported) {
-        return new SqlFailure("0A000", "NOT_SUPPORTED", name + " cannot be \"" + text + "\" here; use " + supported,
+        return new SqlFailure("0A000", "NOT_SUPPORTED", name + " cannot be set to \"" + text + "\"; use " + supported,
                 null);
     }
 

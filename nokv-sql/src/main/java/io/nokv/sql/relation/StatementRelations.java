@@ -92,7 +92,7 @@ public final class StatementRelations implements RelationResolver {
                 FunctionOperator own = FunctionOperator.find(name);
                 if (SESSION_EFFECTS.contains(name) || (own != null
                         && own.function().hasEffect())) {
-                    throw SqlState.NOT_SUPPORTED.failure("a view cannot call " + name + ", which has an effect");
+                    throw SqlState.NOT_SUPPORTED.failure("a view cannot call " + name + ", which has side effects");
                 }
                 return super.visit(call);
             }
@@ -143,7 +143,8 @@ public final class StatementRelations implements RelationResolver {
         RelationStatement.Name name = name(written);
         TempTable table = name.mayBeTemporary() ? temporary.tables().get(name.name()) : null;
         if (table == null && ((name.mayBeTemporary() && temporary.has(name.name())) || storedView(name) != null)) {
-            throw SqlState.NOT_SUPPORTED.failure("view " + name.name() + " cannot be changed; change its tables");
+            throw SqlState.NOT_SUPPORTED
+                    .failure("view " + name.name() + " is not updatable; change the underlying tables instead");
         }
         return table;
     }
@@ -259,8 +260,8 @@ public final class StatementRelations implements RelationResolver {
     private SqlNode expand(ViewDefinition view, Scope inside, SqlParserPos position) {
         if (inside.depth > MAX_NESTED_VIEWS || ++expanded > MAX_EXPANDED_VIEWS) {
             throw SqlState.STATEMENT_TOO_COMPLEX
-                    .failure("view " + view.name() + " refers to itself, or the statement has more than "
-                            + MAX_NESTED_VIEWS + " levels or " + MAX_EXPANDED_VIEWS + " uses of views");
+                    .failure("view " + view.name() + " refers to itself, or the statement nests views more than "
+                            + MAX_NESTED_VIEWS + " levels deep or uses more than " + MAX_EXPANDED_VIEWS + " views");
         }
         SqlNode query = ((ParsedStatement.Planned) StatementParser.parse(view.query())).tree();
         visit(query, inside);

@@ -224,7 +224,7 @@ public final class ComparisonRules {
                     ? text(values.get(2))
                     : Dialect.of(rex.getTypeFactory()) == Dialect.POSTGRESQL ? "\\" : "";
             if (escape != null && escape.codePointCount(0, escape.length()) > 1) {
-                throw SqlState.INVALID_ESCAPE.failure("ESCAPE takes one character, not '" + escape + "'");
+                throw SqlState.INVALID_ESCAPE.failure("ESCAPE must be a single character, not '" + escape + "'");
             }
             if (escape != null && (escape.isEmpty() || (written != null && !written.contains(escape)))) {
                 // Calcite fails on a pattern that becomes NULL.

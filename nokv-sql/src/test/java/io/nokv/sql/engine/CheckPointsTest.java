@@ -154,7 +154,7 @@ class CheckPointsTest {
             SqlResult second = other.execute(other.prepare(wide + " INTERSECT " + wide), List.of(), 1, 0, 0);
             SqlFailure refused = assertThrows(SqlFailure.class, second::next);
             assertEquals("53200", refused.sqlState());
-            assertTrue(refused.getMessage().contains("all statements together need more than the 80 MiB"),
+            assertTrue(refused.getMessage().contains("running statements exceed their shared memory limit of 80 MiB"),
                     refused::getMessage);
             other.close();
         }

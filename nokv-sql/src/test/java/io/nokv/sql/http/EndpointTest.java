@@ -111,9 +111,9 @@ class EndpointTest {
     void whatIsNoRequestIsRefusedAndTheConnectionGoesOn() throws Exception {
         try (EndpointFixture f = new EndpointFixture()) {
             refused(ask(f, "{\"request\":\"formatDisk\"}"), "08003", "not open");
-            refused(ask(f, "{"), "08P01", "not a message");
-            refused(ask(f, ""), "08P01", "not a message");
-            refused(ask(f, "{\"request\":".repeat(100)), "08P01", "not a message");
+            refused(ask(f, "{"), "08P01", "not a valid Avatica message");
+            refused(ask(f, ""), "08P01", "not a valid Avatica message");
+            refused(ask(f, "{\"request\":".repeat(100)), "08P01", "not a valid Avatica message");
             assertEquals(500, post(f, "\nnonsense").statusCode(), "refused as protobuf");
             assertEquals("openConnection", ask(f, open("c", "")).path("response").asText());
             HttpResponse<String> get = http.send(
@@ -142,8 +142,8 @@ class EndpointTest {
         try (EndpointFixture f = new EndpointFixture(MetaOptions.defaults(), options, Authenticator.NONE)) {
             String open = open("c", "");
             assertEquals(200, post(f, open + " ".repeat(4_096 - open.length())).statusCode());
-            refused(ask(f, open + " ".repeat(4_097 - open.length())), "54000", "more than 4096 bytes");
-            refused(ask(f, open + " ".repeat(1_000_000)), "54000", "more than 4096 bytes");
+            refused(ask(f, open + " ".repeat(4_097 - open.length())), "54000", "exceeds the limit of 4096 bytes");
+            refused(ask(f, open + " ".repeat(1_000_000)), "54000", "exceeds the limit of 4096 bytes");
             assertEquals(200, post(f, open).statusCode());
         }
     }
@@ -325,7 +325,7 @@ class EndpointTest {
             refused(ask(f, create), "54000", "3 open statements");
             assertEquals("executeResults",
                     ask(f, execute("a", ids[0], "SELECT * FROM endless")).path("response").asText());
-            refused(ask(f, execute("a", ids[1], "SELECT * FROM endless")), "54000", "1 results");
+            refused(ask(f, execute("a", ids[1], "SELECT * FROM endless")), "54000", "1 open result sets");
             assertEquals("executeResults",
                     ask(f, execute("a", ids[0], "SELECT * FROM endless")).path("response").asText(),
                     "the old one is closed");

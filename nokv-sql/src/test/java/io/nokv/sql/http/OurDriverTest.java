@@ -171,7 +171,7 @@ class OurDriverTest {
             SQLException e = assertThrows(SQLException.class,
                     () -> update(c, "UPDATE kv SET v = v + 1 WHERE k = 'a'"));
             assertEquals("08S01", e.getSQLState());
-            assertTrue(e.getMessage().contains("whether the last request took effect is not known"), e.getMessage());
+            assertTrue(e.getMessage().contains("the last request may or may not have taken effect"), e.getMessage());
             assertEquals(1, fixture.engine.valueOf("a"));
         }
     }
@@ -508,7 +508,7 @@ class OurDriverTest {
             assertTrue(text.next());
             SQLException noNumber = assertThrows(SQLException.class, () -> text.getInt(1));
             assertEquals("22005", noNumber.getSQLState());
-            assertEquals("column 1 cannot be read so: cannot convert to long", noNumber.getMessage());
+            assertEquals("cannot read column 1 as the requested type: cannot convert to long", noNumber.getMessage());
         }
     }
 
@@ -517,14 +517,14 @@ class OurDriverTest {
         int port = proxy.port();
         refused("jdbc:nokv://127.0.0.1:" + port + "/main?fetchsize=5", "unknown connection property 'fetchsize'");
         refused("jdbc:nokv://127.0.0.1:" + port + "/main?fetchSize=many", "'fetchSize' must be a whole number");
-        refused("jdbc:nokv://127.0.0.1:" + port + "/a/b", "the path names one mount");
-        refused("jdbc:nokv://127.0.0.1:port/main", "'port' is not a port");
+        refused("jdbc:nokv://127.0.0.1:" + port + "/a/b", "the path must be a single mount name");
+        refused("jdbc:nokv://127.0.0.1:port/main", "'port' is not a valid port");
         refused("jdbc:nokv:///main", "the host is missing");
         refused("jdbc:nokv:http://x", "it must start with");
         refused("jdbc:nokv:file:", "the directory is missing");
         refused("jdbc:nokv:file:/tmp/x", "needs the embedded database on the class path");
         refused("jdbc:nokv://127.0.0.1:1/main", "cannot connect to 127.0.0.1:1");
-        refused("jdbc:nokv://127.0.0.1:" + port + "/main?password=secret", "does not take passwords");
+        refused("jdbc:nokv://127.0.0.1:" + port + "/main?password=secret", "does not accept passwords");
         Properties typo = new Properties();
         typo.setProperty("usr", "me");
         SQLException e = assertThrows(SQLException.class,

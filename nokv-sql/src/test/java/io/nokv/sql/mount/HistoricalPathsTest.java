@@ -104,7 +104,7 @@ final class HistoricalPathsTest {
         SqlFailure failure = sql.failure("SELECT PATH_OF(mount, inode) FROM (SELECT e.mount, e.inode FROM snapshots s,"
                 + " LATERAL (SELECT * FROM " + PAST + ") e UNION ALL SELECT mount, inode FROM entries) t");
         assertEquals("0A000", failure.sqlState());
-        assertTrue(failure.getMessage().contains("cannot determine the version"), failure.getMessage());
+        assertTrue(failure.getMessage().contains("cannot determine which version"), failure.getMessage());
     }
 
     @Test

@@ -132,7 +132,7 @@ class ListFormatsTest {
                         .valid());
         assertError(ParsedList.of("a 1\nb\n", "printf", "%p %s\\n"), "line 2: ", "does not match");
         assertError(ParsedList.of("l a b c\n", "printf", "%y %p %l\\n"), "line 1: ", "ambiguous");
-        assertError(ParsedList.of("", "printf", "%p"), "the format of find", "\\n");
+        assertError(ParsedList.of("", "printf", "%p"), "the find -printf format", "\\n");
     }
 
     @Test
@@ -221,7 +221,7 @@ class ListFormatsTest {
                 {"path":"/f"},                             | invalid JSON
                 {"path":"/f","path":"/g"}                  | Duplicate field
                 {"name":"/f"}                              | "path" is missing
-                {"path":"/a/.."}                           | the name ".."
+                {"path":"/a/.."}                           | the component ".."
                 {"path":"/w\\\\x"}                         | backslash
                 {"path":"/a"}                              | appears twice
                 {"path":"/f","gid":-1}                     | expected an integer
@@ -231,8 +231,8 @@ class ListFormatsTest {
                 {"path":"/f","xattrs":"user.a=b"}          | a list of objects
                 {"path":"/f","xattrs":[{"name":"user.a"}]} | a list of objects
                 {"path":"/f","limit_bytes":10}             | only a DIRECTORY can have a quota
-                {"path":"/f","inode":7}                    | more names than its "link_count"
-                {"path":"/f","inode":8,"size":2}           | other attributes in an earlier line
+                {"path":"/f","inode":7}                    | more hard links than its "link_count"
+                {"path":"/f","inode":8,"size":2}           | different attributes in an earlier line
                 """.lines().map(line -> line.split(" *\\| ", -1)).forEach(line -> assertError(ParsedList.of("""
                 {"path":"/a","inode":7,"link_count":1}
                 {"path":"/b","inode":8,"size":1}

@@ -228,7 +228,7 @@ class PostgresEndpointTest {
             c.startup(80_877_103, "");
             assertEquals('N', c.readByte());
             c.startup(3 << 16, "user\0me\0database\0main\0\0");
-            assertEquals("E 53300 the server has 5 connections, the most it may have", c.next());
+            assertEquals("E 53300 the server has reached its limit of 5 connections", c.next());
             assertEquals("end", c.next());
         }
         for (WireClient client : clients) {

@@ -46,10 +46,10 @@ final class BeginCommand implements Callable<Integer> {
         where.requireDatabase();
         Path directory = where.dataDirectory();
         if (DataDirectory.kindOf(directory) == DataDirectory.Kind.NODE) {
-            throw new CommandFailure(ExitCode.FAILED, directory + " is that of a node of a cluster already");
+            throw new CommandFailure(ExitCode.FAILED, directory + " already belongs to a cluster node");
         }
         long id = begin(directory, where.config(), address, host);
-        terminal.out().println("node " + id + " serves; others join it with nokv server --join " + address);
+        terminal.out().println("node " + id + " is running; add other nodes with nokv server --join " + address);
         return ExitCode.OK;
     }
 
@@ -65,8 +65,8 @@ final class BeginCommand implements Callable<Integer> {
                 }
                 boolean isLate = System.nanoTime() - begun > TimeUnit.SECONDS.toNanos(TAKEN_UP_SECONDS);
                 if (isLate && GrowingServer.takeBack(directory)) {
-                    throw new CommandFailure(ExitCode.UNAVAILABLE, "no server runs on " + directory
-                            + "; start one with --cluster-address " + address);
+                    throw new CommandFailure(ExitCode.UNAVAILABLE,
+                            "no server is running on " + directory + "; start one with --cluster-address " + address);
                 }
                 if (isLate && DataDirectory.kindOf(directory) != DataDirectory.Kind.NODE) {
                     break;
@@ -74,7 +74,7 @@ final class BeginCommand implements Callable<Integer> {
                 TimeUnit.MILLISECONDS.sleep(100);
             }
         }
-        throw new CommandFailure(ExitCode.FAILED, "the server does not take others in at " + address
-                + "; its log says why");
+        throw new CommandFailure(ExitCode.FAILED,
+                "the server did not start listening for other nodes at " + address + "; see its log");
     }
 }

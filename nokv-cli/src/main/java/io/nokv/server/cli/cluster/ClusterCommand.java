@@ -47,8 +47,8 @@ public final class ClusterCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(),
-                "what about the cluster: up, down, status, begin, nodes, add, remove, drain, regions, split, merge,"
-                        + " operators, events or recover?");
+                "missing subcommand; use up, down, status, begin, nodes, add, remove, drain, regions, split, "
+                        + "merge, operators, events or recover");
     }
 
     /** What the three have in common. */
@@ -78,8 +78,8 @@ public final class ClusterCommand implements Runnable {
         final NokvConfig config() {
             Path file = cluster().configFile(1);
             if (!Files.exists(file)) {
-                throw new CommandFailure(ExitCode.FAILED, "there is no cluster in " + directory.toAbsolutePath()
-                        + "; make one with nokv cluster up");
+                throw new CommandFailure(ExitCode.FAILED,
+                        "there is no cluster in " + directory.toAbsolutePath() + "; create one with nokv cluster up");
             }
             try {
                 return ConfigFile.find(file, directory);
@@ -112,7 +112,7 @@ public final class ClusterCommand implements Runnable {
         public Integer call() throws IOException, InterruptedException {
             if (count < 1 || count > MAX_NODES) {
                 throw new CommandFailure(ExitCode.USAGE,
-                        "a cluster on one machine has 1 to " + MAX_NODES + " nodes, not " + count);
+                        "a local cluster must have 1 to " + MAX_NODES + " nodes, not " + count);
             }
             LocalCluster cluster = cluster();
             if (cluster.make(count) && replicas == null && count > Scheduling.DEFAULT.replicas()) {
@@ -134,7 +134,7 @@ public final class ClusterCommand implements Runnable {
                 for (int number : all.keySet()) {
                     String reason = cluster.reasonForEnd(number);
                     if (!reason.isEmpty()) {
-                        terminal.err().println("node " + number + " ended: " + reason);
+                        terminal.err().println("node " + number + " exited: " + reason);
                     }
                 }
                 if (serves) {
@@ -161,7 +161,7 @@ public final class ClusterCommand implements Runnable {
             for (int number : members().members().keySet()) {
                 ended += cluster.stop(number) ? 1 : 0;
             }
-            terminal.out().println("ended " + ended + " nodes");
+            terminal.out().println("stopped " + ended + " nodes");
             return ExitCode.OK;
         }
     }

@@ -55,7 +55,7 @@ final class EventsCommand extends MemberCommands.OnMembers {
     @Override
     public Integer call() {
         if (after != null && after < 0) {
-            throw new CommandFailure(ExitCode.USAGE, "--after takes a revision, 0 or more");
+            throw new CommandFailure(ExitCode.USAGE, "--after must be a revision of 0 or more");
         }
         return withNodes((config, nodes) -> watch(known(config), nodes));
     }
@@ -71,7 +71,7 @@ final class EventsCommand extends MemberCommands.OnMembers {
                 }
                 if (++failures > known.size()) {
                     throw new CommandFailure(ExitCode.UNAVAILABLE,
-                            "none of the nodes " + known + " answers: " + e.getStatus().getDescription());
+                            "cannot reach any of the nodes " + known + ": " + e.getStatus().getDescription());
                 }
             }
         }
@@ -95,7 +95,7 @@ final class EventsCommand extends MemberCommands.OnMembers {
     private void print(WatchRootEventsResponse page) {
         if (page.getMode() != RootPageMode.ROOT_PAGE_MODE_ADVANCE && !isInCheckpoint) {
             terminal.err().println("The events after revision " + after
-                    + " are not retained; the last event of each existing subject follows.");
+                    + " are no longer retained; showing the latest event of each existing object instead.");
         }
         if (!json && !hasHeading) {
             hasHeading = true;
@@ -111,7 +111,8 @@ final class EventsCommand extends MemberCommands.OnMembers {
             boolean told = isBestEffort;
             isBestEffort = page.getFreshness() == Freshness.FRESHNESS_BEST_EFFORT;
             if (isBestEffort && !told) {
-                terminal.err().println("No leader confirms that revision " + after + " is the last one.");
+                terminal.err().println("No leader is reachable, so there may be events after revision " + after
+                        + " that are not shown.");
             }
         }
     }

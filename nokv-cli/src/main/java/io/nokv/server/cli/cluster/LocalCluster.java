@@ -126,7 +126,7 @@ final class LocalCluster {
     /** Starts a node that does not run. */
     void start(int number, PrintStream told) throws IOException {
         if (process(number).isPresent()) {
-            told.println("node " + number + " runs already");
+            told.println("node " + number + " is already running");
             return;
         }
         List<String> command = new ArrayList<>();
@@ -150,7 +150,7 @@ final class LocalCluster {
                 .redirectInput(Redirect.from(Path.of("/dev/null").toFile()))
                 .redirectOutput(Redirect.appendTo(log.toFile())).redirectError(Redirect.appendTo(log.toFile())).start();
         Files.writeString(folder(number).resolve("pid"), process.pid() + "\n");
-        told.println("node " + number + " starts; its log is " + log);
+        told.println("starting node " + number + "; its log is " + log);
     }
 
     /** Waits until a node serves and all take part, or all that run have failed; what they say then. */
@@ -206,7 +206,7 @@ final class LocalCluster {
             process.get().onExit().get(END_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             throw new CommandFailure(ExitCode.FAILED, "node " + number + " (process " + process.get().pid()
-                    + ") does not end; its log is " + folder(number).resolve("log"));
+                    + ") did not stop; its log is " + folder(number).resolve("log"));
         }
         return true;
     }

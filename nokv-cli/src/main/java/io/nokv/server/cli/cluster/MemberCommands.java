@@ -123,7 +123,8 @@ final class MemberCommands {
                 known = io.nokv.server.cluster.Nodes.addressesIn(Path.of(config.data()));
             }
             if (known.isEmpty()) {
-                throw new CommandFailure(ExitCode.USAGE, "which cluster? Name a node with --addr HOST:PORT");
+                throw new CommandFailure(ExitCode.USAGE,
+                        "no cluster specified; pass the address of a node with --addr HOST:PORT");
             }
             return known;
         }
@@ -145,7 +146,7 @@ final class MemberCommands {
                 }
             }
             throw new CommandFailure(ExitCode.UNAVAILABLE,
-                    "none of the nodes " + known + " answers: " + last.getStatus().getDescription());
+                    "cannot reach any of the nodes " + known + ": " + last.getStatus().getDescription());
         }
 
         /** Of a node of the cluster in the directory, when there is one, or else of this machine. */
@@ -221,7 +222,7 @@ final class MemberCommands {
                 ClusterSection.parse("address", address);
                 return node.join(JoinRequest.newBuilder().setAddress(address).build());
             }).getId();
-            terminal.out().println("node " + id + " may join from " + address);
+            terminal.out().println("node " + id + " can now join from " + address);
             return ExitCode.OK;
         }
     }
@@ -248,7 +249,7 @@ final class MemberCommands {
             AtomicBoolean again = new AtomicBoolean();
             askUntilDone(node -> node
                     .removeMember(RemoveMemberRequest.newBuilder().setId(id).setAgain(again.getAndSet(true)).build()));
-            terminal.out().println(json ? json(id, "removed", true) : "node " + id + " is out of the cluster");
+            terminal.out().println(json ? json(id, "removed", true) : "node " + id + " was removed from the cluster");
             return ExitCode.OK;
         }
     }
@@ -279,13 +280,15 @@ final class MemberCommands {
         @Override
         public Integer call() {
             if (end && replicas) {
-                throw new CommandFailure(ExitCode.USAGE, "--end and --replicas exclude each other");
+                throw new CommandFailure(ExitCode.USAGE, "--end and --replicas cannot be used together");
             }
             askUntilDone(node -> node.drainMember(
                     DrainMemberRequest.newBuilder().setId(id).setDrained(!end).setReplicas(replicas).build()));
             terminal.out().println(json
                     ? json(id, "drained", !end)
-                    : "node " + id + (end ? " may lead" : replicas ? " has no replica" : " does not lead"));
+                    : "node " + id + (end
+                            ? " can become a leader again"
+                            : replicas ? " is drained and has no replicas" : " is drained and leads no region"));
             return ExitCode.OK;
         }
     }

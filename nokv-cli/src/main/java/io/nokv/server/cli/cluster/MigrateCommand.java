@@ -54,7 +54,7 @@ public final class MigrateCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(),
-                "which step: plan, init, status, expand, remove-peer or transfer-leader?");
+                "missing subcommand; use plan, init, status, expand, remove-peer or transfer-leader");
     }
 
     /** A step on a data directory of this machine. */
@@ -244,7 +244,8 @@ public final class MigrateCommand implements Runnable {
             if (repeat(this::expected, Expand::isSettled)) {
                 return ExitCode.OK;
             }
-            terminal.err().println("not all of them vote yet; start them with nokv server --join and repeat this");
+            terminal.err().println(
+                    "some of the nodes are not voters yet; start them with nokv server --join and repeat this command");
             return ExitCode.UNAVAILABLE;
         }
 
@@ -304,7 +305,7 @@ public final class MigrateCommand implements Runnable {
             if (repeat(this::lead, member -> member.getRole() == MemberRole.MEMBER_ROLE_LEADER)) {
                 return ExitCode.OK;
             }
-            terminal.err().println("node " + id + " does not lead yet; repeat this");
+            terminal.err().println("node " + id + " is not the leader yet; repeat this command");
             return ExitCode.UNAVAILABLE;
         }
 

@@ -108,7 +108,7 @@ final class RecoverCommand implements Callable<Integer> {
         String layout = DataDirectory.unknownLayout(directory);
         if (layout != null) {
             throw new CommandFailure(ExitCode.FAILED,
-                    directory + " has a layout that this program does not know: " + layout);
+                    directory + " has a format that this release does not support: " + layout);
         }
         try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
             return step.apply(new ClusterRecovery(where.config(),
@@ -116,7 +116,7 @@ final class RecoverCommand implements Callable<Integer> {
         } catch (NokvException e) {
             if (e.code() == FailureCode.LOCKED) {
                 throw new CommandFailure(ExitCode.UNAVAILABLE,
-                        "LOCKED: the node in " + directory + " runs; stop it first");
+                        "LOCKED: the node in " + directory + " is running; stop it first");
             }
             throw e;
         }
@@ -183,7 +183,7 @@ final class RecoverCommand implements Callable<Integer> {
     }
 
     private String formerEngine() {
-        return "The former engine is kept in " + where.dataDirectory().resolve(ClusterRecovery.SAVED) + "N";
+        return "The previous data is kept in " + where.dataDirectory().resolve(ClusterRecovery.SAVED) + "N";
     }
 
     private boolean confirm(ClusterRecovery.Plan plan) {
@@ -192,7 +192,7 @@ final class RecoverCommand implements Callable<Integer> {
         terminal.out().println("newest commit: " + shown(plan.newest()));
         if (plan.droppedRows() > 0) {
             terminal.out()
-                    .println("later rows that are rolled back, because a region lacks commits: " + plan.droppedRows());
+                    .println("later rows to roll back because a region is missing commits: " + plan.droppedRows());
         }
         if (!plan.isAtomic()) {
             terminal.out().println("this node has no version at which all its regions are known to be complete:"

@@ -45,7 +45,7 @@ final class RecoveryFiles {
 
     private static CommandFailure unusable(Path file, String kind) {
         return new CommandFailure(ExitCode.FAILED,
-                file + " is no " + kind + " of nokv cluster recover, or was changed; write it again");
+                file + " is not a " + kind + " written by nokv cluster recover, or it was modified; write it again");
     }
 
     private static long checksum(JsonNode tree) throws JsonProcessingException {

@@ -93,7 +93,9 @@ final class RegionCommands {
             }
             long region = askUntilDone(node -> node.splitMount(request.build())).getRegionId();
             terminal.out().println(
-                    colon < 0 ? "mount " + place + " has region " + region : place + " starts region " + region);
+                    colon < 0
+                            ? "mount " + place + " has region " + region
+                            : place + " is the start of region " + region);
             return ExitCode.OK;
         }
     }
@@ -117,7 +119,7 @@ final class RegionCommands {
             long into = askUntilDone(
                     node -> node.mergeRegion(MergeRegionRequest.newBuilder().setRegionId(region).build()))
                     .getRegionId();
-            terminal.out().println("region " + region + " is merged into region " + into);
+            terminal.out().println("region " + region + " was merged into region " + into);
             return ExitCode.OK;
         }
     }
@@ -170,7 +172,7 @@ final class RegionCommands {
         @Override
         public Integer call() {
             if (pause && resume) {
-                throw new CommandFailure(ExitCode.USAGE, "--pause and --resume exclude each other");
+                throw new CommandFailure(ExitCode.USAGE, "--pause and --resume cannot be used together");
             }
             SetSchedulingRequest request = request();
             if (!request.equals(SetSchedulingRequest.getDefaultInstance())) {
@@ -185,7 +187,7 @@ final class RegionCommands {
                 terminal.out().println((all.getPaused() ? "Scheduling is paused. " : "Scheduling runs. ")
                         + (all.getSplitAbove() == 0
                                 ? "Hot regions are not split."
-                                : "A region is split above " + all.getSplitAbove() + " commits a second."));
+                                : "Regions are split above " + all.getSplitAbove() + " commits per second."));
                 terminal.out().println("Settings: --replicas " + (all.getReplicas() == 0 ? "all" : all.getReplicas())
                         + " --region-size " + Units.showBytes(all.getRegionBytes()).replace(" ", "") + " --merge-after "
                         + Units.showMillis(all.getMergeAfterMillis()).replace(" ", "") + " --max-moves "

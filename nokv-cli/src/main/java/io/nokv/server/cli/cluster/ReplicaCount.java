@@ -8,7 +8,7 @@ final class ReplicaCount implements ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {
         if (!text.matches("all|[3-7]")) {
-            throw new TypeConversionException("'" + text + "' is no replication factor; write 3 to 7, or all");
+            throw new TypeConversionException("invalid replication factor '" + text + "'; use 3 to 7, or all");
         }
         return text.equals("all") ? 0 : Integer.parseInt(text);
     }

@@ -59,8 +59,8 @@ public final class ConfigCommand implements Runnable {
                 return ExitCode.USAGE;
             }
             terminal.out().println(where.file() == null
-                    ? "there is no nokv.json here, and what else is said can be used"
-                    : where.file() + " can be used");
+                    ? "no nokv.json found; the settings from options and the environment are valid"
+                    : where.file() + " is valid");
             return ExitCode.OK;
         }
     }

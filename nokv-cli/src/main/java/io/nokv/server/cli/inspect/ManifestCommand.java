@@ -54,7 +54,7 @@ public final class ManifestCommand implements Callable<Integer> {
 
     private void print(ManifestContents contents) {
         terminal.out().println(String.format(Locale.ROOT,
-                "manifest %d: %,d edits, log from segment %d on, flushed up to sequence %d, next file %d",
+                "manifest %d: %,d edits, log starts at segment %d, flushed up to sequence %d, next file %d",
                 contents.number(), contents.edits(), contents.firstSegment(), contents.flushedSequence(),
                 contents.nextNumber()));
         if (!contents.tables().isEmpty()) {

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
                 + "use. Prints one line per statistic, in the form \"group.field value\"."}, footer = {"",
                         "Example: nokv stats --http 127.0.0.1:9101 --json"})
 public final class StatsCommand implements Callable<Integer> {
-    private static final String USUAL_PORT = "a server has HTTP on port 9101 unless configured";
+    private static final String USUAL_PORT = "the default HTTP port is 9101";
 
     private final Terminal terminal;
 

@@ -80,7 +80,7 @@ public final class AttributeCommands {
                 return Integer.parseUnsignedInt(text);
             } catch (NumberFormatException e) {
                 throw new CommandFailure(ExitCode.USAGE,
-                        "the owner is UID, UID:GID or :GID with numbers up to 4294967295, not " + owner);
+                        "invalid owner " + owner + "; use UID, UID:GID or :GID with numbers up to 4294967295");
             }
         }
     }
@@ -114,7 +114,7 @@ public final class AttributeCommands {
 
         private static int octal(String text) {
             if (!text.matches("0?[0-7]{1,4}")) {
-                throw new CommandFailure(ExitCode.USAGE, "a mode is an octal number up to 7777, not " + text);
+                throw new CommandFailure(ExitCode.USAGE, "invalid mode " + text + "; use an octal number up to 7777");
             }
             return Integer.parseInt(text, 8);
         }

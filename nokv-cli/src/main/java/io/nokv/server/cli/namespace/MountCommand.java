@@ -36,7 +36,7 @@ public final class MountCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what about mounts: register, retire, purge or list?");
+        throw new ParameterException(spec.commandLine(), "missing subcommand; use register, retire, purge or list");
     }
 
     private static Table table(List<Mount> mounts) {
@@ -93,8 +93,8 @@ public final class MountCommand implements Runnable {
         @Override
         protected Table ask(Namespace namespace) {
             if (!yes && terminal.interactiveInput() && namespace.mount(name).state() == Mount.State.ACTIVE
-                    && !terminal.confirms("Retire mount " + name + " for good? Every change in it will be refused.")) {
-                throw new CommandFailure(ExitCode.FAILED, "mount " + name + " stays as it is");
+                    && !terminal.confirms("Retire mount " + name + "? It will be permanently read-only.")) {
+                throw new CommandFailure(ExitCode.FAILED, "mount " + name + " was not changed");
             }
             return table(List.of(namespace.retireMount(name)));
         }
@@ -122,8 +122,8 @@ public final class MountCommand implements Runnable {
         @Override
         protected Table ask(Namespace namespace) {
             if (!yes && terminal.interactiveInput()
-                    && !terminal.confirms("Remove all entries of mount " + name + " for good?")) {
-                throw new CommandFailure(ExitCode.FAILED, "mount " + name + " stays as it is");
+                    && !terminal.confirms("Permanently delete all entries of mount " + name + "?")) {
+                throw new CommandFailure(ExitCode.FAILED, "mount " + name + " was not changed");
             }
             return table(List.of(namespace.purgeMount(name)));
         }

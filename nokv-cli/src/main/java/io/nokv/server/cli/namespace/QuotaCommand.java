@@ -40,7 +40,7 @@ public final class QuotaCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what about quotas: set, get, list or check?");
+        throw new ParameterException(spec.commandLine(), "missing subcommand; use set, get, list or check");
     }
 
     /** A directory, or all that somebody owns in the mount. */
@@ -56,14 +56,14 @@ public final class QuotaCommand implements Runnable {
 
         long find(Namespace namespace, String mount) {
             if ((path == null ? 0 : 1) + (uid == null ? 0 : 1) + (gid == null ? 0 : 1) != 1) {
-                throw new CommandFailure(ExitCode.USAGE, "name a directory, or else --uid or --gid");
+                throw new CommandFailure(ExitCode.USAGE, "specify exactly one of a directory, --uid and --gid");
             }
             if (path != null) {
                 return NamespacePath.find(namespace, mount, path).inode();
             }
             long owner = uid == null ? gid : uid;
             if (owner >>> Integer.SIZE != 0) {
-                throw new CommandFailure(ExitCode.USAGE, "a uid or gid is 0 to 4294967295, not " + owner);
+                throw new CommandFailure(ExitCode.USAGE, "a uid or gid must be between 0 and 4294967295, not " + owner);
             }
             return uid == null ? QuotaScope.ofGroup((int) owner) : QuotaScope.ofUser((int) owner);
         }
@@ -108,7 +108,7 @@ public final class QuotaCommand implements Runnable {
         @Override
         protected Table ask(Namespace namespace) {
             if (bytes < 0 || inodes < 0) {
-                throw new CommandFailure(ExitCode.USAGE, "a limit is not negative; 0 means none");
+                throw new CommandFailure(ExitCode.USAGE, "a limit must not be negative; use 0 for no limit");
             }
             return table(List.of(namespace.setQuota(mount(), scope.find(namespace, mount()), bytes, inodes)));
         }

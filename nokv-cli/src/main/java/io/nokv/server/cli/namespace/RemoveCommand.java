@@ -34,7 +34,7 @@ public final class RemoveCommand extends NamespaceCommand.InMount {
     protected Table ask(Namespace namespace) {
         Entry entry = namespace.lookupPath(mount(), NamespacePath.bytes(path), false, 0);
         if (entry.name() == null) {
-            throw new CommandFailure(ExitCode.USAGE, "a root cannot be removed: " + path);
+            throw new CommandFailure(ExitCode.USAGE, "cannot remove the root directory: " + path);
         }
         namespace.apply(recursive
                 ? new Mutation.RemoveSubtree(mount(), entry.parent(), entry.name())

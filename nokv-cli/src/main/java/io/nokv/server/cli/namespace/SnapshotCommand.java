@@ -40,7 +40,7 @@ public final class SnapshotCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(),
-                "what about snapshots: create, list, diff, restore, clone or retire?");
+                "missing subcommand; use create, list, diff, restore, clone or retire");
     }
 
     private static Table table(List<SnapshotInfo> snapshots) {
@@ -119,8 +119,9 @@ public final class SnapshotCommand implements Runnable {
         private String rounded(Namespace namespace) {
             return namespace.snapshots(mount()).stream()
                     .filter(s -> s.rootInode() == rootInode && (double) s.readVersion() == (double) readVersion)
-                    .findFirst().map(s -> ", but at " + s.readVersion()
-                            + "; jq and JavaScript round such numbers: take read_version_text of the JSON")
+                    .findFirst()
+                    .map(s -> ", but there is one at " + s.readVersion()
+                            + "; jq and JavaScript round large numbers, so use read_version_text from the JSON output")
                     .orElse("");
         }
     }

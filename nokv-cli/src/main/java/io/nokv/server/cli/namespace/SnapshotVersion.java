@@ -44,7 +44,7 @@ final class SnapshotVersion {
             Set<Long> nearest = byDistance.firstEntry().getValue();
             if (nearest.size() > 1) {
                 throw new CommandFailure(ExitCode.FAILED, "several snapshots of " + path + " in mount " + mount
-                        + " are called " + text + "; name one by its version: " + nearest);
+                        + " have the label " + text + "; specify one by its version: " + nearest);
             }
             return nearest.iterator().next();
         }
@@ -110,9 +110,10 @@ final class SnapshotVersion {
             return;
         }
         namespace.lookupPath(mount, NamespacePath.bytes(path), true, version);
-        throw new CommandFailure(ExitCode.FAILED, "NOT_FOUND: directory " + path + " was removed or renamed since "
-                + text + "; bring it back with nokv trash restore, or copy it with nokv snapshot clone " + path + " "
-                + text + " NEW_PATH");
+        throw new CommandFailure(ExitCode.FAILED,
+                "NOT_FOUND: directory " + path + " was removed or renamed since " + text
+                        + "; restore it with nokv trash restore, or copy it with nokv snapshot clone " + path + " "
+                        + text + " NEW_PATH");
     }
 
     private static @Nullable Entry orNull(Supplier<Entry> lookup) {

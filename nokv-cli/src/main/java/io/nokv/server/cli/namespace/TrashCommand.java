@@ -43,7 +43,7 @@ public final class TrashCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "what about the trash: list, restore or empty?");
+        throw new ParameterException(spec.commandLine(), "missing subcommand; use list, restore or empty");
     }
 
     /**
@@ -99,7 +99,7 @@ public final class TrashCommand implements Runnable {
     private static Removed find(Namespace namespace, String mount, String name) {
         return all(namespace, mount).stream().filter(removed -> removed.in.name().escaped().equals(name)).findFirst()
                 .orElseThrow(() -> new CommandFailure(ExitCode.FAILED,
-                        "NOT_FOUND: the trash of mount " + mount + " has no " + name + "; nokv trash list shows it"));
+                        "NOT_FOUND: the trash of mount " + mount + " has no entry " + name + "; see nokv trash list"));
     }
 
     private static Table table(Namespace namespace, String mount, List<Removed> all) {
@@ -146,7 +146,8 @@ public final class TrashCommand implements Runnable {
             Removed removed = find(namespace, mount(), name);
             String path = to == null ? removed.path : to;
             if (path == null) {
-                throw new CommandFailure(ExitCode.USAGE, "it is not known where " + name + " was; say --to PATH");
+                throw new CommandFailure(ExitCode.USAGE,
+                        "the original path of " + name + " is unknown; specify a destination with --to PATH");
             }
             int slash = path.lastIndexOf('/');
             String directory = slash <= 0 ? "/" : path.substring(0, slash);
@@ -178,7 +179,7 @@ public final class TrashCommand implements Runnable {
                 }
                 if (type == FileType.SYMLINK) {
                     throw new CommandFailure(ExitCode.FAILED, "NOT_A_DIRECTORY: " + real
-                            + " has become a symlink since the removal; choose a place with --to PATH");
+                            + " has become a symlink since the removal; specify a destination with --to PATH");
                 }
             }
         }

@@ -54,7 +54,8 @@ final class ScriptOutput {
 
     private long write(ResultSet rows, Destination destination) throws SQLException {
         if (hasResult) {
-            throw new SQLException("a Parquet file holds one result, and this is the script's second one", "0A000");
+            throw new SQLException("a Parquet file can hold only one result, but the script returned a second one",
+                    "0A000");
         }
         hasResult = true;
         try {

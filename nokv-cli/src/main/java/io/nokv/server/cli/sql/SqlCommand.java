@@ -72,7 +72,7 @@ public final class SqlCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (url != null && where.dataGiven()) {
-            throw new CommandFailure(ExitCode.USAGE, "either a URL or --data, not both");
+            throw new CommandFailure(ExitCode.USAGE, "specify either a URL or --data, not both");
         }
         if (url == null) {
             where.requireFiles();
@@ -106,7 +106,8 @@ public final class SqlCommand implements Callable<Integer> {
         try {
             if (!isTyped(statement, Files.readAllBytes(Path.of("/proc/self/cmdline")))) {
                 throw new CommandFailure(ExitCode.FAILED,
-                        "-e is not UTF-8: set the terminal to UTF-8, or run the statements from a file");
+                        "the argument of -e is not valid UTF-8; "
+                                + "set the terminal to UTF-8, or run the statements from a file");
             }
         } catch (IOException e) {
             // Not Linux: what was typed cannot be known.

@@ -45,7 +45,7 @@ public final class UserCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(spec.commandLine(),
-                "what about users: create, password, drop, grant, revoke or list?");
+                "missing subcommand; use create, password, drop, grant, revoke or list");
     }
 
     /** One that speaks SQL with the database. */
@@ -72,7 +72,7 @@ public final class UserCommand implements Runnable {
         @Override
         public final Integer call() {
             if (url != null && where.dataGiven()) {
-                throw new CommandFailure(ExitCode.USAGE, "either --url or --data, not both");
+                throw new CommandFailure(ExitCode.USAGE, "specify either --url or --data, not both");
             }
             String at = url != null ? url : SqlCommand.url(where.dataDirectory(), where.config().mount());
             try (Connection connection = DriverManager.getConnection(at);
@@ -97,7 +97,7 @@ public final class UserCommand implements Runnable {
         /** The beginning of GRANT and REVOKE: either a role or a privilege somewhere. */
         final String what(String role, boolean place, String privilege) {
             if (role != null && place) {
-                throw new CommandFailure(ExitCode.USAGE, "either --role or a mount, not both");
+                throw new CommandFailure(ExitCode.USAGE, "specify either --role or a mount, not both");
             }
             return role == null ? privilege : name(role);
         }
@@ -115,7 +115,7 @@ public final class UserCommand implements Runnable {
             String password = console == null ? firstLine() : typed(console);
             if (password.isEmpty()) {
                 throw new CommandFailure(ExitCode.USAGE,
-                        "the password is empty: give it as the first line of the input");
+                        "the password is empty; pass it as the first line of standard input");
             }
             byte[] salt = new byte[ScramVerifier.SALT_BYTES];
             new SecureRandom().nextBytes(salt);
@@ -126,7 +126,7 @@ public final class UserCommand implements Runnable {
             char[] first = console.readPassword("Password: ");
             char[] second = console.readPassword("Again: ");
             if (first == null || !Arrays.equals(first, second)) {
-                throw new CommandFailure(ExitCode.USAGE, "the two are not the same");
+                throw new CommandFailure(ExitCode.USAGE, "the passwords do not match");
             }
             return new String(first);
         }

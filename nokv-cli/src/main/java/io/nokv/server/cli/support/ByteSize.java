@@ -12,15 +12,15 @@ public final class ByteSize implements ITypeConverter<Long> {
         try {
             Long bytes = Units.bytes(negative ? text.substring(1) : text);
             if (bytes == null) {
-                throw wrong(text, "is no size");
+                throw wrong(text, "is not a valid size");
             }
             return negative ? -bytes : bytes;
         } catch (ArithmeticException e) {
-            throw wrong(text, "is no whole number of bytes below 8E");
+            throw wrong(text, "is not a whole number of bytes below 8E");
         }
     }
 
     private static TypeConversionException wrong(String text, String why) {
-        return new TypeConversionException("'" + text + "' " + why + "; write 10737418240, 10G or 500M");
+        return new TypeConversionException("'" + text + "' " + why + "; use a value such as 10737418240, 10G or 500M");
     }
 }

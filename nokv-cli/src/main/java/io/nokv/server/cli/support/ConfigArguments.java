@@ -76,9 +76,10 @@ public class ConfigArguments {
     /** CommandFailure when the namespace is in no data directory, for what works on files. */
     public final void requireFiles() {
         if (isElsewhere()) {
-            throw new CommandFailure(ExitCode.USAGE, "the namespace is in " + config().store().address()
-                    + " (\"store.url\"), not in a data directory; name one with --data, or reach the server"
-                    + " (jdbc:nokv://HOST:PORT)");
+            throw new CommandFailure(ExitCode.USAGE,
+                    "the namespace is stored in " + config().store().address()
+                            + " (\"store.url\"), not in a data directory; "
+                            + "specify a directory with --data, or connect to the server (jdbc:nokv://HOST:PORT)");
         }
     }
 
@@ -136,11 +137,11 @@ public class ConfigArguments {
                 throw e;
             }
             if (isElsewhere()) {
-                throw new CommandFailure(ExitCode.UNAVAILABLE, "LOCKED: " + e.getMessage() + "; end that one first"
-                        + wayToServer());
+                throw new CommandFailure(ExitCode.UNAVAILABLE,
+                        "LOCKED: " + e.getMessage() + "; stop that process first" + wayToServer());
             }
             throw new CommandFailure(ExitCode.UNAVAILABLE, "LOCKED: the database in " + dataDirectory()
-                    + " is open in another process; end that one first" + wayToServer());
+                    + " is open in another process; stop that process first" + wayToServer());
         }
     }
 
@@ -148,7 +149,7 @@ public class ConfigArguments {
     private String wayToServer() {
         for (String option : List.of("--addr", "--http")) {
             if (command.findOption(option) != null) {
-                return ", or reach its server with " + option + " HOST:PORT";
+                return ", or connect to its server with " + option + " HOST:PORT";
             }
         }
         return "";

@@ -25,7 +25,7 @@ public final class Destination implements AutoCloseable {
         this.name = name;
         if (name.equals("-")) {
             if (binary && terminal.data().equals(terminal.out())) {
-                throw new CommandFailure(ExitCode.USAGE, "Parquet is not written to a terminal; name a file");
+                throw new CommandFailure(ExitCode.USAGE, "cannot write Parquet to a terminal; specify a file");
             }
             unfinished = null;
             out = new BufferedOutputStream(new CheckedStream(terminal.data()), BUFFER_SIZE);

@@ -19,9 +19,9 @@ public record HostPort(String host, int port) {
                 return new HostPort(host, port);
             }
         } catch (NumberFormatException | URISyntaxException e) {
-            throw new CommandFailure(ExitCode.USAGE, "an address is HOST:PORT, not " + text);
+            throw new CommandFailure(ExitCode.USAGE, "invalid address " + text + "; use HOST:PORT");
         }
-        throw new CommandFailure(ExitCode.USAGE, "an address is HOST:PORT, not " + text);
+        throw new CommandFailure(ExitCode.USAGE, "invalid address " + text + "; use HOST:PORT");
     }
 
     @Override

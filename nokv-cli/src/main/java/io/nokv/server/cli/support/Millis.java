@@ -15,7 +15,8 @@ public final class Millis implements ITypeConverter<Long> {
             millis = null;
         }
         if (millis == null) {
-            throw new TypeConversionException("'" + text + "' is no duration; write 30s, 5min or 1h");
+            throw new TypeConversionException(
+                    "'" + text + "' is not a valid duration; use a value such as 30s, 5min or 1h");
         }
         return millis;
     }

@@ -26,7 +26,7 @@ public final class NamespaceArguments extends ConfigArguments {
     /** Null when the data directory is meant. */
     public String address() {
         if (address != null && dataGiven()) {
-            throw new CommandFailure(ExitCode.USAGE, "either --data or --addr, not both");
+            throw new CommandFailure(ExitCode.USAGE, "specify either --data or --addr, not both");
         }
         return address;
     }
@@ -63,7 +63,7 @@ public final class NamespaceArguments extends ConfigArguments {
             if (e.reason() == Reason.NOT_AUTHENTICATED) {
                 throw e;
             }
-            throw Unreachable.failure(at, e, "a server has gRPC on port 8090 unless configured");
+            throw Unreachable.failure(at, e, "the default gRPC port is 8090");
         }
         // It is there. Should it go, a cluster has another one soon.
         NamespaceClient client = NamespaceClient.connect(options.withDeadline(PATIENCE));

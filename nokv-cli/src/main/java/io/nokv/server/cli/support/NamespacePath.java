@@ -16,7 +16,7 @@ public final class NamespacePath {
     /** CommandFailure with {@link ExitCode#USAGE} when it does not begin with '/'. */
     public static byte[] bytes(String path) {
         if (!path.startsWith("/")) {
-            throw new CommandFailure(ExitCode.USAGE, "a path in a mount begins with '/': " + path);
+            throw new CommandFailure(ExitCode.USAGE, "a path in a mount must start with '/': " + path);
         }
         return NameEscapes.unescape(path);
     }

@@ -22,19 +22,20 @@ public final class Unreachable {
         String text = all.toString();
         if (last instanceof UnknownHostException || text.contains("UnresolvedAddress")
                 || text.contains("Unable to resolve")) {
-            return "no host " + address.host() + " is known";
+            return "unknown host " + address.host();
         }
         if (text.contains("ConnectException") || text.contains("Connection refused")) {
-            return "nothing listens there; " + port;
+            return "connection refused; " + port;
         }
         if (text.contains("not an SSL/TLS record") || text.contains("Unsupported or unrecognized SSL message")) {
-            return "it does not speak TLS; leave out --sslmode and --sslrootcert";
+            return "it does not use TLS; omit --sslmode and --sslrootcert";
         }
         if (text.contains("unable to find valid certification path")) {
-            return "the authority of its certificate is not known; name the authority's with --sslrootcert";
+            return "its certificate is signed by an unknown certificate authority; "
+                    + "pass the CA certificate with --sslrootcert";
         }
         if (text.contains("First received frame was not SETTINGS") || text.contains("parsing HTTP/1.1 status line")) {
-            return "it speaks another protocol; " + port;
+            return "the port uses a different protocol; " + port;
         }
         return last.getMessage() == null ? last.toString() : last.getMessage();
     }

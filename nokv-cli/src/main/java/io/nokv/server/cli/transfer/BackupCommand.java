@@ -72,14 +72,15 @@ public final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (keep != null && keep < 1 || rate != null && rate < 1) {
-            throw new CommandFailure(ExitCode.USAGE, "--keep and --rate are 1 or more");
+            throw new CommandFailure(ExitCode.USAGE, "--keep and --rate must be at least 1");
         }
         if (list || verify) {
             return look();
         }
         if (keep != null && BackupDirectory.isArchive(directory)) {
             throw new CommandFailure(ExitCode.USAGE,
-                    "--keep needs a directory: a file only grows. Begin a new file, and delete the old one");
+                    "--keep requires a directory, because backups cannot be deleted from a tar file; "
+                            + "start a new file and delete the old one instead");
         }
         try (OpenNamespace open = where.openExistingOrNode();
                 BackupDirectory backups = BackupDirectory.openOrCreate(directory, new SystemClock())) {
@@ -90,8 +91,8 @@ public final class BackupCommand implements Callable<Integer> {
             if (where.address() == null || e.reason() != Reason.IO_ERROR && e.reason() != Reason.CLOSED) {
                 throw e;
             }
-            throw new CommandFailure(ExitCode.UNAVAILABLE, "the server went away: " + e.getMessage()
-                    + "; the same command goes on from here");
+            throw new CommandFailure(ExitCode.UNAVAILABLE,
+                    "the connection to the server was lost: " + e.getMessage() + "; repeat the command to resume");
         }
         return ExitCode.OK;
     }
@@ -124,7 +125,7 @@ public final class BackupCommand implements Callable<Integer> {
             return;
         }
         terminal.out()
-                .println(String.format(Locale.ROOT, "backup %s: %,d bytes in %,d files, %,d bytes in %,d of them new",
+                .println(String.format(Locale.ROOT, "backup %s: %,d bytes in %,d files (new: %,d bytes in %,d files)",
                         backup.name(), backup.bytes(), backup.parts().size(), added.newBytes(), added.newParts()));
         if (removed > 0) {
             terminal.out().println("backups removed: " + removed);
@@ -138,7 +139,7 @@ public final class BackupCommand implements Callable<Integer> {
         boolean damaged = false;
         try (BackupDirectory backups = BackupDirectory.open(directory)) {
             if (verify && backups.names().isEmpty()) {
-                throw new CommandFailure(ExitCode.FAILED, "no backup in " + directory + " is complete");
+                throw new CommandFailure(ExitCode.FAILED, directory + " contains no complete backup");
             }
             for (String name : backups.names()) {
                 Backup backup;

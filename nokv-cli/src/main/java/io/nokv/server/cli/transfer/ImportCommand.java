@@ -85,7 +85,7 @@ public final class ImportCommand implements Callable<Integer> {
             return importBucket();
         }
         if (s3.given() || write.rejects != null) {
-            throw new CommandFailure(ExitCode.USAGE, "--rejects and the S3 options go with an s3:// source");
+            throw new CommandFailure(ExitCode.USAGE, "--rejects and the S3 options require an s3:// source");
         }
         boolean dryRun = write.dryRun;
         boolean embedded = where.address() == null;
@@ -116,7 +116,8 @@ public final class ImportCommand implements Callable<Integer> {
 
     private int importBucket() {
         if (oneFileSystem || xattrs || !excluded.isEmpty()) {
-            throw new CommandFailure(ExitCode.USAGE, "-x, -X and --exclude go with a directory, not with a bucket");
+            throw new CommandFailure(ExitCode.USAGE,
+                    "-x, -X and --exclude can be used only with a directory, not with a bucket");
         }
         S3Address bucket = S3Address.parse(source);
         try (OpenNamespace open = write.dryRun ? where.openExisting() : where.openOrCreate()) {

@@ -19,7 +19,7 @@ public final class ImportSummary {
         long told = report.warnings().size();
         long all = report.vanished() + report.failed();
         if (all > told) {
-            terminal.err().println("warning: and " + (all - told) + " more");
+            terminal.err().println("warning: " + (all - told) + " more warnings were not shown");
         }
         line(terminal, "%,d entries: %,d directories, %,d files, %,d symlinks, %,d special; %,d further hard links",
                 report.entries(), report.directories(), report.files(), report.symlinks(), report.special(),

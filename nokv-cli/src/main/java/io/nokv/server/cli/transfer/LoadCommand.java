@@ -82,7 +82,7 @@ public final class LoadCommand implements Callable<Integer> {
         InputOptions inputOptions = input.options();
         LoadOptions options = write.options(sync);
         if (write.delete && !sync) {
-            throw new CommandFailure(ExitCode.USAGE, "--delete goes with --sync");
+            throw new CommandFailure(ExitCode.USAGE, "--delete requires --sync");
         }
         if (write.rejects != null && files.stream().anyMatch(this::isRejectsFile)) {
             throw new CommandFailure(ExitCode.USAGE, "--rejects would overwrite the input " + write.rejects);

@@ -24,7 +24,7 @@ final class LoadSummary {
     /** @param path the target directory */
     void print(String path, long rejected, boolean json) {
         if (counters.invalidAcls.sum() > 0) {
-            StatusLine.print(terminal, "left out " + counters.invalidAcls.sum() + " malformed or empty ACLs");
+            StatusLine.print(terminal, "skipped " + counters.invalidAcls.sum() + " malformed or empty ACLs");
         }
         if (json) {
             Table table = new Table("rows", "created", "updated", "deleted", "unchanged", "rejected", "transactions",
@@ -44,7 +44,7 @@ final class LoadSummary {
         }
         String changes = String.format(Locale.ROOT, ", %,d updated, %,d deleted, %,d unchanged", counters.updated.sum(),
                 counters.deleted.sum(), counters.unchanged.sum());
-        terminal.out().println(String.format(Locale.ROOT, "%,d names made", counters.created.sum())
+        terminal.out().println(String.format(Locale.ROOT, "%,d entries created", counters.created.sum())
                 + (options.sync() || counters.unchanged.sum() + counters.updated.sum() > 0 ? changes : ""));
     }
 }

@@ -74,22 +74,23 @@ public final class RestoreCommand implements Callable<Integer> {
             }
             if (to != null || toMount != null || where.address() != null) {
                 throw new CommandFailure(ExitCode.USAGE,
-                        "--addr, --to and --to-mount go with --mount or --path; the whole database"
-                                + " becomes an empty data directory, --data");
+                        "--addr, --to and --to-mount require --mount or --path; "
+                                + "a whole database can be restored only into an empty data directory (--data)");
             }
             Path target = where.dataDirectory();
             if (asNode) {
                 ClusterRestore.Share share = Restore.asNode(backups, backup, target, where.config());
                 terminal.out().println(String.format(Locale.ROOT,
-                        "%s is node %d of the cluster %s, with %,d of the %,d regions of %s. Start it once all members"
-                                + " are restored",
+                        "restored %s as node %d of the cluster %s, with %,d of the %,d regions of the backup "
+                                + "from %s. Start it once all members are restored",
                         target, where.config().cluster().node(), share.cluster(), share.replicas(), share.regions(),
                         backup.created()));
                 return ExitCode.OK;
             }
             try (Database database = Restore.whole(backups, backup, target, DatabaseOptions.of(where.config()))) {
-                terminal.out().println(String.format(Locale.ROOT, "%s is the database of %s: %,d bytes, %,d mounts",
-                        target, backup.created(), backup.bytes(), database.namespace().mounts().size()));
+                terminal.out()
+                        .println(String.format(Locale.ROOT, "restored %s from the backup of %s: %,d bytes, %,d mounts",
+                                target, backup.created(), backup.bytes(), database.namespace().mounts().size()));
             }
         }
         return ExitCode.OK;
@@ -105,8 +106,10 @@ public final class RestoreCommand implements Callable<Integer> {
                 OpenNamespace open = where.openOrCreate()) {
             String into = toMount == null ? from : toMount;
             long names = SubtreeCopy.run(old.namespace(), from, source, open.namespace(), into, place);
-            terminal.out().println(String.format(Locale.ROOT, "%s of mount %s is that of %s: %,d names", target, into,
-                    backup.created(), names));
+            terminal.out()
+                    .println(String.format(Locale.ROOT, "restored %s in mount %s from the backup of %s: %,d entries",
+                            target, into,
+                            backup.created(), names));
         }
         return ExitCode.OK;
     }

@@ -85,7 +85,8 @@ public final class WireContext {
         try {
             return text == null ? absent : parser.apply(text);
         } catch (NumberFormatException | IndexOutOfBoundsException e) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, key.name() + " is " + form + ", not " + text);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "request metadata " + key.name() + " must be " + form + ", not " + text);
         }
     }
 

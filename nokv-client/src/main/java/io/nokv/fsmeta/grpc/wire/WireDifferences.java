@@ -64,7 +64,7 @@ public final class WireDifferences {
             case KIND_RENAMED -> Difference.Kind.RENAMED;
             case KIND_CHANGED -> Difference.Kind.CHANGED;
             case KIND_UNSPECIFIED, UNRECOGNIZED -> throw new NamespaceException(Reason.UNSUPPORTED,
-                    "difference of kind " + d.getKindValue() + " is unknown to this client");
+                    "this client does not support difference kind " + d.getKindValue() + "; upgrade the client");
         };
     }
 
@@ -90,7 +90,7 @@ public final class WireDifferences {
             case CHANGE_XATTRS -> Difference.Change.XATTRS;
             case CHANGE_CONTENT -> Difference.Change.CONTENT;
             case CHANGE_UNSPECIFIED, UNRECOGNIZED -> throw new NamespaceException(Reason.UNSUPPORTED,
-                    "a change that is unknown to this client");
+                    "this client does not support a change type that the server sent; upgrade the client");
         };
     }
 
@@ -101,7 +101,7 @@ public final class WireDifferences {
             case MISSING_FILES_SKIP -> Missing.SKIP;
             case MISSING_FILES_RECREATE -> Missing.RECREATE;
             case UNRECOGNIZED -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "missing_files " + request.getMissingFilesValue() + " is unknown");
+                    "unknown missing_files value " + request.getMissingFilesValue());
         };
     }
 

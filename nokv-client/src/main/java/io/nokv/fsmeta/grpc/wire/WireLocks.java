@@ -53,12 +53,12 @@ public final class WireLocks {
             case OUTCOME_HELD -> LockResult.Outcome.HELD;
             case OUTCOME_DEADLOCK -> LockResult.Outcome.DEADLOCK;
             case OUTCOME_UNSPECIFIED, UNRECOGNIZED -> throw new NamespaceException(Reason.UNSUPPORTED,
-                    "outcome " + result.getOutcomeValue() + " of a lock is unknown to this client");
+                    "this client does not support lock outcome " + result.getOutcomeValue() + "; upgrade the client");
         };
         return new LockResult(outcome, lock(result.getLock()));
     }
 
     private static NamespaceException unknown(String what, int value) {
-        return new NamespaceException(Reason.INVALID_ARGUMENT, "a lock of " + what + " " + value);
+        return new NamespaceException(Reason.INVALID_ARGUMENT, "invalid lock " + what + " " + value);
     }
 }

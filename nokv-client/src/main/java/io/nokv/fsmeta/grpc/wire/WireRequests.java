@@ -266,7 +266,7 @@ public final class WireRequests {
             case XATTR_MODE_UNSPECIFIED -> Mutation.XattrMode.ANY;
             case XATTR_MODE_CREATE -> Mutation.XattrMode.CREATE;
             case XATTR_MODE_REPLACE -> Mutation.XattrMode.REPLACE;
-            case UNRECOGNIZED -> throw invalid("mode " + q.getModeValue() + " of SetXattr is unknown");
+            case UNRECOGNIZED -> throw invalid("unknown SetXattr mode " + q.getModeValue());
         };
         return new Mutation.SetXattr(mount(q.getMount()), q.getInode(), xattrName(q.getName()),
                 q.getValue().toByteArray(), mode);
@@ -333,7 +333,7 @@ public final class WireRequests {
         if (operation instanceof Mutation mutation) {
             return new MayFail(mutation);
         }
-        throw invalid("step " + index + " is a read; only a change may fail");
+        throw invalid("step " + index + " is a read; only a change can be marked as allowed to fail");
     }
 
     static Operation ofStep(TransactStep step, int index) {
@@ -382,7 +382,7 @@ public final class WireRequests {
     /** INVALID_ARGUMENT when absent: every request of a mount names it. */
     public static String mount(String mount) {
         if (mount.isEmpty()) {
-            throw invalid("the request names no mount");
+            throw invalid("the request must specify a mount");
         }
         return mount;
     }
@@ -391,7 +391,7 @@ public final class WireRequests {
         FileType type = FileType.ofCode(n.getTypeValue());
         if (type == null) {
             throw invalid(n.getTypeValue() == 0
-                    ? "a create says the type of its inode"
+                    ? "a create request must specify the inode type"
                     : "inode type " + n.getTypeValue() + " is unknown");
         }
         return new NewInode(type, n.getMode(), n.getUid(), n.getGid(), n.getSize(), n.getRdev(),
@@ -405,14 +405,15 @@ public final class WireRequests {
 
     static <T> T checkNoId(T request, boolean hasId, int index) {
         if (hasId) {
-            throw invalid("step " + index + " has a request id; only the transaction as a whole has one");
+            throw invalid("step " + index + " must not have a request id; set the id on the transaction");
         }
         return request;
     }
 
     private static void checkNoVersion(long version, int index) {
         if (version != 0) {
-            throw invalid("step " + index + " names a version; a step reads what its transaction sees");
+            throw invalid("step " + index
+                    + " must not specify a version; all steps read at the version of their transaction");
         }
     }
 

@@ -50,7 +50,7 @@ public final class WireTrees {
             case LISTED_DIRECTORIES_GROUPS -> Directories.GROUPS;
             case LISTED_DIRECTORIES_ALL -> Directories.ALL;
             case UNRECOGNIZED -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "directories " + q.getDirectoriesValue() + " is unknown");
+                    "unknown value " + q.getDirectoriesValue() + " in the field directories");
         };
     }
 

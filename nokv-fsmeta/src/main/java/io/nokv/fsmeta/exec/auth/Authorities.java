@@ -27,12 +27,12 @@ public record Authorities(Transactions transactions, String mount, long director
     }
 
     public SubtreeAuthority change(SubtreeAuthority.Action action, String owner, long era) {
-        Permissions.notForIdentities("an authority over a whole tree");
+        Permissions.notForIdentities("changing a subtree authority");
         if (action != SubtreeAuthority.Action.RELEASE
                 && (owner.isEmpty()
                         || owner.getBytes(StandardCharsets.UTF_8).length > SubtreeAuthority.MAX_OWNER_BYTES)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "the name of an owner has 1 to " + SubtreeAuthority.MAX_OWNER_BYTES + " bytes");
+                    "the owner name must be 1 to " + SubtreeAuthority.MAX_OWNER_BYTES + " bytes long");
         }
         return switch (action) {
             case ACQUIRE, SEIZE -> {
@@ -70,7 +70,7 @@ public record Authorities(Transactions transactions, String mount, long director
             }
             if (m.authorities().size() >= SubtreeAuthority.MAX_AUTHORITIES) {
                 throw new NamespaceException(Reason.TOO_LARGE,
-                        "a mount has at most " + SubtreeAuthority.MAX_AUTHORITIES + " subtree authorities");
+                        "a mount can have at most " + SubtreeAuthority.MAX_AUTHORITIES + " subtree authorities");
             }
             requireInTree(m);
         } else if (!seizes && !owner.equals(now.owner()) && !owner.equals(now.successor())) {
@@ -104,7 +104,7 @@ public record Authorities(Transactions transactions, String mount, long director
     private NamespaceException fenced(SubtreeAuthority now) {
         return now == null
                 ? new NamespaceException(Reason.FENCED,
-                        "directory " + directory + " of mount " + mount + " has no authority")
+                        "directory " + directory + " of mount " + mount + " has no subtree authority")
                 : AuthorityFence.fenced(mount, now);
     }
 

@@ -198,17 +198,17 @@ public final class UserTable implements Users {
     public User create(String name, ScramVerifier verifier, boolean administrator, boolean login) {
         if (!NAME.matcher(name).matches()) {
             throw new NamespaceException(Reason.INVALID_NAME,
-                    "a user's name is 1 to 63 of A-Z a-z 0-9 _ . @ - and does not begin with . @ or -: "
-                            + Bytes.show(name.getBytes(StandardCharsets.UTF_8)));
+                    "invalid user name " + Bytes.show(name.getBytes(StandardCharsets.UTF_8))
+                            + "; use 1 to 63 characters from A-Z a-z 0-9 _ . @ -, not starting with . @ or -");
         }
         return change((txn, users) -> {
             if (users.containsKey(name)) {
-                throw new NamespaceException(Reason.ALREADY_EXISTS, "user " + name + " exists already");
+                throw new NamespaceException(Reason.ALREADY_EXISTS, "user " + name + " already exists");
             }
             if (users.isEmpty() && !(administrator && login)) {
                 throw new NamespaceException(Reason.NOT_PERMITTED,
                         "the first user must be an administrator" + (login ? "" : " who may log in")
-                                + ", or nobody could make others");
+                                + ", because only administrators can create users");
             }
             txn.insert(Keys.user(name), new UserRecord(login, administrator, encoded(verifier),
                     creationTime(txn), List.of(), List.of(), null).encode());
@@ -253,8 +253,9 @@ public final class UserTable implements Users {
             }
             List<User> members = users.values().stream().filter(each -> each.inherited().containsKey(name)).toList();
             if (!members.isEmpty() && !user.grants().isEmpty()) {
-                throw new NamespaceException(Reason.NOT_EMPTY, "role " + name + " has members, such as "
-                        + members.getFirst().name() + ", and privileges that they would lose; revoke those first");
+                throw new NamespaceException(Reason.NOT_EMPTY,
+                        "cannot drop role " + name + ": its members, such as " + members.getFirst().name()
+                                + ", would lose its privileges; revoke the privileges or memberships first");
             }
             for (User member : members) {
                 if (member.memberOf().contains(name)) {
@@ -271,7 +272,8 @@ public final class UserTable implements Users {
         return change((txn, users) -> {
             require(users, name);
             if (member && (name.equals(role) || require(users, role).inherited().containsKey(name))) {
-                throw new NamespaceException(Reason.INTO_ITSELF, "role " + role + " is a member of role " + name);
+                throw new NamespaceException(Reason.INTO_ITSELF,
+                        "cannot grant role " + role + " to " + name + ": the membership would be circular");
             }
             require(users, role);
             put(txn, name, record -> withRole(record, role, member));
@@ -328,7 +330,7 @@ public final class UserTable implements Users {
     private static void requireAnotherAdministrator(Map<String, User> users, String name) {
         if (users.values().stream().noneMatch(user -> looksAfterOthers(user) && !user.name().equals(name))) {
             throw new NamespaceException(Reason.NOT_PERMITTED,
-                    name + " is the only administrator; make another one first");
+                    name + " is the only administrator; create another administrator first");
         }
     }
 

@@ -30,7 +30,8 @@ public record AuthorityFence(MountChanges m, long era) {
             return;
         }
         if (era != 0 && m.authorities().stream().noneMatch(this::isHeld)) {
-            throw new NamespaceException(Reason.FENCED, "era " + era + " of mount " + m.reads.mountName + " is over");
+            throw new NamespaceException(Reason.FENCED,
+                    "era " + era + " is no longer valid for any subtree authority of mount " + m.reads.mountName);
         }
         switch (mutation) {
             case Mutation.Create c -> requireWithin(c.parent());
@@ -123,7 +124,7 @@ public record AuthorityFence(MountChanges m, long era) {
                 at = m.reads.parentOf(at);
             }
             if (passed.size() > Limits.MAX_DEPTH) {
-                throw m.reads.damaged("directory " + directory + " is in a cycle");
+                throw m.reads.damaged("directory " + directory + " is part of a parent cycle");
             }
         }
         if (cache != null && !passed.isEmpty()) {

@@ -169,7 +169,7 @@ public final class ChangeSet {
         if (Inodes.mayBeDirectory(inode) && mutation.mount() != null
                 && on(mutation.mount()).reads.parentsOf(inode).contains(Inodes.TRASH)) {
             throw new NamespaceException(Reason.NOT_PERMITTED, "directory " + inode + " of mount " + mutation.mount()
-                    + " records a removal and cannot be changed; restore its entry first");
+                    + " is a trash entry and cannot be changed; restore it first");
         }
     }
 

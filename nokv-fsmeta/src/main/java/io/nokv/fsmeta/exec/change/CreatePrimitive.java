@@ -78,7 +78,7 @@ public final class CreatePrimitive {
 
     public static NamespaceException exists(MountChanges m, long parent, io.nokv.fsmeta.api.FileName name) {
         return new NamespaceException(Reason.ALREADY_EXISTS,
-                "directory " + parent + " of mount " + m.reads.mountName + " has an entry " + name);
+                "directory " + parent + " of mount " + m.reads.mountName + " already has an entry " + name);
     }
 
     private static InodeBody body(NewInode n, long nowNs) {

@@ -43,7 +43,7 @@ final class LinkPrimitive {
         }
         if (before.links() >= NamespaceLimits.MAX_LINKS) {
             throw new NamespaceException(Reason.TOO_MANY_LINKS,
-                    "inode " + l.inode() + " has " + before.links() + " names, the limit is "
+                    "inode " + l.inode() + " has " + before.links() + " hard links, the limit is "
                             + NamespaceLimits.MAX_LINKS);
         }
         InodeBody body = m.touched(before.body());
@@ -77,6 +77,6 @@ final class LinkPrimitive {
 
     private static NamespaceException isDirectory(MountChanges m, long inode) {
         return new NamespaceException(Reason.IS_A_DIRECTORY,
-                "inode " + inode + " of mount " + m.reads.mountName + " is a directory and has one name");
+                "cannot hard-link inode " + inode + " of mount " + m.reads.mountName + ": it is a directory");
     }
 }

@@ -34,8 +34,8 @@ final class MoveCheck {
             }
         }
         if (to.contains(directory)) {
-            throw new NamespaceException(Reason.INTO_ITSELF, "directory " + directory + " of mount " + m.reads.mountName
-                    + " would come below itself, in directory " + toParent);
+            throw new NamespaceException(Reason.INTO_ITSELF, "cannot move directory " + directory + " of mount "
+                    + m.reads.mountName + " into its own subtree (directory " + toParent + ")");
         }
         if (ancestor == 0) {
             if (from.getLast() == Inodes.RECLAIMED) {
@@ -54,7 +54,7 @@ final class MoveCheck {
         }
         long parent = m.reads.parentOf(path.getLast());
         if (!path.add(parent)) {
-            throw m.reads.damaged("directory " + parent + " is in a cycle");
+            throw m.reads.damaged("directory " + parent + " is part of a parent cycle");
         }
         return other.contains(parent) ? parent : 0;
     }

@@ -15,7 +15,7 @@ final class MutationChecks {
 
     static void check(Mutation mutation) {
         if (mutation.mount() == null) {
-            throw invalid("a request names its mount");
+            throw invalid("the request must specify a mount");
         }
         switch (mutation) {
             case Mutation.Create c -> {
@@ -37,7 +37,9 @@ final class MutationChecks {
                 boolean twice = s.has(Mutation.SetAttrOption.ATIME_NOW) && s.atimeNs() != null
                         || s.has(Mutation.SetAttrOption.MTIME_NOW) && s.mtimeNs() != null;
                 if (twice || s.has(Mutation.SetAttrOption.SIZE_AT_LEAST) && s.size() == null) {
-                    throw invalid("a time is given or the present one, and the least size is given");
+                    throw invalid(
+                            "conflicting SetAttr options: a time cannot be both given and set to now, and SIZE_AT_LEAST "
+                                    + "requires a size");
                 }
             }
             case Mutation.Link l -> {
@@ -75,8 +77,9 @@ final class MutationChecks {
                 given("value", s.value());
                 given("mode", s.mode());
                 if (s.value().length > NamespaceLimits.MAX_XATTR_BYTES) {
-                    throw new NamespaceException(Reason.TOO_LARGE, "extended attribute " + s.name() + " of "
-                            + s.value().length + " bytes, the limit is " + NamespaceLimits.MAX_XATTR_BYTES);
+                    throw new NamespaceException(Reason.TOO_LARGE,
+                            "the value of extended attribute " + s.name() + " (" + s.value().length
+                                    + " bytes) exceeds the limit of " + NamespaceLimits.MAX_XATTR_BYTES + " bytes");
                 }
             }
             case Mutation.WriteContent w -> {
@@ -102,7 +105,7 @@ final class MutationChecks {
                 given("mode", r.mode());
                 if (!r.mount().equals(r.toMount())) {
                     throw new NamespaceException(Reason.CROSS_MOUNT,
-                            "rename from mount " + r.mount() + " to mount " + r.toMount());
+                            "cannot rename from mount " + r.mount() + " to a different mount, " + r.toMount());
                 }
             }
         }
@@ -111,20 +114,20 @@ final class MutationChecks {
     private static void notTrash(long directory) {
         if (Inodes.isTrash(directory)) {
             throw new NamespaceException(Reason.NOT_PERMITTED,
-                    "the trash takes only what is removed; its entries can be moved out and removed for good");
+                    "cannot add or change entries in the trash; they can only be restored or permanently deleted");
         }
     }
 
     private static void notOrphans(long directory) {
         if (directory == Inodes.ORPHANS) {
             throw new NamespaceException(Reason.NOT_PERMITTED,
-                    "a file without a name goes when nobody has it open any more");
+                    "cannot change the directory of unlinked open files; each is deleted when it is last closed");
         }
     }
 
     private static void session(long session) {
         if (session <= 0) {
-            throw invalid("session " + session + " is none: CreateSession gives one");
+            throw invalid("invalid session id " + session + "; get one from CreateSession");
         }
     }
 
@@ -135,38 +138,40 @@ final class MutationChecks {
         notNegative("device number", n.rdev());
         boolean device = n.type() == FileType.CHAR_DEVICE || n.type() == FileType.BLOCK_DEVICE;
         if (!device && n.rdev() != 0) {
-            throw invalid("a " + n.type() + " has no device number");
+            throw invalid("an inode of type " + n.type() + " cannot have a device number");
         }
         if (n.type() != FileType.SYMLINK) {
             if (n.target() != null) {
-                throw invalid("a " + n.type() + " has no target");
+                throw invalid("an inode of type " + n.type() + " cannot have a symlink target");
             }
             return;
         }
         if (n.target() == null || n.target().length == 0 || n.target().length > NamespaceLimits.MAX_TARGET_BYTES) {
-            throw invalid("the target of a symlink has 1 to " + NamespaceLimits.MAX_TARGET_BYTES + " bytes, not "
+            throw invalid("a symlink target must be 1 to " + NamespaceLimits.MAX_TARGET_BYTES + " bytes long, not "
                     + (n.target() == null ? 0 : n.target().length));
         }
         for (byte b : n.target()) {
             if (b == 0) {
-                throw invalid("the target of a symlink has no NUL");
+                throw invalid("a symlink target must not contain NUL");
             }
         }
         if (n.size() != 0 && n.size() != n.target().length) {
             throw invalid(
-                    "the size of a symlink is the length of its target, " + n.target().length + ", not " + n.size());
+                    "the size of a symlink must equal the length of its target, " + n.target().length + ", not "
+                            + n.size());
         }
     }
 
     private static void inode(String what, long inode) {
         if (inode < 0) {
-            throw invalid(what + " " + inode + " stands for the result of a step; there is none outside a transaction");
+            throw invalid(what + " " + inode
+                    + " is negative; references to the result of a step are valid only in a transaction");
         }
     }
 
     private static void mode(int mode) {
         if ((mode & ~Limits.MAX_MODE) != 0) {
-            throw invalid("mode " + Integer.toOctalString(mode) + " has bits beyond 7777");
+            throw invalid("invalid mode " + Integer.toOctalString(mode) + "; the maximum is octal 7777");
         }
     }
 
@@ -178,7 +183,7 @@ final class MutationChecks {
 
     private static void given(String what, Object value) {
         if (value == null) {
-            throw invalid("the request lacks its " + what);
+            throw invalid("the request is missing its " + what);
         }
     }
 

@@ -41,7 +41,7 @@ public final class OpenFiles {
         Entry entry = m.reads.entryOf(o.inode());
         if (entry.attributes().type() == FileType.DIRECTORY) {
             throw new NamespaceException(Reason.IS_A_DIRECTORY,
-                    "inode " + o.inode() + " of mount " + m.reads.mountName + " is a directory and cannot be open");
+                    "cannot open inode " + o.inode() + " of mount " + m.reads.mountName + ": it is a directory");
         }
         m.txn.check(Keys.inode(m.mount, o.inode()));
         byte[] key = Keys.openFile(m.mount, o.inode(), o.session());
@@ -70,7 +70,7 @@ public final class OpenFiles {
 
     public static NamespaceException noSession(NamespaceReads reads, long session) {
         return new NamespaceException(Reason.SESSION_NOT_FOUND,
-                "mount " + reads.mountName + " has no session " + session + ": it has ended");
+                "session " + session + " of mount " + reads.mountName + " has ended or does not exist");
     }
 
     static MutationResult close(MountChanges m, Mutation.Close c) {

@@ -65,8 +65,8 @@ final class PermittedChanges {
                 yield changes.apply(r);
             }
             case Mutation.RemoveSubtree r when !may.who.isRoot() -> throw new NamespaceException(Reason.UNSUPPORTED,
-                    "a tree is removed entry by entry for user " + may.who.uid() + ", who may not remove all of them: "
-                            + r.name());
+                    "cannot remove tree " + r.name() + " in one step as uid " + may.who.uid()
+                            + ": only root can; remove its entries one by one");
             case Mutation.RemoveSubtree r -> changes.apply(r);
             case Mutation.Open o -> changes.apply(o);
             case Mutation.Close c -> changes.apply(c);
@@ -161,7 +161,7 @@ final class PermittedChanges {
         NewInode n = c.inode();
         boolean device = n.type() == FileType.CHAR_DEVICE || n.type() == FileType.BLOCK_DEVICE;
         if (device && !may.who.isRoot()) {
-            throw may.notPermitted("only root makes devices");
+            throw may.notPermitted("only root can create devices");
         }
         if (directory == null) {
             return changes.apply(c);
@@ -264,10 +264,10 @@ final class PermittedChanges {
         }
         boolean owns = may.who.uid() == before.uid();
         if (s.uid() != null && !(owns && s.uid() == before.uid())) {
-            throw may.notPermitted("only root gives inode " + before.inode() + " to another user");
+            throw may.notPermitted("only root can change the owner of inode " + before.inode());
         }
         if (s.gid() != null && !(owns && (s.gid() == before.gid() || may.who.isIn(s.gid())))) {
-            throw may.notPermitted("inode " + before.inode() + " cannot get group " + s.gid());
+            throw may.notPermitted("cannot change the group of inode " + before.inode() + " to " + s.gid());
         }
     }
 
@@ -292,7 +292,7 @@ final class PermittedChanges {
         }
         if (name.startsWith("user.")) {
             if (!Permissions.isRegular(of) && of.type() != FileType.DIRECTORY) {
-                throw may.notPermitted("a " + of.type() + " has no attributes of users");
+                throw may.notPermitted("an inode of type " + of.type() + " cannot have user.* attributes");
             }
             if (of.type() == FileType.DIRECTORY && (of.mode() & Permissions.STICKY) != 0) {
                 may.requireOwner(of);
@@ -301,7 +301,7 @@ final class PermittedChanges {
         } else if (name.equals(PosixAcl.ACCESS.toString()) || name.equals(PosixAcl.DEFAULT.toString())) {
             may.requireOwner(of);
         } else if (!may.who.isRoot()) {
-            throw may.notPermitted("only root changes attribute " + name);
+            throw may.notPermitted("only root can change attribute " + name);
         }
         return of;
     }

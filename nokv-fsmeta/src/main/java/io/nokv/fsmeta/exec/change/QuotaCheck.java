@@ -79,9 +79,10 @@ public final class QuotaCheck {
     private static void rejectAbove(MountChanges m, long scope, String what, long used, long more, long limit) {
         if (isAbove(used, more, limit)) {
             m.changes.shared.counters.quotaRejects.increment();
-            throw new NamespaceException(Reason.QUOTA_EXCEEDED, more + " more " + what + " "
-                    + QuotaScope.describe(scope) + " of mount " + m.reads.mountName + ": " + used + " of " + limit
-                    + " are used");
+            throw new NamespaceException(Reason.QUOTA_EXCEEDED,
+                    "the quota " + QuotaScope.describe(scope) + " in mount " + m.reads.mountName
+                            + " would be exceeded: cannot add " + more + " " + what + ", " + used + " of " + limit
+                            + " are used");
         }
     }
 }

@@ -98,8 +98,8 @@ final class Removal {
         long inode = dentry.inode();
         DirectoryState state = m.reads.requireDirectory(inode).state();
         if (state.entries() != 0) {
-            throw new NamespaceException(Reason.NOT_EMPTY, "directory " + dentry.name() + " (" + inode + ") of mount "
-                    + m.reads.mountName + " has " + state.entries() + " entries");
+            throw new NamespaceException(Reason.NOT_EMPTY, "directory " + dentry.name() + " (inode " + inode
+                    + ") of mount " + m.reads.mountName + " is not empty: it has " + state.entries() + " entries");
         }
         InodeBody body = ((DentryRecord.Embedded) dentry.record()).body();
         m.directoryRemoved(inode);

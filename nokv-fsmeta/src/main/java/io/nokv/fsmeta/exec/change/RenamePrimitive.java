@@ -40,8 +40,9 @@ final class RenamePrimitive {
         m.reads.requireDirectory(r.toParent());
         Found from = m.reads.requireDentry(r.fromParent(), r.fromName());
         if (subtree && !from.isDirectory()) {
-            throw new NamespaceException(Reason.NOT_A_DIRECTORY, "only a directory is a subtree: entry " + r.fromName()
-                    + " of directory " + r.fromParent() + " of mount " + m.reads.mountName);
+            throw new NamespaceException(Reason.NOT_A_DIRECTORY,
+                    "cannot rename entry " + r.fromName() + " of directory " + r.fromParent() + " of mount "
+                            + m.reads.mountName + " as a subtree: it is not a directory");
         }
         Found to = m.reads.dentry(r.toParent(), r.toName());
         if (r.mode() == RenameMode.NO_REPLACE && to != null) {
@@ -112,7 +113,7 @@ final class RenamePrimitive {
         }
         if (!from.isDirectory() && to.isDirectory()) {
             throw new NamespaceException(Reason.IS_A_DIRECTORY, "entry " + to.name() + " of directory " + to.parent()
-                    + " of mount " + m.reads.mountName + " is a directory and can only be replaced by one");
+                    + " of mount " + m.reads.mountName + " is a directory and can only be replaced by a directory");
         }
     }
 

@@ -93,7 +93,7 @@ final class SetAttrPrimitive {
                 : s.size();
         if (size != b.size() && b.type() != FileType.FILE && !b.isDirectory()) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "inode " + s.inode() + " is a " + b.type() + "; its size cannot be set");
+                    "cannot set the size of inode " + s.inode() + ": it is a " + b.type());
         }
         if (s.mode() != null && b.hasXattrs()) {
             XattrPrimitive.followMode(m, s.inode(), s.mode());

@@ -33,9 +33,9 @@ final class SubtreeUsage {
         for (DirectoryWalk.Visited at = walk.next(); at != null; at = walk.next()) {
             m.txn.check(Keys.directory(m.mount, at.inode()));
             if (++count > Limits.MAX_TRANSACTION_KEYS || m.changes.isTooLarge()) {
-                throw new NamespaceException(Reason.TOO_LARGE, "directory " + directory
-                        + " moves between quota scopes with more than " + Limits.MAX_TRANSACTION_KEYS
-                        + " directories below it; move its parts");
+                throw new NamespaceException(Reason.TOO_LARGE,
+                        "cannot move directory " + directory + " between quotas: it contains more than "
+                                + Limits.MAX_TRANSACTION_KEYS + " directories; move it in smaller parts");
             }
             directories.add(at.inode());
             moved = moved.plus(at.state().bytes(), at.state().inodes());

@@ -81,7 +81,7 @@ public final class TrashKnowledge {
 
     static NamespaceException removedForGood(MountChanges m, long directory) {
         return new NamespaceException(Reason.NOT_FOUND,
-                "directory " + directory + " of mount " + m.reads.mountName + " was removed for good");
+                "directory " + directory + " of mount " + m.reads.mountName + " was permanently deleted");
     }
 
     private boolean isInTrash(MountChanges m, long directory) {

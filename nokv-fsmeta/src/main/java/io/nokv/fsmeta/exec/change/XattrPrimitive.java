@@ -77,7 +77,7 @@ public final class XattrPrimitive {
         boolean exists = before != null;
         if (exists && s.mode() == Mutation.XattrMode.CREATE) {
             throw new NamespaceException(Reason.ALREADY_EXISTS,
-                    "inode " + s.inode() + " of mount " + m.reads.mountName + " has an attribute " + s.name());
+                    "inode " + s.inode() + " of mount " + m.reads.mountName + " already has an attribute " + s.name());
         }
         if (!exists && s.mode() == Mutation.XattrMode.REPLACE) {
             throw m.reads.noXattr(s.inode(), s.name());
@@ -99,8 +99,8 @@ public final class XattrPrimitive {
         }
         if (count > NamespaceLimits.MAX_XATTRS || bytes > NamespaceLimits.MAX_XATTRS_BYTES) {
             throw new NamespaceException(Reason.TOO_LARGE, "inode " + s.inode() + " of mount " + m.reads.mountName
-                    + " would have " + count + " extended attributes of " + bytes + " bytes; it may have "
-                    + NamespaceLimits.MAX_XATTRS + " of " + NamespaceLimits.MAX_XATTRS_BYTES);
+                    + " would have " + count + " extended attributes of " + bytes + " bytes in total; the limits are "
+                    + NamespaceLimits.MAX_XATTRS + " attributes and " + NamespaceLimits.MAX_XATTRS_BYTES + " bytes");
         }
     }
 

@@ -76,7 +76,7 @@ public final class XattrIndexScan extends BatchedRows<InodeXattr> {
             int limit) {
         if (limit < 1 || limit > Namespace.MAX_PAGE) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a page of " + limit + " inodes; 1 to " + Namespace.MAX_PAGE + " may be asked for");
+                    "page size must be between 1 and " + Namespace.MAX_PAGE + " inodes, not " + limit);
         }
         Index index = index(reads, attribute);
         if (index == null) {
@@ -121,7 +121,7 @@ public final class XattrIndexScan extends BatchedRows<InodeXattr> {
         }
         FoundInode found = reads.inode(inode);
         if (found == null) {
-            throw reads.damaged("an index has inode " + inode + ", which is not there");
+            throw reads.damaged("an index refers to inode " + inode + ", which does not exist");
         }
         return reads.isHidden(inode, found.record(), hidden);
     }

@@ -72,18 +72,18 @@ public final class XattrIndexes {
     public XattrIndex create(String mount, String name, XattrName attribute) {
         int length = name.getBytes(StandardCharsets.UTF_8).length;
         if (length == 0 || length > XattrIndex.MAX_NAME_BYTES) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the name of an index has 1 to "
-                    + XattrIndex.MAX_NAME_BYTES + " bytes, not " + length);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "an index name must be 1 to " + XattrIndex.MAX_NAME_BYTES + " bytes long, not " + length);
         }
         Index made = transactions.run(changes -> {
             MountChanges m = changes.on(mount);
             List<Index> indexes = new ArrayList<>(m.indexes());
             if (indexes.stream().anyMatch(index -> isCalled(index, name))) {
-                throw new NamespaceException(Reason.ALREADY_EXISTS, "mount " + mount + " has an index " + name);
+                throw new NamespaceException(Reason.ALREADY_EXISTS, "mount " + mount + " already has an index " + name);
             }
             if (indexes.size() == XattrIndex.MOST) {
-                throw new NamespaceException(Reason.TOO_LARGE, "mount " + mount + " has " + XattrIndex.MOST
-                        + " indexes, with those that are being dropped; it may have no more");
+                throw new NamespaceException(Reason.TOO_LARGE, "mount " + mount + " has reached the limit of "
+                        + XattrIndex.MOST + " indexes, including those that are being dropped");
             }
             long id = indexes.stream().mapToLong(Index::id).max().orElse(0) + 1;
             indexes.add(new Index(id, name, attribute, IndexState.BUILDING));

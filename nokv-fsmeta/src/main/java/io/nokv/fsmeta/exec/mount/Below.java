@@ -32,7 +32,7 @@ public record Below(TxnRunner runner, Mounts mounts, String mount) implements An
                     return new long[0];
                 }
                 if (!(found.record() instanceof InodeRecord.Located located) || depth > Limits.MAX_DEPTH) {
-                    throw reads.damaged("directory " + directory + " has no way up to the root");
+                    throw reads.damaged("directory " + directory + " is not connected to the root");
                 }
                 at = located.parent();
                 path.add(at);

@@ -131,7 +131,7 @@ public final class Mounts {
         byte[] key = Keys.mount(mount);
         View.Versioned row = SettingsRows.mount(view, mount);
         if (row == null) {
-            throw new NamespaceException(Reason.CORRUPTION, "mount " + name + " is registered and has no state row");
+            throw new NamespaceException(Reason.CORRUPTION, "mount " + name + " is registered but has no state row");
         }
         return new State(NamespaceReads.decoded(key, row.value(), MountRecord::decode), row.version());
     }
@@ -226,8 +226,8 @@ public final class Mounts {
     public Mount register(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new NamespaceException(Reason.INVALID_NAME,
-                    "a mount's name is 1 to 128 of A-Z a-z 0-9 _ . - and does not begin with . or -: "
-                            + Bytes.show(name.getBytes(StandardCharsets.UTF_8)));
+                    "invalid mount name " + Bytes.show(name.getBytes(StandardCharsets.UTF_8))
+                            + "; use 1 to 128 characters from A-Z a-z 0-9 _ . -, not starting with . or -");
         }
         return attempts.run(txn -> register(txn, name)).value();
     }
@@ -290,7 +290,7 @@ public final class Mounts {
             MountRecord before = state(txn, number, name).record;
             if (before.state() != Mount.State.RETIRED) {
                 throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                        "mount " + name + " is active; retire it before it is purged");
+                        "cannot purge mount " + name + " while it is active; retire it first");
             }
             txn.put(Keys.mount(number), before.asPurged().encode());
             return describe(name, before);

@@ -86,7 +86,7 @@ public final class ViewTable implements StoredViews {
     public void put(String mount, String name, String query, List<StoredView.Field> columns, boolean replace) {
         if (!isValidName(name)) {
             throw new NamespaceException(Reason.INVALID_NAME,
-                    "the name of a view has 1 to " + StoredView.MAX_NAME_BYTES + " bytes");
+                    "a view name must be 1 to " + StoredView.MAX_NAME_BYTES + " bytes long");
         }
         write(mount, name, reads -> {
             StoredView old = find(reads, name).orElse(null);

@@ -88,7 +88,7 @@ public final class Quotas {
     public Quota set(String name, long scope, long limitBytes, long limitInodes) {
         if (limitBytes < 0 || limitInodes < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "limits are not negative: " + limitBytes + " bytes, " + limitInodes + " inodes");
+                    "quota limits must not be negative: " + limitBytes + " bytes, " + limitInodes + " inodes");
         }
         counters.fenceUpdates.increment();
         QuotaRecord wanted = new QuotaRecord(limitBytes, limitInodes, false);
@@ -112,7 +112,8 @@ public final class Quotas {
                 return quota(name, scope, wanted, used);
             }
         }
-        throw new NamespaceException(Reason.CONFLICT, "the quota of " + scope + " is being set by others");
+        throw new NamespaceException(Reason.CONFLICT,
+                "the quota of " + scope + " is being changed concurrently; try again");
     }
 
     /** Returns the usage, or nothing if the scope has to be counted before its limits hold. */

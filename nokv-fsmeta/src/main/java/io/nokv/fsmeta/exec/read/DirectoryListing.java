@@ -76,7 +76,7 @@ public final class DirectoryListing {
     private static void checkLimit(int limit) {
         if (limit < 1 || limit > Namespace.MAX_PAGE) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a page of " + limit + " entries; 1 to " + Namespace.MAX_PAGE + " may be asked for");
+                    "page size must be between 1 and " + Namespace.MAX_PAGE + " entries, not " + limit);
         }
     }
 

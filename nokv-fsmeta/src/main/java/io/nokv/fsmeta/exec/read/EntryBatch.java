@@ -60,8 +60,8 @@ public final class EntryBatch {
 
     private static Attributes attributes(NamespaceReads reads, Found found, byte[] key, View.Versioned row) {
         if (row == null) {
-            throw reads.damaged("entry " + found.name() + " of " + found.parent() + " names inode " + found.inode()
-                    + ", which is not there");
+            throw reads.damaged("entry " + found.name() + " of directory " + found.parent() + " refers to inode "
+                    + found.inode() + ", which does not exist");
         }
         return switch (found.record()) {
             case DentryRecord.Embedded e -> NamespaceReads.directoryAttributes(e.inode(), e.body(), found.version(),
@@ -70,7 +70,7 @@ public final class EntryBatch {
             case DentryRecord.Remote r -> {
                 InodeRecord record = NamespaceReads.decoded(key, row.value(), InodeRecord::decode);
                 if (!(record instanceof InodeRecord.Whole)) {
-                    throw reads.damaged("a remote dentry names inode " + r.inode() + ", which has no attributes");
+                    throw reads.damaged("a directory entry refers to inode " + r.inode() + ", which has no attributes");
                 }
                 yield NamespaceReads.wholeAttributes(r.inode(), new FoundInode(record, row.version()));
             }
@@ -120,7 +120,8 @@ public final class EntryBatch {
                 Found dentry = NamespaceReads.found(at.parent(), at.name(), dentryKeys.get(next), rows.get(next));
                 next++;
                 if (dentry == null || dentry.inode() != inodes.get(i)) {
-                    throw reads.damaged("inode " + inodes.get(i) + " should be " + at.name() + " in " + at.parent());
+                    throw reads.damaged("inode " + inodes.get(i) + " has no matching entry " + at.name()
+                            + " in directory " + at.parent());
                 }
                 dentries.set(i, dentry);
             }

@@ -266,7 +266,7 @@ public class NamespaceReads {
     public FoundInode requireWhole(long inode) {
         FoundInode found = inode(inode);
         if (found == null || !(found.record instanceof InodeRecord.Whole)) {
-            throw damaged("a remote dentry names inode " + inode + ", which has no attributes");
+            throw damaged("a directory entry refers to inode " + inode + ", which has no attributes");
         }
         return found;
     }
@@ -302,7 +302,8 @@ public class NamespaceReads {
             case InodeRecord.Located at -> {
                 Found dentry = dentry(at.parent(), at.name());
                 if (dentry == null || dentry.inode() != inode) {
-                    throw damaged("inode " + inode + " should be " + at.name() + " in " + at.parent());
+                    throw damaged(
+                            "inode " + inode + " has no matching entry " + at.name() + " in directory " + at.parent());
                 }
                 yield at.parent() == Inodes.ORPHANS ? new Entry(0, null, attributes(dentry)) : entry(dentry);
             }
@@ -415,7 +416,7 @@ public class NamespaceReads {
         long at = directory;
         for (int depth = 0; !Inodes.isRoot(at); depth++) {
             if (depth > Limits.MAX_DEPTH) {
-                throw damaged("directory " + directory + " is in a cycle");
+                throw damaged("directory " + directory + " is part of a parent cycle");
             }
             at = parentOf(at);
         }
@@ -454,7 +455,7 @@ public class NamespaceReads {
                 at = name.parent();
             }
             if (names.size() > Limits.MAX_DEPTH) {
-                throw damaged("inode " + inode + " is in a cycle");
+                throw damaged("inode " + inode + " is part of a parent cycle");
             }
         }
         if (at == Inodes.RECLAIMED) {

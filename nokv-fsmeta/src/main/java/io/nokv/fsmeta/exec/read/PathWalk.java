@@ -110,10 +110,11 @@ public final class PathWalk {
                 followLast ? Symlinks.ALL : Symlinks.PARENTS);
         if (path.length > NamespaceLimits.MAX_PATH_BYTES) {
             throw walk.refuse(Reason.PATH_TOO_LONG,
-                    "path of " + path.length + " bytes, the limit is " + NamespaceLimits.MAX_PATH_BYTES);
+                    "path of " + path.length + " bytes exceeds the limit of " + NamespaceLimits.MAX_PATH_BYTES
+                            + " bytes");
         }
         if (path.length == 0 || path[0] != '/') {
-            throw walk.refuse(Reason.INVALID_ARGUMENT, "a path begins with '/'");
+            throw walk.refuse(Reason.INVALID_ARGUMENT, "a path must start with '/'");
         }
         walk.push(path);
         for (byte[] component : walk.rest) {

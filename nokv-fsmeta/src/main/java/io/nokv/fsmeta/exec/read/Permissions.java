@@ -64,8 +64,8 @@ public final class Permissions {
     public static void notForIdentities(String what) {
         Identity who = CallContext.current().identity();
         if (who != null && !who.isRoot()) {
-            throw new NamespaceException(Reason.UNSUPPORTED, what + " is not for user " + who.uid()
-                    + ": permissions below the directory are not looked at");
+            throw new NamespaceException(Reason.UNSUPPORTED, what + " is not supported for uid " + who.uid()
+                    + ", because it does not check POSIX permissions below the directory");
         }
     }
 
@@ -118,7 +118,7 @@ public final class Permissions {
 
     public NamespaceException notPermitted(String why) {
         return new NamespaceException(Reason.OPERATION_NOT_PERMITTED,
-                "not for user " + who.uid() + ": " + why + " in mount " + reads.mountName);
+                "operation not permitted for user " + who.uid() + ": " + why + " in mount " + reads.mountName);
     }
 
     /** Whether the setgid bit may be set on an inode of {@code group}. */

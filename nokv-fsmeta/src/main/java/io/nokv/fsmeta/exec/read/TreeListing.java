@@ -24,9 +24,9 @@ public final class TreeListing {
     public static TreePage page(NamespaceReads reads, long directory, TreeRange range, List<XattrName> xattrs,
             int limit) {
         if (limit < 1 || limit > Namespace.MAX_PAGE || xattrs.size() > TreePage.MAX_XATTRS) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a page of " + limit + " keys with " + xattrs.size()
-                    + " extended attributes; 1 to " + Namespace.MAX_PAGE + " and up to " + TreePage.MAX_XATTRS
-                    + " may be asked for");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "invalid page of " + limit + " keys with " + xattrs.size() + " extended attributes; request 1 to "
+                            + Namespace.MAX_PAGE + " keys and at most " + TreePage.MAX_XATTRS + " attributes");
         }
         KeyWalk walk = new KeyWalk(reads, directory, range);
         List<TreePage.Item> items = new ArrayList<>();

@@ -128,7 +128,7 @@ public final class TreeUsage {
                     : new FoundInode(NamespaceReads.decoded(keys.get(i), rows.get(i).value(), InodeRecord::decode),
                             rows.get(i).version());
             if (found == null || !(found.record() instanceof InodeRecord.Whole whole)) {
-                throw reads.damaged("a remote dentry names inode " + linked.get(i) + ", which has no attributes");
+                throw reads.damaged("a directory entry refers to inode " + linked.get(i) + ", which has no attributes");
             }
             if (!ways.isBelow(whole.home()) && fromOutside.add(linked.get(i))) {
                 files++;

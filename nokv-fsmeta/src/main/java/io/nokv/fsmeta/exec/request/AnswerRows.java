@@ -40,7 +40,7 @@ public record AnswerRows(Txn txn, long mount, long group, RequestId id, byte[] d
         RequestRecord first = decoded(key, row.value());
         if (!Arrays.equals(first.digest(), digest)) {
             throw new NamespaceException(Reason.REQUEST_ID_REUSED, "request id " + Long.toHexString(id.high()) + "-"
-                    + Long.toHexString(id.low()) + " was used for another request");
+                    + Long.toHexString(id.low()) + " was already used for a different request");
         }
         return new Found(whole(first.results()), row.version());
     }

@@ -71,12 +71,12 @@ final class StepReferences {
         long index = -1L - inode;
         if (index >= before.size()) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "stands for the result of step " + index + ", which is not before it");
+                    "cannot refer to the result of step " + index + ", which is not an earlier step");
         }
         Entry entry = before.get((int) index).entry();
         if (entry == null) {
             throw new NamespaceException(Reason.NOT_FOUND,
-                    "stands for the result of step " + index + ", which has no entry");
+                    "cannot refer to the result of step " + index + ", which has no entry");
         }
         return entry.inode();
     }

@@ -92,8 +92,8 @@ public final class Transactions {
             return run(steps, subtree, id, null);
         }
         if (leader != asyncLeader) {
-            throw new NamespaceException(Reason.VERSION_TOO_OLD, "leader " + leader
-                    + " has ended; call sync before changes are answered sooner than they are durable");
+            throw new NamespaceException(Reason.VERSION_TOO_OLD,
+                    "leader " + leader + " is no longer current; call sync before sending more asynchronous commits");
         }
         return asynchronous.make(early -> run(steps, subtree, id, early));
     }

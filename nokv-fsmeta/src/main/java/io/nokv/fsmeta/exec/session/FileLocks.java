@@ -125,7 +125,7 @@ public final class FileLocks {
         List<FileLock> after = LockRanges.with(held, given);
         if (after.size() > NamespaceLimits.MAX_LOCKS) {
             throw new NamespaceException(Reason.TOO_LARGE,
-                    "inode " + wanted.inode() + " has " + NamespaceLimits.MAX_LOCKS + " locks, which is the limit");
+                    "inode " + wanted.inode() + " has reached the limit of " + NamespaceLimits.MAX_LOCKS + " locks");
         }
         LockRows.put(m, key, after);
         if (wanted.type() != FileLock.Type.WRITE) {
@@ -175,12 +175,13 @@ public final class FileLocks {
 
     private static void check(FileLock wanted) {
         if (wanted.session() <= 0 || wanted.start() < 0 || wanted.end() < wanted.start()) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a lock of session " + wanted.session()
-                    + " from byte " + wanted.start() + " to " + wanted.end());
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "invalid lock: session " + wanted.session() + ", bytes " + wanted.start() + " to " + wanted.end()
+                            + "; the session must be positive, and 0 <= start <= end");
         }
         if (wanted.kind() == FileLock.Kind.FLOCK
                 && (wanted.start() != 0 || wanted.end() != FileLock.TO_THE_END)) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "flock is of a whole file");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a flock lock must cover the whole file");
         }
     }
 }

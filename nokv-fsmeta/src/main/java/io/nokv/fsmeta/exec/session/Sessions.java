@@ -114,12 +114,12 @@ public final class Sessions {
     public Session create(String mount, String client, long ttlMillis) {
         long ttl = ttlMillis == 0 ? Session.DEFAULT_TTL_MILLIS : ttlMillis;
         if (ttl < Session.MIN_TTL_MILLIS || ttl > Session.MAX_TTL_MILLIS) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a session lives " + Session.MIN_TTL_MILLIS + " to "
-                    + Session.MAX_TTL_MILLIS + " ms without a renewal, not " + ttl);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "session TTL must be between "
+                    + Session.MIN_TTL_MILLIS + " and " + Session.MAX_TTL_MILLIS + " ms, not " + ttl);
         }
         if (client.getBytes(StandardCharsets.UTF_8).length > Session.MAX_CLIENT_BYTES) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "the name of a session's client has at most " + Session.MAX_CLIENT_BYTES + " bytes");
+                    "the client name of a session exceeds the limit of " + Session.MAX_CLIENT_BYTES + " bytes");
         }
         Session made = transactions.run(changes -> {
             MountChanges m = changes.on(mount);

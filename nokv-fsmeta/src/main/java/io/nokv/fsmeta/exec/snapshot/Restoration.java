@@ -263,9 +263,9 @@ final class Restoration {
     }
 
     static NamespaceException gone(Found row, long files) {
-        return new NamespaceException(Reason.NOT_FOUND, files + " files cannot be brought back, the first is "
-                + NameEscapes.escape(row.after().path()) + ": inode " + row.inode()
-                + " is gone or has left the directory");
+        return new NamespaceException(Reason.NOT_FOUND,
+                "cannot restore " + files + " files, starting with " + NameEscapes.escape(row.after().path())
+                        + ": inode " + row.inode() + " was deleted or moved out of the directory");
     }
 
     /** @param there null for nothing */

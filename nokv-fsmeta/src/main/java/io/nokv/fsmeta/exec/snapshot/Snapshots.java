@@ -62,7 +62,7 @@ public final class Snapshots {
         }
         if (label == null || label.getBytes(StandardCharsets.UTF_8).length > Limits.MAX_LABEL_BYTES) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a label is text of at most " + Limits.MAX_LABEL_BYTES + " bytes");
+                    "a snapshot label must be valid text of at most " + Limits.MAX_LABEL_BYTES + " bytes");
         }
         AtomicReference<Attempt> last = new AtomicReference<>();
         try {

@@ -98,7 +98,7 @@ public final class TreeSide {
                     ? null
                     : NamespaceReads.decoded(dentries.get(i), row.value(), v -> DentryRecord.decode(v, parent));
             if (!(dentry instanceof DentryRecord.Embedded embedded) || dentry.inode() != inode) {
-                throw reads.damaged("inode " + inode + " is not where its row says");
+                throw reads.damaged("inode " + inode + " is not at the location that its record specifies");
             }
             states.set(located.get(i), new State(List.of(places.get(i)), 1, embedded.body(), row.version()));
         }
@@ -207,7 +207,7 @@ public final class TreeSide {
                     names.add(located.name());
                     at = located.parent();
                 } else {
-                    throw reads.damaged("directory " + directory + " has no way up to a root");
+                    throw reads.damaged("directory " + directory + " is not connected to a root");
                 }
             }
         }

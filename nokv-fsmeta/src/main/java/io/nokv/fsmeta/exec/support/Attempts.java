@@ -77,13 +77,14 @@ public final class Attempts {
         String what = switch (outcome) {
             case CommitOutcome.Committed _ -> "committed";
 
-            case CommitOutcome.Outdated _ -> "a change of the settings";
-            case CommitOutcome.Conflict c -> "another change of " + RowKey.describe(c.key());
-            case CommitOutcome.AlreadyExists e -> "another change made " + RowKey.describe(e.key());
-            case CommitOutcome.Missing m -> "another change removed " + RowKey.describe(m.key());
-            case CommitOutcome.OutOfBounds o -> "other changes used up the bounds of " + RowKey.describe(o.key());
+            case CommitOutcome.Outdated _ -> "a concurrent change of the settings";
+            case CommitOutcome.Conflict c -> "a concurrent change of " + RowKey.describe(c.key());
+            case CommitOutcome.AlreadyExists e -> "the concurrent creation of " + RowKey.describe(e.key());
+            case CommitOutcome.Missing m -> "the concurrent removal of " + RowKey.describe(m.key());
+            case CommitOutcome.OutOfBounds o ->
+                "concurrent changes that reached the limit of " + RowKey.describe(o.key());
         };
-        return new NamespaceException(Reason.CONFLICT, what + " came first" + tried);
+        return new NamespaceException(Reason.CONFLICT, "conflict with " + what + tried);
     }
 
     private void pause(int attempt, int doublings) {

@@ -204,7 +204,7 @@ public final class ApplyFlow {
             Requests.Proposal waiting = some.waiting() == null ? null : some.waiting()[i];
             if (region.ended || broken) {
                 if (waiting != null) {
-                    waiting.unknown(broken ? "the store failed" : "the replica is gone");
+                    waiting.unknown(broken ? "the store failed" : "the replica was removed");
                 }
                 continue;
             }

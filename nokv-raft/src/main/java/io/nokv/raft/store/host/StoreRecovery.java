@@ -73,7 +73,7 @@ final class StoreRecovery {
                 continue;
             }
             if (tombstone == null) {
-                executionLog.degraded(region, "there is a log, but no region");
+                executionLog.degraded(region, "the region has a Raft log but no region record");
             } else if (!health.isReadOnly()) {
                 // A crash came between the tombstone and this.
                 logs.remove(region);
@@ -110,7 +110,7 @@ final class StoreRecovery {
         RegionRecord record = RegionRecord.decode(stored);
         byte[] applied = engine.get(Family.LOCAL, StoreKeys.applied(id), null);
         if (applied == null) {
-            throw new NokvException(FailureCode.CORRUPTION, "nothing says how far region " + id + " is applied");
+            throw new NokvException(FailureCode.CORRUPTION, "the applied index of region " + id + " is missing");
         }
         StoreKeys.Applied at = StoreKeys.Applied.decode(applied);
         HostedRegion region = table.adopt(id);

@@ -205,7 +205,7 @@ public final class Archives {
                     .invalid("region and peer ids must be positive: region " + regionId + ", peer " + peerId);
         }
         if (!begins()) {
-            throw new NokvException(FailureCode.OVERLOADED, "too much is being imported or exported already");
+            throw new NokvException(FailureCode.OVERLOADED, "too many imports or exports are in progress");
         }
         return new RegionImporter(setup, counters, executionLog, health, table, apply, this, regionId, peerId);
     }
@@ -213,10 +213,10 @@ public final class Archives {
     /** Why a region of {@code id} cannot come to have {@code descriptor}'s range here; null when it can. On the apply flow. */
     String problem(RegionDescriptor descriptor) {
         if (apply.regions().containsKey(descriptor.id()) || table.region(descriptor.id()) != null) {
-            return "region " + descriptor.id() + " is here already";
+            return "region " + descriptor.id() + " already exists on this store";
         }
         if (table.tombstone(descriptor.id()) != null) {
-            return "region " + descriptor.id() + " was here before; ids are not used again";
+            return "region " + descriptor.id() + " previously existed on this store; ids cannot be reused";
         }
         for (AppliedRegion other : apply.regions().values()) {
             if (!other.region().range().intersect(descriptor.range()).isEmpty()) {

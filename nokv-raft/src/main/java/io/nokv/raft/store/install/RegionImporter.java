@@ -150,7 +150,7 @@ final class RegionImporter implements RegionImport {
             RuntimeException failure = null;
             try {
                 if (stage.get() == Stage.OVER || health.isClosed()) {
-                    throw new NokvException(FailureCode.CLOSED, "the import is over");
+                    throw new NokvException(FailureCode.CLOSED, "the import has already finished");
                 }
                 outcome = step.run();
             } catch (RuntimeException e) {

@@ -47,7 +47,7 @@ public final class Backpressure {
         if (loop.requests.get() >= limits.pendingRequests()) {
             full = "requests";
         } else if (writes && counters.applyBacklogBytes.get() > limits.applyBacklogBytes()) {
-            full = "entries to be applied";
+            full = "the queue of entries to apply";
         } else if (writes && log.isFull()) {
             counters.logFull.increment();
             full = "the log";

@@ -71,14 +71,14 @@ public final class MergeDriver {
             return "the target is not on this store";
         }
         if (union(source.region().range(), target.region().range()) == null) {
-            return target.region().range() + " does not lie beside " + source.region().range();
+            return target.region().range() + " is not adjacent to " + source.region().range();
         }
         if (source.frozen() != null || target.frozen() != null) {
-            return "one of them is being merged already";
+            return "one of the regions is already being merged";
         }
         return haveSameMembers(source.region(), target.region())
                 ? null
-                : "they must have their voters and their learners on the same stores";
+                : "both regions must have their voters and learners on the same stores";
     }
 
     /** A learner is asked like a voter whether it is frozen, so every store of the target has all rows of the source. */
@@ -127,7 +127,7 @@ public final class MergeDriver {
     void changed() {
         RegionRecord.Frozen now = region.record().frozen();
         if (now == null) {
-            settle(new TopologyOutcome.Rejected("the merge was turned back"));
+            settle(new TopologyOutcome.Rejected("the merge was rolled back"));
         }
         if (now == null || now.atIndex() != atIndex) {
             atIndex = now == null ? 0 : now.atIndex();

@@ -88,8 +88,8 @@ public final class RegionRequestHandler {
             case ProposeOutcome.NotLeader _ -> notLeader();
             case ProposeOutcome.Transferring(long target) ->
                 new RegionRefusal.NotLeader(region.id, region.storeOf(target));
-            case ProposeOutcome.Overloaded _ -> overloaded("proposals under way");
-            case ProposeOutcome.ChangeUnderWay _ -> overloaded("changes of members under way");
+            case ProposeOutcome.Overloaded _ -> overloaded("the queue of in-flight proposals");
+            case ProposeOutcome.ChangeUnderWay _ -> overloaded("the queue of membership changes");
             case ProposeOutcome.IllegalChange _ -> new RegionRefusal.EpochMismatch(List.of(region.record().region()));
         };
     }
@@ -115,7 +115,8 @@ public final class RegionRequestHandler {
             case ReadAdmission.Pending _ -> {
             }
             case ReadAdmission.NotLeader _ -> promise.complete(new ReadOutcome.Refused(notLeader()));
-            case ReadAdmission.Overloaded _ -> promise.complete(new ReadOutcome.Refused(overloaded("waiting reads")));
+            case ReadAdmission.Overloaded _ ->
+                promise.complete(new ReadOutcome.Refused(overloaded("the queue of waiting reads")));
         }
         region.loop.touch(region);
     }

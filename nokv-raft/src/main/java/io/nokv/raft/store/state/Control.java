@@ -141,7 +141,7 @@ public sealed interface Control {
             case 9 -> new Alive(in.varint(), in.u64(), in.varint(), in.u64(), in.varint());
             case 10 -> new Wake(in.varint());
             case 11 -> new Sleep(in.varint(), in.varint(), in.varint(), in.varint(), in.varint(), in.varint());
-            default -> throw new NokvException(FailureCode.CORRUPTION, "store message of kind " + kind);
+            default -> throw new NokvException(FailureCode.CORRUPTION, "unknown store message kind " + kind);
         };
         in.end();
         return control;

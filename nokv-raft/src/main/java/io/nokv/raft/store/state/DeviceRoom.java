@@ -79,12 +79,14 @@ public final class DeviceRoom {
         if (!full && free < LEAST_BYTES) {
             full = true;
             LOG.log(System.Logger.Level.WARNING,
-                    "the device of store {0} is full: {1} MiB are free. It takes no entries until there are {2}",
+                    "the disk of store {0} is full: {1} MiB are free. The store rejects log entries until {2} "
+                            + "MiB are free",
                     storeId,
                     free >> 20, AGAIN_BYTES >> 20);
         } else if (full && free >= AGAIN_BYTES) {
             full = false;
-            LOG.log(System.Logger.Level.INFO, "the device of store {0} has space again: it takes entries", storeId);
+            LOG.log(System.Logger.Level.INFO,
+                    "the disk of store {0} has free space again; the store accepts log entries", storeId);
         }
     }
 

@@ -51,7 +51,7 @@ public final class Requests {
 
     public void proposed(Proposal proposal) {
         while (!proposals.isEmpty() && proposals.peekLast().index >= proposal.index) {
-            proposals.pollLast().unknown("another leader took its place in the log");
+            proposals.pollLast().unknown("the log entry was overwritten by another leader");
         }
         proposals.add(proposal);
     }

@@ -163,7 +163,7 @@ public final class Topology {
             int each = 1 + now.peers().size();
             idSource.take(keys.size() * each).whenDone((ids, failure) -> {
                 if (failure != null) {
-                    reject(promise, region.id, "no ids for new regions: " + failure);
+                    reject(promise, region.id, "cannot allocate ids for new regions: " + failure);
                 } else {
                     region.loop.post(() -> split(region, now.epoch(), keys, ids, each, promise));
                 }
@@ -173,12 +173,12 @@ public final class Topology {
 
     private static String splitProblem(RegionDescriptor region, List<byte[]> keys, RegionRecord record) {
         if (keys.isEmpty() || keys.size() > Command.MAX_CHILDREN) {
-            return "a split is at 1 to " + Command.MAX_CHILDREN + " keys";
+            return "a split must have 1 to " + Command.MAX_CHILDREN + " keys";
         }
         byte[] before = region.range().from();
         for (byte[] key : keys) {
             if (!region.range().contains(key) || Arrays.compareUnsigned(before, key) >= 0) {
-                return "split keys ascend within " + region.range();
+                return "split keys must be in ascending order and within " + region.range();
             }
             before = key;
         }
@@ -254,7 +254,7 @@ public final class Topology {
             }
             idSource.take((int) coming).whenDone((ids, failure) -> {
                 if (failure != null) {
-                    reject(promise, region.id, "no ids for new peers: " + failure);
+                    reject(promise, region.id, "cannot allocate ids for new peers: " + failure);
                 } else {
                     region.loop.post(() -> {
                         RegionRefusal refusal = region.requestHandler().admission(header.epoch().version());
@@ -277,7 +277,8 @@ public final class Topology {
             Peer there = now.peerOn(change.storeId());
             if (change instanceof PeerChange.AddLearner == (there != null) || change.storeId() <= 0) {
                 reject(promise, region.id,
-                        "store " + change.storeId() + " has " + there + ", which does not go with " + change);
+                        "cannot apply " + change + ": the current replica on store " + change.storeId() + " is "
+                                + there);
                 return;
             }
             switch (change) {
@@ -291,7 +292,7 @@ public final class Topology {
                     if (region.replica().match(there.id()) < region.replica().baseIndex()
                             || behind > options.log().keep() + 1_000) {
                         reject(promise, region.id,
-                                "the replica on store " + there.storeId() + " lacks too much of the log");
+                                "the replica on store " + there.storeId() + " is too far behind");
                         return;
                     }
                     steps.add(new Step.AddVoter(there.id()));
@@ -301,7 +302,7 @@ public final class Topology {
             }
         }
         if (steps.isEmpty()) {
-            reject(promise, region.id, "nothing is to change");
+            reject(promise, region.id, "there is nothing to change");
             return;
         }
         MembershipChange change = steps.size() == 1
@@ -312,13 +313,13 @@ public final class Topology {
             return;
         }
         if (!keepsAQuorum(region.replica(), change)) {
-            reject(promise, region.id, "too many of those who would vote have nothing of the log yet");
+            reject(promise, region.id, "too many of the new voters have not received any of the log yet");
             return;
         }
         region.hibernation().busy();
         ProposeOutcome outcome = region.replica().change(change, Peers.writeStores(coming));
         if (outcome instanceof ProposeOutcome.IllegalChange(var why)) {
-            reject(promise, region.id, "the members cannot change so: " + why);
+            reject(promise, region.id, "invalid membership change: " + why);
             return;
         }
         RegionRefusal refusal = region.requestHandler().taken(outcome, entry(region, promise, List.of(region.id)));
@@ -352,7 +353,8 @@ public final class Topology {
                 case TransferOutcome.Started _ -> promise.complete(new TopologyOutcome.Done(List.of(now)));
                 case TransferOutcome.NotLeader _ -> refuse(promise, region.id, region.requestHandler().notLeader());
                 case TransferOutcome.BadTarget _ ->
-                    reject(promise, region.id, "the replica on store " + toStoreId + " does not vote or leads");
+                    reject(promise, region.id,
+                            "the replica on store " + toStoreId + " is not a voter or is already the leader");
             }
         });
     }

@@ -266,7 +266,7 @@ final class FromParser {
                     .failure(function + " cannot be called in FROM" + TokenStream.locate(start));
         }
         if (call.getKind() == SqlKind.WITHIN_GROUP || call.getFunctionQuantifier() != null) {
-            throw in.invalid("a function in FROM takes neither DISTINCT nor ORDER BY", start);
+            throw in.invalid("a function in FROM cannot have DISTINCT or ORDER BY", start);
         }
         boolean numbered = in.acceptUnlisted("WITH", "ORDINALITY");
         if (function.equals("unnest") && call.operandCount() > 0) {

@@ -127,7 +127,7 @@ final class OperandParser {
     private SqlNode bytes(Token token) {
         String digits = token.value();
         if (!digits.chars().allMatch(HexFormat::isHexDigit)) {
-            throw in.invalid("X'...' takes hexadecimal digits", token.position());
+            throw in.invalid("X'...' must contain only hexadecimal digits", token.position());
         }
         if (digits.length() % 2 != 0) {
             throw in.unsupported("a bit string that is not whole bytes", token.position());

@@ -292,7 +292,7 @@ final class TokenStream {
         Token token = next();
         boolean hasNumber = token.kind() == Token.Kind.NUMBERED_PARAMETER;
         if (!parameters.isEmpty() && hasNumber != numbered) {
-            throw invalid("parameters are either ? or $1, $2 and so on, not both", token.position());
+            throw invalid("cannot mix ? and numbered parameters ($1, $2) in one statement", token.position());
         }
         numbered = hasNumber;
         int index = parameters.length();

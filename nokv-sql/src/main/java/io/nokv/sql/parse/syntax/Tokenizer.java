@@ -153,7 +153,7 @@ final class Tokenizer {
                     ? StringLiterals.value(lexer.text())
                     : "";
             if (given.length() != 1 || "0123456789abcdefABCDEF+'\" \t\r\n".contains(given)) {
-                throw error("UESCAPE takes one character that is not a hexadecimal digit, +, a quote or a space",
+                throw error("UESCAPE must be a single character other than a hexadecimal digit, +, a quote or a space",
                         start);
             }
             escape = given.charAt(0);

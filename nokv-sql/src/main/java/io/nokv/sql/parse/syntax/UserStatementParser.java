@@ -98,7 +98,7 @@ final class UserStatementParser {
             in.expect(")");
         }
         if (groups.size() > Identity.MAX_GROUPS) {
-            throw SqlState.INVALID_PARAMETER.failure("a user has at most " + Identity.MAX_GROUPS + " groups");
+            throw SqlState.INVALID_PARAMETER.failure("a user can have at most " + Identity.MAX_GROUPS + " groups");
         }
         return new Identity(uid, gid, groups, 0);
     }
@@ -129,7 +129,7 @@ final class UserStatementParser {
         boolean changes = named.containsAll(CHANGES);
         if ((!changes && named.stream().anyMatch(CHANGES::contains)) || (grants && !named.contains("SELECT"))) {
             throw SqlState.NOT_SUPPORTED
-                    .failure("INSERT, UPDATE and DELETE are granted together, and with SELECT: GRANT ALL");
+                    .failure("INSERT, UPDATE and DELETE can be granted only together and with SELECT; use GRANT ALL");
         }
         boolean directories = in.accept("DIRECTORY") || in.accept("SUBTREE");
         if (!directories && !in.accept("MOUNT")) {
@@ -147,7 +147,8 @@ final class UserStatementParser {
         in.accept("TABLE");
         if (!privileges.contains("SELECT") || !(in.is(1, ".") || in.is(1, ",") || in.is(1, grants ? "TO" : "FROM"))) {
             throw SqlState.NOT_SUPPORTED
-                    .failure("privileges are granted ON MOUNT name or ON DIRECTORY '/path', and SELECT also on a view");
+                    .failure("privileges can be granted only ON MOUNT name or ON DIRECTORY '/path'; "
+                            + "SELECT can also be granted on a view");
         }
         return new RelationStatement.GrantViews(grants, in.list(() -> RelationStatementParser.name(in)),
                 grantees(grants));
@@ -164,7 +165,7 @@ final class UserStatementParser {
                 named.add(privilege);
             } else {
                 throw SqlState.NOT_SUPPORTED
-                        .failure("privileges are SELECT, ALL, or INSERT, UPDATE and DELETE together");
+                        .failure("unsupported privilege; use SELECT, ALL, or INSERT, UPDATE and DELETE together");
             }
         }
         return named;

@@ -155,7 +155,7 @@ class UserQuotasServerTest {
                         GetAttrRequest.newBuilder().setMount("default").setInode(Namespace.ROOT_INODE).build()));
             }
             for (String refusal : List.of(firstRefusal(calls), firstRefusal(statements))) {
-                assertTrue(refusal.contains("user hasty has reached the quota of 1 requests a second"), refusal);
+                assertTrue(refusal.contains("user hasty has reached the quota of 1 requests per second"), refusal);
             }
         } finally {
             channel.shutdownNow();

@@ -153,7 +153,7 @@ class BackupTest {
         backup("--data", data);
         String backups = directory.resolve("backups").toString();
         CapturedRun refused = nokv("restore", backups, "--path", "/sets/a", "--data", data).expect(1);
-        assertTrue(refused.err().contains("/sets/a exists"), refused.err());
+        assertTrue(refused.err().contains("/sets/a already exists"), refused.err());
         try (StandaloneServer server = StandaloneServer.start(Path.of(data),
                 NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
             nokv("restore", backups, "--path", "/sets/a", "--to", "/sets/b", "--addr", server.grpcAddress()).expect(0);
@@ -190,9 +190,9 @@ class BackupTest {
         }
         byte[] text = Files.readAllBytes(list);
         refused(list, new String(text, StandardCharsets.UTF_8).replace("\"bytes\":", "\"bytes\":1")
-                .getBytes(StandardCharsets.UTF_8), list.getFileName() + ": the list of the backup is damaged");
+                .getBytes(StandardCharsets.UTF_8), list.getFileName() + ": the backup's file list is damaged");
         Files.write(list.resolveSibling("20200101T000000.000Z.json"), text);
-        refused("20200101T000000.000Z.json: the list of the backup is damaged: it is the list of the backup",
+        refused("20200101T000000.000Z.json: the backup's file list is damaged: it belongs to a different backup",
                 "--backup",
                 "20200101T000000.000Z");
     }
@@ -210,7 +210,7 @@ class BackupTest {
 
         Files.writeString(directory.resolve("backups").resolve(first + ".json"), "{");
         String verified = nokv("backup", directory.resolve("backups").toString(), "--verify").expect(1).out();
-        assertTrue(verified.contains(first + ".json: the list of the backup is damaged") && verified.contains(second),
+        assertTrue(verified.contains(first + ".json: the backup's file list is damaged") && verified.contains(second),
                 verified);
     }
 
@@ -228,7 +228,7 @@ class BackupTest {
         nokv("backup", file.toString(), "--data", data, "--keep", "1").expect(2);
         String part = nokv("restore", file.toString(), "--path", "/sets/a", "--to", "/b", "--data", data).expect(0)
                 .out();
-        assertTrue(part.contains("500 names"), part);
+        assertTrue(part.contains("500 entries"), part);
         Path whole = directory.resolve("whole");
         nokv("restore", file.toString(), "--data", whole.toString()).expect(0);
 
@@ -255,13 +255,14 @@ class BackupTest {
         byte[] inHeader = whole.clone();
         inHeader[header + 130] ^= 1;
         refusedFile(inPart, ".sst is damaged");
-        refusedFile(inHeader, "the header behind");
-        refusedFile(Arrays.copyOf(whole, header + 700), "nokv.tar is cut off after " + (header + 700) + " bytes");
+        refusedFile(inHeader, "the header after");
+        refusedFile(Arrays.copyOf(whole, header + 700), "nokv.tar is truncated after " + (header + 700) + " bytes");
         // Between two members, where nothing but the missing end tells.
-        refusedFile(Arrays.copyOf(whole, header), "nokv.tar is cut off");
+        refusedFile(Arrays.copyOf(whole, header), "nokv.tar is truncated");
         for (byte[] foreign : List.of(new byte[4_096], "notes\n".repeat(200).getBytes(StandardCharsets.UTF_8))) {
             Files.write(file, foreign);
-            assertTrue(nokv("backup", file.toString(), "--data", data).expect(1).err().contains("is no tar archive"));
+            assertTrue(
+                    nokv("backup", file.toString(), "--data", data).expect(1).err().contains("is not a tar archive"));
             assertArrayEquals(foreign, Files.readAllBytes(file));
         }
     }
@@ -298,10 +299,10 @@ class BackupTest {
         CapturedRun full = nokv("restore", backups, "--data", data).expect(1);
         assertTrue(full.err().contains("is not empty"), full.err());
         CapturedRun elsewhere = nokv("backup", data, "--data", data).expect(1);
-        assertTrue(elsewhere.err().contains("has something else than backups"), elsewhere.err());
+        assertTrue(elsewhere.err().contains("contains files that are not backups"), elsewhere.err());
         try (BackupDirectory _ = BackupDirectory.openOrCreate(new RealVfs(Path.of(backups)), backups)) {
             CapturedRun second = nokv("backup", backups, "--data", data).expect(3);
-            assertTrue(second.err().contains("another backup into " + backups + " is under way"), second.err());
+            assertTrue(second.err().contains("another backup to " + backups + " is in progress"), second.err());
         }
         CapturedRun none = nokv("restore", directory.toString(), "--data", directory.resolve("new").toString())
                 .expect(1);

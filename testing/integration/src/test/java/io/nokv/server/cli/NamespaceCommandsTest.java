@@ -50,7 +50,7 @@ class NamespaceCommandsTest {
         String[] retire = {"mount", "retire", "sets", "--data", directory.resolve("data").toString()};
         for (String no : List.of("", "\n", "no\n", "yesterday\n")) {
             CapturedRun refused = CapturedRun.typed(no, retire).expect(ExitCode.FAILED);
-            assertTrue(refused.err().contains("Retire mount sets for good?"), refused.err());
+            assertTrue(refused.err().contains("Retire mount sets? It will be permanently read-only."), refused.err());
         }
         assertEquals("active", json("mount", "list").get(1).get("state").asText());
         assertTrue(CapturedRun.typed("Y\n", retire).expect(ExitCode.OK).out().contains("retired"));
@@ -109,7 +109,7 @@ class NamespaceCommandsTest {
         if (!rounded.equals(version)) {
             CapturedRun refused = run("snapshot", "retire", snapshot.get("root_inode").asText(), rounded)
                     .expect(ExitCode.FAILED);
-            assertTrue(refused.err().contains("but at " + version + "; jq"), refused.err());
+            assertTrue(refused.err().contains("but there is one at " + version + "; jq"), refused.err());
         }
         json("snapshot", "retire", snapshot.get("root_inode").asText(), version);
         assertEquals(0, json("snapshot", "list").size());
@@ -160,7 +160,7 @@ class NamespaceCommandsTest {
         assertEquals(json("snapshot", "diff", "/a/", version), json("snapshot", "diff", "/a", "first"));
         assertEquals(0, json("snapshot", "diff", "/a", "first", version).size());
         CapturedRun refused = run("snapshot", "restore", "/a", "first").expect(ExitCode.FAILED);
-        assertTrue(refused.err().contains("1 files cannot be brought back, the first is b/file"), refused.err());
+        assertTrue(refused.err().contains("cannot restore 1 files, starting with b/file"), refused.err());
         assertEquals(1, json("snapshot", "restore", "/a", "first", "--missing-files", "recreate").get(0).get("missing")
                 .asInt());
         assertEquals(2, json("snapshot", "diff", "/a", "first").size(), "one is gone, and another there");

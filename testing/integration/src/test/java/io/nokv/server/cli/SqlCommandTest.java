@@ -36,7 +36,7 @@ class SqlCommandTest {
         CapturedRun run = CapturedRun.of("sql", "jdbc:nokv:mem:returning", "--format", "csv", "-e",
                 "BEGIN; INSERT INTO entries (parent, name) VALUES (INODE_OF('/'), 'a') RETURNING name");
         assertEquals("\"name\"\n\"a\"\n", run.out());
-        assertTrue(run.err().contains("its changes are rolled back"), run.err());
+        assertTrue(run.err().contains("its open transaction was rolled back"), run.err());
         assertFalse(run.err().contains("affected"), run.err());
     }
 }

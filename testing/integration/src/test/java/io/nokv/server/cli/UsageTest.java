@@ -19,10 +19,11 @@ class UsageTest {
     @Test
     void aWrongCommandIsAUsageErrorThatNamesIt() {
         CapturedRun run = CapturedRun.of("bogus").expect(ExitCode.USAGE);
-        assertTrue(run.err().contains("there is no command 'bogus'"), run.err());
+        assertTrue(run.err().contains("unknown command 'bogus'"), run.err());
         assertEquals("", run.out());
         assertTrue(CapturedRun.of("mount", "lst").expect(ExitCode.USAGE).err().contains("'mount lst'"));
-        assertTrue(CapturedRun.of("mount", "list", "x").expect(ExitCode.USAGE).err().contains("too many: 'x'"));
+        assertTrue(
+                CapturedRun.of("mount", "list", "x").expect(ExitCode.USAGE).err().contains("unexpected argument 'x'"));
     }
 
     @Test

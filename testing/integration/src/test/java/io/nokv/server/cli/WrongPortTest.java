@@ -38,7 +38,7 @@ class WrongPortTest {
                         run.expect(ExitCode.OK);
                         continue;
                     }
-                    String usual = List.of("JDBC on port 8765", "gRPC on port 8090", "HTTP on port 9101").get(right);
+                    String usual = List.of("JDBC port is 8765", "gRPC port is 8090", "HTTP port is 9101").get(right);
                     assertTrue(run.code() != ExitCode.OK && run.err().contains(at) && run.err().contains(usual)
                             && run.err().lines().count() == 1, String.join(" ", command) + ": " + run);
                 }

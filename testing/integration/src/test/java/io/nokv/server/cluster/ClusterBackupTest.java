@@ -75,7 +75,7 @@ class ClusterBackupTest {
         Path backups = directory.resolve("backups");
         BackupDirectory.openOrCreate(backups, new SystemClock()).close();
         assertTrue(CapturedRun.of("backup", backups.toString(), "--verify").expect(ExitCode.FAILED).err()
-                .contains("is complete"));
+                .contains("contains no complete backup"));
     }
 
     @Test
@@ -106,7 +106,7 @@ class ClusterBackupTest {
             expected.add(text(client, 0));
             assertTrue(CapturedRun.of("restore", directory.resolve("backups").toString(), "--mount", "default",
                     "--to-mount", "copy", "--data", directory.resolve("part").toString()).expect(0).out()
-                    .contains("of mount copy"));
+                    .contains("in mount copy"));
             stopped = cluster.leader();
         }
         backups.add(backup("--data", directory.resolve("n" + stopped).toString()));

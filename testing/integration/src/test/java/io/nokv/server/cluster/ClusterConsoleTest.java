@@ -74,7 +74,8 @@ class ClusterConsoleTest {
             assertEquals(401, ask(follower, null, "/debug/vars?names=true").statusCode());
             JsonNode page = json(follower, "nodes");
             assertEquals(List.of("follows", "follows", "leads"), states(page));
-            assertEquals("The cluster serves. 1 more of its nodes may fail.", page.get("summary").asText());
+            assertEquals("The cluster serves. 1 more of its nodes may fail.",
+                    page.get("summary").asText());
             assertTrue(page.at("/nodes/0/disk_size").asLong() > page.at("/nodes/0/disk_free").asLong());
             assertEquals("[\"default\"] [1,2,3]", page.at("/regions/0/mounts") + " " + page.at("/regions/0/nodes"));
             try (Connection admin = DriverManager
@@ -91,7 +92,7 @@ class ClusterConsoleTest {
             ClusterNode last = cluster.running().getFirst();
             JsonNode alone = json(last, "nodes");
             assertEquals(2, states(alone).stream().filter("does not answer"::equals).count(), alone::toString);
-            assertEquals("no node leads", json(last, "overview").get("problem").asText());
+            assertEquals("the cluster has no leader", json(last, "overview").get("problem").asText());
             assertEquals(401, ask(last, null, "overview").statusCode());
             assertEquals(401, ask(last, null, "/debug/vars?names=true").statusCode());
         }

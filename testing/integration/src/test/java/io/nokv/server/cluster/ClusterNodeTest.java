@@ -208,7 +208,7 @@ class ClusterNodeTest {
         NamespaceException refused = assertThrows(NamespaceException.class,
                 () -> create(TestCluster.awaitReads(cluster.follower()).getReplicaGrpcAddress(), "no"));
         assertEquals(Reason.READ_ONLY, refused.reason());
-        assertTrue(refused.getMessage().contains("this port is for reads"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("this port serves only replica reads"), refused.getMessage());
     }
 
     @Test

@@ -99,9 +99,9 @@ class GrowTest {
             String second = "127.0.0.1:" + ports.get(1);
             Path alone = Files.createDirectory(directory.resolve("alone"));
             DataDirectoryRecipe.unpack("nokv-2", alone);
-            assertRefused("holds the database of one machine", alone,
+            assertRefused("contains a single-server database", alone,
                     new ClusterSection(1, Map.of(1, first, 2, second)));
-            assertRefused("holds the database of one machine", alone,
+            assertRefused("contains a single-server database", alone,
                     new ClusterSection(null, null, first, List.of(second)));
 
             Path node = directory.resolve("node");

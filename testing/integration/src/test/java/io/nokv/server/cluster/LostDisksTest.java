@@ -90,13 +90,13 @@ class LostDisksTest {
 
             cluster.start(2);
             cluster.start(3);
-            awaitProblem(cluster.node(2), "waits for nodes [1]");
+            awaitProblem(cluster.node(2), "is waiting for nodes [1]");
             cluster.start(1);
             awaitProblem(cluster.node(2), "has no data");
             awaitProblem(cluster.node(3), "has no data");
             assertTrue(status(cluster, 1).contains("2 of its nodes must run, and 1 answer"), status(cluster, 1));
             assertTrue(recover(copy(unmounted2, directory.resolve("second")), "--yes").expect(ExitCode.FAILED).err()
-                    .contains("node 1 of the cluster runs"));
+                    .contains("node 1 of the cluster is still running"));
             cluster.stop(1);
 
             assertTrue(recover(cluster.data(1)).expect(ExitCode.FAILED).out().contains("regions: 2"));

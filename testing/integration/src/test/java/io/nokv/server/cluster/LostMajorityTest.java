@@ -93,11 +93,11 @@ class LostMajorityTest {
             recover("--data", cluster.data(id), "--report", directory.resolve(id + ".json")).expect(0);
             arguments.add(directory.resolve(id + ".json"));
         }
-        assertRejected(recover(arguments.subList(0, 3).toArray()), "no report has a replica of the keys");
+        assertRejected(recover(arguments.subList(0, 3).toArray()), "no report contains a replica of the key range");
         Path edited = Files.writeString(directory.resolve("edited.json"),
                 Files.readString((Path) arguments.getLast()).replace("true", "false").replace("\"node\" : ",
                         "\"node\" : 1"));
-        assertRejected(recover("--make-plan", plan, edited), "or was changed");
+        assertRejected(recover("--make-plan", plan, edited), "or it was modified");
         if (keepLaterCommits) {
             arguments.add("--keep-later-commits");
         }

@@ -89,7 +89,7 @@ class MembersTest {
         requireNames("before", "meanwhile");
         String last = cluster.startRefused(lost, directory.resolve("n" + lost));
         assertTrue(last.contains("node " + lost + " was removed"), last);
-        assertRefused("removed already", () -> cluster.remove(lost));
+        assertRefused("has already been removed", () -> cluster.remove(lost));
         assertRefused("there is no node 9", () -> cluster.remove(9));
     }
 
@@ -100,7 +100,7 @@ class MembersTest {
         int lost = cluster.leader();
         cluster.stop(lost);
         String last = cluster.startRefused(lost, directory.resolve("empty"));
-        assertTrue(last.contains("node " + lost + " has another data directory"), last);
+        assertTrue(last.contains("node " + lost + " has a different data directory"), last);
         cluster.start(lost);
         requireNames("x");
     }
@@ -135,7 +135,7 @@ class MembersTest {
         create("meanwhile");
         cluster.awaitRole(spare, MemberRole.MEMBER_ROLE_FOLLOWER);
         Member came = cluster.awaitNote(spare);
-        assertTrue(came.getNote().startsWith("in the place of node " + lost + ", which was not heard from since"),
+        assertTrue(came.getNote().startsWith("replaces node " + lost + ", which was unreachable since"),
                 came::getNote);
         assertEquals(Set.of(1L, 2L, 3L, 4L).stream().filter(id -> id != lost).collect(Collectors.toSet()),
                 cluster.members().keySet());
@@ -192,7 +192,7 @@ class MembersTest {
         String last = cluster.remove(leader);
         assertTrue(last.startsWith("node " + leader + " was removed from the cluster"), last);
         requireNames("x");
-        assertRefused("ids are never used again", () -> cluster.ask(node -> node
+        assertRefused("ids are never reused", () -> cluster.ask(node -> node
                 .join(JoinRequest.newBuilder().setProtocol(Releases.PROTOCOL).setId(leader).setAddress("127.0.0.1:1")
                         .setDirectoryId("d").build())));
     }
@@ -203,9 +203,9 @@ class MembersTest {
         int stopped = leader % 3 + 1;
         int third = 6 - leader - stopped;
         cluster.stop(stopped);
-        assertRefused("there would be no majority", () -> cluster.remove(third));
+        assertRefused("would leave no majority", () -> cluster.remove(third));
         cluster.remove(stopped);
         cluster.remove(third);
-        assertRefused("the last one that votes", () -> cluster.remove(leader));
+        assertRefused("the last voter", () -> cluster.remove(leader));
     }
 }

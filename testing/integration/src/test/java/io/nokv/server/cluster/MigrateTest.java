@@ -40,7 +40,7 @@ class MigrateTest {
             String first = "127.0.0.1:" + ports.get(0);
             String second = "127.0.0.1:" + ports.get(1);
             assertTrue(step(ExitCode.FAILED, "migrate", "plan", "127.0.0.1:" + taken.getLocalPort(), "--data", at)
-                    .contains("it cannot take others in"));
+                    .contains("it cannot listen for other nodes"));
             assertTrue(
                     step(ExitCode.OK, "migrate", "plan", first, "--data", at).contains("nokv migrate init " + first));
             assertTrue(step(ExitCode.OK, "migrate", "status", "--data", at).contains("alone"));

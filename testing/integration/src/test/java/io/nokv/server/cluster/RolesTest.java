@@ -65,7 +65,7 @@ class RolesTest {
                 statement.execute("INSERT INTO entries (parent, name, type) VALUES (INODE_OF('/'), 'a', 'FILE')");
                 assertEquals("a", ask(statement, "SELECT name FROM entries WHERE parent = INODE_OF('/')"));
                 assertEquals("GATEWAY", ask(statement, "SELECT role FROM nodes WHERE node = " + gateway));
-                assertEquals("is a dedicated store and answers no clients",
+                assertEquals("is a storage-only node and does not serve clients",
                         ask(statement, "SELECT note FROM nodes WHERE node = " + store));
                 assertEquals("LEADER", ask(statement, "SELECT role FROM nodes WHERE node = " + store));
             }

@@ -186,7 +186,8 @@ class RootEventsTest {
                             .map(event -> text(event).split(" ")[0] + " " + event.getSubject()).sorted().toList());
             assertTrue(pages.getLast().getFreshness() != Freshness.FRESHNESS_UNSPECIFIED);
         }
-        assertTrue(run("events", "--after", "1000000").expect(ExitCode.FAILED).err().contains("ahead of the last one"));
+        assertTrue(run("events", "--after", "1000000").expect(ExitCode.FAILED).err()
+                .contains("ahead of the latest revision"));
         run("events", "--after", "-1").expect(ExitCode.USAGE);
     }
 
@@ -260,7 +261,7 @@ class RootEventsTest {
         }
         CapturedRun events = run("events").expect(0);
         assertTrue(events.out().lines().count() > heard.size(), events::out);
-        assertTrue(events.err().startsWith("No leader confirms"), events::err);
+        assertTrue(events.err().startsWith("No leader is reachable"), events::err);
         // A spare node holds no election, and still notices.
         Await.until("the spare node to lose its leader", () -> cluster.node(spare).describe().getLeaderId() == 0);
     }

@@ -115,14 +115,14 @@ class SchedulingTest {
         assertEquals(said, run("split default:/d1/").expect(0).out().strip().replace("d1/", "d1"));
         List<Region> regions = awaitRegions("three regions", all -> all.size() == 3);
         assertEquals(List.of("", "default", "default:/d1"), regions.stream().map(Region::getStart).toList());
-        assertEquals("default:/d1 starts region " + regions.getLast().getId(), said);
+        assertEquals("default:/d1 is the start of region " + regions.getLast().getId(), said);
         assertTrue(run("regions").expect(0).out().contains("default:/d1"));
         assertEquals(List.of("default default HEALTHY", "default default:/d1 HEALTHY"), query(cluster.follower(),
                 "SELECT mount || ' ' || starts_at || ' ' || health FROM regions WHERE starts_at IS NOT NULL"));
         wrongPlacesAreRejected();
         aDrainedNodeLeadsNothingWhenTheCommandReturns();
         aClockThatIsADayAheadDoesNotSetTheVersions();
-        assertEquals("region " + regions.get(1).getId() + " is merged into region 1",
+        assertEquals("region " + regions.get(1).getId() + " was merged into region 1",
                 run("merge " + regions.get(1).getId()).expect(0).out().strip());
         assertEquals(List.of("9"), query(cluster.follower(), "SELECT count(*) FROM entries"));
         aNodeWithoutReplicasServesClients();
@@ -132,14 +132,16 @@ class SchedulingTest {
         assertTrue(run("split default:/none").expect(ExitCode.FAILED).err().contains("cannot split at default:/none"));
         assertTrue(run("split default:/d1/f").expect(ExitCode.FAILED).err().contains("it is not a directory"));
         assertTrue(run("split none:/d1").expect(ExitCode.FAILED).err().contains("there is no mount none"));
-        assertTrue(run("split default:d1").expect(ExitCode.USAGE).err().contains("begins with '/'"));
-        assertTrue(run("operators --region-size 1K").expect(ExitCode.FAILED).err().contains("64 KiB to 1 TiB"));
+        assertTrue(run("split default:d1").expect(ExitCode.USAGE).err().contains("must start with '/'"));
+        assertTrue(
+                run("operators --region-size 1K").expect(ExitCode.FAILED).err().contains("between 64 KiB and 1 TiB"));
         assertTrue(run("drain 1 --replicas").expect(ExitCode.FAILED).err().contains("each region needs 3 replicas"));
     }
 
     private void aDrainedNodeLeadsNothingWhenTheCommandReturns() {
         int leader = cluster.leader();
-        assertEquals("node " + leader + " does not lead", run("drain " + leader).expect(0).out().strip());
+        assertEquals("node " + leader + " is drained and leads no region",
+                run("drain " + leader).expect(0).out().strip());
         assertEquals(List.of(), cluster.node(leader).regions().kv().leaderships().open());
         run("drain " + leader + " --end").expect(0);
     }
@@ -164,7 +166,7 @@ class SchedulingTest {
         assertEquals(List.of(), spare.regions().all());
         assertTrue(cluster.remove((int) spare.id()).contains("was removed"));
         assertTrue(CapturedRun.of("fsck", "--data", directory.resolve("joined1").toString()).err()
-                .contains("this node lacks a region of its cluster"));
+                .contains("this node does not have all regions of its cluster"));
     }
 
     @Test
@@ -179,7 +181,7 @@ class SchedulingTest {
         int other = (int) regions.get(2).getLeaderId();
         cluster.cut(one, other, true);
         Await.value("the status to name the node", () -> run("status").out(), out -> out.contains("Node " + one
-                + " is not ready: no node that this one can reach leads region " + regions.get(2).getId()));
+                + " is not ready: this node cannot reach a leader of region " + regions.get(2).getId()));
         cluster.cut(one, other, false);
         Await.until("all to be ready",
                 () -> cluster.running().stream().allMatch(node -> node.describe().getNotReady().isEmpty()));

@@ -70,7 +70,7 @@ class SpreadBackupTest {
                         first + " " + second);
             }
             assertTrue(CapturedRun.of("backup", backups(), "--data", cluster.data(5).toString()).expect(ExitCode.FAILED)
-                    .err().contains("lacks a region"));
+                    .err().contains("does not have all regions"));
         }
         CapturedRun.of("backup", backups(), "--verify").expect(0);
 

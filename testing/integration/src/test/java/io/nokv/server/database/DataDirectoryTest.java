@@ -25,7 +25,7 @@ class DataDirectoryTest {
     void aWorldWritableDirectoryIsRefused() throws Exception {
         Path open = Files.createDirectory(directory.resolve("open"));
         Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
-        refused(open, "is writable by everybody (mode rwxrwxrwx)");
+        refused(open, "is world-writable (mode rwxrwxrwx)");
         assertEquals(0, Files.list(open).count());
     }
 
@@ -45,7 +45,7 @@ class DataDirectoryTest {
     void aDirectoryOfSomethingElseIsRefusedUntouched() throws Exception {
         Path home = Files.createDirectory(directory.resolve("home"));
         Files.writeString(home.resolve("letter.txt"), "dear");
-        refused(home, "is not empty and holds no NoKV database (it has letter.txt)");
+        refused(home, "is not empty and contains no NoKV database (it contains letter.txt)");
         assertEquals(List.of(home.resolve("letter.txt")), Files.list(home).toList());
     }
 
@@ -77,11 +77,11 @@ class DataDirectoryTest {
     void aWrongDirectoryIsToldFromAMissingOne() throws Exception {
         Path file = Files.writeString(directory.resolve("file"), "");
         Path other = Files.createDirectory(directory.resolve("other"));
-        assertTrue(fsck(other, ExitCode.FAILED).contains("no database in " + other + ", which is empty; make one"));
+        assertTrue(fsck(other, ExitCode.FAILED).contains("no database in " + other + ", which is empty; create one"));
         Files.writeString(other.resolve("letter.txt"), "dear");
-        assertTrue(fsck(other, ExitCode.FAILED).contains("which holds something else (letter.txt)"));
+        assertTrue(fsck(other, ExitCode.FAILED).contains("which contains other files (such as letter.txt)"));
         assertTrue(fsck(file, ExitCode.FAILED).contains("which is not a directory"));
-        assertTrue(fsck(directory.resolve("absent"), ExitCode.FAILED).contains("which does not exist; make one"));
+        assertTrue(fsck(directory.resolve("absent"), ExitCode.FAILED).contains("which does not exist; create one"));
     }
 
     @Test

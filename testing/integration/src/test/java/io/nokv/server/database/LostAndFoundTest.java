@@ -67,10 +67,10 @@ class LostAndFoundTest {
     @Test
     void doctorAcceptsAVolumeAndReportsOtherFiles() throws IOException {
         Path data = volume("data");
-        assertTrue(CapturedRun.of("doctor", "--data", data.toString()).out().contains("holds no database so far"));
+        assertTrue(CapturedRun.of("doctor", "--data", data.toString()).out().contains("contains no database yet"));
         Files.writeString(data.resolve("letter.txt"), "");
         assertTrue(CapturedRun.of("doctor", "--data", data.toString()).expect(ExitCode.FAILED).out()
-                .contains("is not empty and holds no NoKV database (it has letter.txt)"));
+                .contains("is not empty and contains no NoKV database (it contains letter.txt)"));
     }
 
     @Test

@@ -57,7 +57,7 @@ class ErrorsReferenceTest {
             AvaticaRuntimeException ofFront = Failures.translate(failure);
             assertEquals(ofStatement.sqlState(), ofFront.getSqlState(), code.name());
             String message = ofFront.getErrorMessage()
-                    .replaceFirst("; the server's log says more under incident [0-9]+", "");
+                    .replaceFirst("; for details, search the server log for incident [0-9]+", "");
             assertEquals("what happened [" + ofStatement.reason() + "]", message, code.name());
             assertEquals(listed.get(ofStatement.reason()), ofStatement.sqlState(), code.name());
         }

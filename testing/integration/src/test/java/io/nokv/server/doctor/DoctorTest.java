@@ -52,7 +52,7 @@ class DoctorTest {
         found(Severity.OK, "50 GiB of 100 GiB are free", DiskCheck.space(directory, 50L << 30, 100L << 30));
         found(Severity.OK, "3.0 GiB", DiskCheck.space(directory, 3L << 30, 100L << 30));
         found(Severity.WARNING, "1.0 GiB", DiskCheck.space(directory, 1L << 30, 100L << 30));
-        found(Severity.PROBLEM, "no writes", DiskCheck.space(directory, 10L << 20, 100L << 30));
+        found(Severity.PROBLEM, "rejects writes", DiskCheck.space(directory, 10L << 20, 100L << 30));
         found(Severity.OK, "800 µs", DiskCheck.sync(all(800_000), false));
         found(Severity.WARNING, "12 ms", DiskCheck.sync(all(12_000_000), false));
         found(Severity.PROBLEM, "70 ms", DiskCheck.sync(all(70_000_000), false));
@@ -64,16 +64,16 @@ class DoctorTest {
     void machines() {
         found(Severity.OK, "2.0 GiB for the server", MachineCheck.memory(2L << 30, 4L << 30));
         found(Severity.OK, "a quarter", MachineCheck.memory(0, 4L << 30));
-        found(Severity.PROBLEM, "kills", MachineCheck.memory(2L << 30, 1L << 30));
+        found(Severity.PROBLEM, "will kill", MachineCheck.memory(2L << 30, 1L << 30));
         found(Severity.WARNING, "256 MiB", MachineCheck.memory(0, 256L << 20));
         Instant now = Instant.parse("2027-01-01T00:00:00Z");
-        found(Severity.OK, "kept right", MachineCheck.clock(now, Optional.of(true)));
+        found(Severity.OK, "synchronized", MachineCheck.clock(now, Optional.of(true)));
         found(Severity.OK, "2027", MachineCheck.clock(now, Optional.empty()));
-        found(Severity.WARNING, "nothing keeps", MachineCheck.clock(now, Optional.of(false)));
+        found(Severity.WARNING, "is not synchronized", MachineCheck.clock(now, Optional.of(false)));
         found(Severity.PROBLEM, "1970", MachineCheck.clock(Instant.EPOCH, Optional.of(true)));
         found(Severity.OK, "20000", MachineCheck.files(20_000));
-        found(Severity.WARNING, "1024 only", MachineCheck.files(1_024));
-        found(Severity.WARNING, "1000 only", MachineCheck.maps(1_000));
+        found(Severity.WARNING, "only 1024", MachineCheck.files(1_024));
+        found(Severity.WARNING, "only 1000", MachineCheck.maps(1_000));
     }
 
     @Test
@@ -99,8 +99,9 @@ class DoctorTest {
                 """;
         List<Finding> found = HealthCheck.metrics(text, "0.2.0");
         assertEquals(2, found.size(), found.toString());
-        found(Severity.WARNING, "the server that runs is 0.1.0, and this program 0.2.0", found.get(0));
-        found(Severity.WARNING, "node 2 has not been heard for 1 min 15 s", found.get(1));
+        found(Severity.WARNING, "the running server has version 0.1.0, but this command has version 0.2.0",
+                found.get(0));
+        found(Severity.WARNING, "node 2 has sent no heartbeat for 1 min 15 s", found.get(1));
         assertEquals(1, HealthCheck.metrics(text, "0.1.0").size());
     }
 
@@ -130,7 +131,7 @@ class DoctorTest {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Map<String, String> found = examine("{ \"jdbc\": {\"port\": " + taken.getLocalPort()
                     + "}, \"grpc\": {\"port\": 0}, \"http\": {\"port\": 0} }", ExitCode.FAILED);
-            assertTrue(found.get("ports").startsWith("problem: nobody can listen on 127.0.0.1:" + taken.getLocalPort()),
+            assertTrue(found.get("ports").startsWith("problem: cannot listen on 127.0.0.1:" + taken.getLocalPort()),
                     found.toString());
         }
     }
@@ -139,17 +140,17 @@ class DoctorTest {
     void aRunningServerIsAsked() throws Exception {
         String config = "{ \"jdbc\": {\"port\": 0}, \"grpc\": {\"port\": 0}, \"http\": {\"port\": %s} }";
         Map<String, String> before = examine(config.formatted(0), -1);
-        assertEquals("ok: none runs on this data directory", before.get("server"), before.toString());
-        assertTrue(before.get("data").endsWith(" does not exist and can be made"), before.toString());
+        assertEquals("ok: no server is running on this data directory", before.get("server"), before.toString());
+        assertTrue(before.get("data").endsWith(" does not exist yet and can be created"), before.toString());
         assertTrue(before.containsKey("sync") && before.containsKey("memory") && before.containsKey("clock"),
                 before.toString());
         Path file = Files.writeString(directory.resolve("server.json"), config.formatted(0));
         try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
                 ConfigFile.find(file, directory))) {
             Map<String, String> found = examine(config.formatted(server.httpAddress().split(":")[1]), -1);
-            assertEquals("ok: it runs and takes requests at http://" + server.httpAddress(), found.get("server"),
+            assertEquals("ok: running and ready at http://" + server.httpAddress(), found.get("server"),
                     found.toString());
-            assertTrue(found.get("data").endsWith(" holds a database"), found.toString());
+            assertTrue(found.get("data").endsWith(" contains a database"), found.toString());
         }
     }
 }

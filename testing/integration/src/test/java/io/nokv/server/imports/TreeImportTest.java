@@ -160,7 +160,7 @@ class TreeImportTest {
         ImportReport report = run(1_000, 4);
         assertEquals(1, report.failed());
         assertFalse(report.complete());
-        assertTrue(report.warnings().getFirst().contains(source + "/x is a FILE in the source and a DIRECTORY"),
+        assertTrue(report.warnings().getFirst().contains(source + "/x is a FILE in the source but a DIRECTORY"),
                 report.warnings().toString());
         assertEquals(FileType.DIRECTORY, tree().get("x").type());
     }
@@ -278,7 +278,7 @@ class TreeImportTest {
         assertEquals(before, tree().keySet());
     }
 
-    /** Somebody puts a file into a directory just before it is deleted. After such a failure nothing more is deleted. */
+    /** Somebody puts a file into a directory just before it is deleted. After such a failure no more entries will be deleted. */
     @Test
     void whatOthersBringMeanwhileStays() throws Exception {
         OddTree.run(source, "bash", "-c", """
@@ -303,8 +303,9 @@ class TreeImportTest {
         ImportOptions options = ImportOptions.of(bytes(source.toString()), MOUNT).withDelete(true);
         ImportReport report = new TreeImport(busy, options).run();
         assertFalse(report.complete());
-        assertTrue(report.warnings().getFirst().contains("changed meanwhile"), report.warnings().toString());
-        assertTrue(report.warnings().getLast().contains("nothing more is deleted"), report.warnings().toString());
+        assertTrue(report.warnings().getFirst().contains("changed concurrently"), report.warnings().toString());
+        assertTrue(report.warnings().getLast().contains("no more entries will be deleted"),
+                report.warnings().toString());
         assertEquals(Set.of("gone", "gone/below", "gone/below/new", "keep", "keep/lost"), tree().keySet());
         assertTrue(new TreeImport(busy, options).run().complete());
         assertEquals(Set.of("keep"), tree().keySet());

@@ -88,12 +88,12 @@ class LoadCommandTest {
     @Test
     void pathsInAnyOrderGetTheirParents() {
         String lines = "{\"path\":\"/b/2.jpg\",\"size\":2}\n{\"path\":\"/a/x/1.jpg\",\"size\":1}\n";
-        assertEquals("5 names made\n", load(lines, "--path", "/sets/v1").expect(0).out());
+        assertEquals("5 entries created\n", load(lines, "--path", "/sets/v1").expect(0).out());
         assertEquals(List.of("/sets", "/sets/v1", "/sets/v1/a", "/sets/v1/a/x", "/sets/v1/a/x/1.jpg 1", "/sets/v1/b",
                 "/sets/v1/b/2.jpg 2"), tree());
         assertEquals(0755, client.getAttr(mount, inode("/sets/v1"), 0).mode());
         assertContains(load(lines, "--path", "/sets/v1").expect(1).err(), "--sync");
-        assertContains(load(lines).expect(1).err(), "has entries already");
+        assertContains(load(lines).expect(1).err(), "is not empty");
     }
 
     @Test
@@ -101,7 +101,7 @@ class LoadCommandTest {
         load("old\n").expect(0);
         String csv = "path,size\na,1\nb//c,2\nold,n/a\n";
         String errors = load(csv, "--sync").expect(1).err();
-        assertContains(errors, "line 3: a tree cannot hold the path \"b//c\"");
+        assertContains(errors, "line 3: cannot load the path \"b//c\"");
         assertContains(errors, "line 4, column \"size\": expected an integer");
         assertEquals(List.of("/old 0"), tree());
 
@@ -124,12 +124,12 @@ class LoadCommandTest {
         CapturedRun kept = load(next, "--sync").expect(1);
         assertContains(kept.err(), "line 6: cannot create \"/file/f\", because \"/file\" is not a directory");
         assertContains(kept.err(), "line 7: cannot create the file \"/dir\"");
-        assertEquals("1 names made, 2 updated, 0 deleted, 1 unchanged\n", kept.out());
+        assertEquals("1 entries created, 2 updated, 0 deleted, 1 unchanged\n", kept.out());
 
         List<String> before = tree();
         assertContains(load(next, "--sync", "--delete", "--dry-run").expect(0).out(), "would delete /gone\n");
         assertEquals(before, tree());
-        assertEquals("3 names made, 0 updated, 6 deleted, 4 unchanged\n",
+        assertEquals("3 entries created, 0 updated, 6 deleted, 4 unchanged\n",
                 load(next, "--sync", "--delete").expect(0).out());
         assertEquals(
                 List.of("/cleared 1", "/dir 1", "/file", "/file/f 1", "/grown 2 [user.label=x, user.mine=y]", "/new 1",
@@ -163,15 +163,16 @@ class LoadCommandTest {
         String half = export.lines().limit(2).collect(Collectors.joining("\n", "", "\n"));
         assertContains(load(half, "--path", "/half").expect(1).err(), "the export is truncated: it ends at line 2");
         assertContains(load("", "--path", "/half").expect(1).err(), "the file is empty");
-        assertEquals("1 names made\n", load(half, "--path", "/half", "--partial").expect(0).out());
-        assertEquals("2 names made\n", load(export.replaceAll(",\"last\":\\w+", ""), "--path", "/old").expect(0).out());
+        assertEquals("1 entries created\n", load(half, "--path", "/half", "--partial").expect(0).out());
+        assertEquals("2 entries created\n",
+                load(export.replaceAll(",\"last\":\\w+", ""), "--path", "/old").expect(0).out());
     }
 
     @Test
     void aMalformedAclThatAnEarlierReleaseExportedIsLeftOut() {
         assertContains(load("""
                 {"path":"/f","xattrs":[{"name":"system.posix_acl_access","value":"junk"},{"name":"user.a","value":"b"}]}
-                """).expect(0).err(), "left out 1 malformed");
+                """).expect(0).err(), "skipped 1 malformed");
         assertEquals(List.of("/f 0 [user.a=b]"), tree());
     }
 
@@ -209,7 +210,7 @@ class LoadCommandTest {
 
         s3.objects.put("inventory/day/manifest.json", manifest.getBytes(UTF_8));
         s3.objects.put("inventory/data/1.csv.gz", gzip.toByteArray());
-        assertEquals("0 names made, 0 updated, 0 deleted, 2 unchanged\n",
+        assertEquals("0 entries created, 0 updated, 0 deleted, 2 unchanged\n",
                 fromS3("load", "s3://bucket/inventory/day/manifest.json", "--sync", "--delete").expect(0).out());
     }
 
@@ -233,8 +234,8 @@ class LoadCommandTest {
         List.of("p/a", "p/a-b", "p/a/é +\1", "p/x//y", "p2/other").forEach(key -> s3.objects.put(key, new byte[1]));
         List.of("p/", "p/empty/").forEach(key -> s3.objects.put(key, new byte[0]));
         String errors = fromS3("import", "s3://bucket/p").expect(1).err();
-        assertContains(errors, "a tree cannot hold the key \"x//y\"");
-        assertContains(errors, "a tree cannot hold the file \"/a\"");
+        assertContains(errors, "cannot load the key \"x//y\"");
+        assertContains(errors, "cannot load the file \"/a\"");
         assertEquals(List.of("/a", "/a/é +\1 1 [user.etag=e1]", "/a-b 1 [user.etag=e1]", "/empty"), tree());
 
         s3.objects.keySet().removeAll(List.of("p/a/é +\1", "p/x//y"));
@@ -260,7 +261,7 @@ class LoadCommandTest {
         CapturedRun resumed = fromS3("import", "s3://bucket/big", "--batch", "1");
         s3.remainingPages.set(Integer.MAX_VALUE);
         assertContains(resumed.expect(1).err(), "after the key big/199/below; it had rejected 1 keys");
-        assertContains(resumed.out(), "50 names made, 0 updated, 0 deleted, 0 unchanged");
+        assertContains(resumed.out(), "50 entries created, 0 updated, 0 deleted, 0 unchanged");
         assertEquals(151, tree().size());
         assertFalse(tree().toString().contains("unfinished"));
     }

@@ -90,7 +90,7 @@ class SlowOperationsTest {
             all.calls().listener().took("Transact", TransactRequest.newBuilder()
                     .addSteps(TransactStep.newBuilder().setCreate(request)).build(),
                     2_000_000L, Reason.CONFLICT);
-            assertEquals("Transact of 1 step, the first of default:/runs/a\nb took 2 ms and was refused: CONFLICT",
+            assertEquals("Transact of 1 step, the first of default:/runs/a\nb took 2 ms and failed: CONFLICT",
                     said.take());
             all.statement("SELECT 1", "default", "ada", 999_999, null);
             all.statement("SELECT 2", "default", "ada", 3_000_000, "57014 TIMEOUT");

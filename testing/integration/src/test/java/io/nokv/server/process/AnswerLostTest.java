@@ -158,7 +158,7 @@ class AnswerLostTest {
     private static void outcomeUnknown(Connection connection, Change change) {
         SQLException e = assertThrows(SQLException.class, () -> change.run(connection));
         assertEquals("08007", e.getSQLState(), e.getMessage());
-        assertTrue(e.getMessage().contains("whether the request took effect is not known"), e.getMessage());
+        assertTrue(e.getMessage().contains("the request may or may not have taken effect"), e.getMessage());
     }
 
     private static long count(String url, String prefix) throws SQLException {

@@ -108,8 +108,9 @@ class LostNodeTest {
         }
         awaitWork();
         String status = run("cluster", "status", "--addr", address(0));
-        assertTrue(status.contains("does not answer") && status.contains("No further node may fail."), status);
-        assertEquals("node 3 is out of the cluster\n", run("cluster", "remove", "3", "--addr", address(1)));
+        assertTrue(status.contains("does not answer") && status.contains("No further node may fail."),
+                status);
+        assertEquals("node 3 was removed from the cluster\n", run("cluster", "remove", "3", "--addr", address(1)));
         start(3, "--join", address(0) + "," + address(1));
         awaitThree();
         assertTrue(nodes.get(3).isReadyAs("node=4"));

@@ -72,7 +72,7 @@ class ProcessTest {
                     .expect(ExitCode.OK);
             assertTrue(mounts.out().contains("\"through-grpc\""), mounts.out());
             assertEquals(143, server.terminate(), server.errors());
-            assertTrue(server.errors().contains("closed"), server.errors());
+            assertTrue(server.errors().contains("shutdown completed"), server.errors());
             assertFalse(server.errors().contains("Exception"), server.errors());
         }
         CapturedRun.of("fsck", "--data", data.toString()).expect(ExitCode.OK);

@@ -89,7 +89,7 @@ class TlsServerTest {
 
     @Test
     void aJdbcClientChecksWhatItWasTold() {
-        String unknown = "the authority of its certificate is not known";
+        String unknown = "is signed by an unknown certificate authority";
         Map<String, String> good = new TreeMap<>();
         try (StandaloneServer server = start(Certificates.of("server"))) {
             String at = server.jdbcAddress();
@@ -101,10 +101,10 @@ class TlsServerTest {
             assertHas(unknown, jdbc(at, "ssl=true"));
             assertHas(unknown, jdbc(at, "sslmode=verify-ca"));
             assertHas(unknown, jdbc(at, "sslrootcert=" + Certificates.file("stranger.crt")));
-            assertHas("08001 this server takes TLS connections only", jdbc(at, ""));
-            assertHas("08001 this server takes TLS connections only", jdbc(at, "sslmode=disable&" + ROOT));
+            assertHas("08001 this server accepts only TLS connections", jdbc(at, ""));
+            assertHas("08001 this server accepts only TLS connections", jdbc(at, "sslmode=disable&" + ROOT));
             assertHas("08001", jdbc(at, "sslmode=prefer"));
-            assertHas("no-such-file cannot be read", jdbc(at, "sslrootcert=no-such-file"));
+            assertHas("cannot read no-such-file", jdbc(at, "sslrootcert=no-such-file"));
         }
     }
 
@@ -130,7 +130,7 @@ class TlsServerTest {
     @Test
     void aClientThatWantsTlsIsToldOfAServerWithout() {
         try (StandaloneServer server = start(new TlsSection(null, null, null, null))) {
-            assertHas("does not speak TLS", jdbc(server.jdbcAddress(), ROOT));
+            assertHas("does not use TLS", jdbc(server.jdbcAddress(), ROOT));
             assertEquals("ok", jdbc(server.jdbcAddress(), "ssl=false"));
         }
     }
@@ -196,7 +196,7 @@ class TlsServerTest {
         assertFalse(tls.readIfChanged());
         replace("renewed", "crt", 1);
         NokvException half = assertThrows(NokvException.class, tls::readIfChanged);
-        assertHas("is not the key of the certificate", half.getMessage());
+        assertHas("does not match the certificate", half.getMessage());
         replace("renewed", "key", 1);
         assertTrue(tls.readIfChanged());
         Files.writeString(directory.resolve("now.key"), "-----BEGIN RSA PRIVATE KEY-----\n");

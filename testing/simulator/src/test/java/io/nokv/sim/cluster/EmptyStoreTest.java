@@ -55,7 +55,7 @@ class EmptyStoreTest {
                 stores.machine(1).start().await();
                 cluster.await("the root has a leader", () -> !(askToJoin(cluster) instanceof Answer.NotLeader));
                 Answer.Refused refusal = assertInstanceOf(Answer.Refused.class, askToJoin(cluster));
-                assertTrue(refusal.why().contains("the id 2 is used"), refusal.why());
+                assertTrue(refusal.why().contains("node id 2 is in use"), refusal.why());
             }
             cluster.insist("the file is looked up", process -> found[0] = process.namespace()
                     .batchLookup(MOUNT, Namespace.ROOT_INODE, List.of(FileName.of("f")), 0).getFirst() != null);

@@ -113,7 +113,7 @@ class ServerOnPostgresTest {
         try (PostgresServer postgres = PostgresServer.start(directory.resolve("postgres"), Map.of());
                 Server first = new Server(directory.resolve("first"), postgres.port()).ready();
                 Server second = new Server(directory.resolve("second"), postgres.port())) {
-            String standby = second.await("stands by");
+            String standby = second.await("is a standby");
             assertTrue(standby.contains("process " + first.process.pid()), standby);
             try (Namespace namespace = first.connect()) {
                 create(namespace, "a");
