@@ -1,5 +1,6 @@
 package io.nokv.examples.dataset;
 
+import io.nokv.examples.blob.BlobStore;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.client.NamespaceClient;
@@ -24,8 +25,9 @@ public final class CheckpointFollower {
             System.err.println("arguments: HOST PORT MOUNT CHECKPOINTS-PATH CONTENTS-DIRECTORY CURSOR-FILE");
             System.exit(2);
         }
-        try (NamespaceClient client = NamespaceClient.connect(arguments[0], Integer.parseInt(arguments[1]))) {
-            run(client, arguments[2], new Checkpoints(client, arguments[2], arguments[3], Path.of(arguments[4])),
+        try (NamespaceClient client = NamespaceClient.connect(arguments[0], Integer.parseInt(arguments[1]));
+                BlobStore blobs = BlobStore.open(client, arguments[2], Path.of(arguments[4]))) {
+            run(client, arguments[2], new Checkpoints(client, arguments[2], arguments[3], blobs),
                     Path.of(arguments[5]), Integer.MAX_VALUE, System.out);
         }
     }

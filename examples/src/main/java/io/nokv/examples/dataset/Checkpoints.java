@@ -1,29 +1,27 @@
 package io.nokv.examples.dataset;
 
+import io.nokv.examples.blob.BlobStore;
+import io.nokv.examples.blob.Upload;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Mutation.RenameMode;
-import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
 
 /**
  * A directory of checkpoints, {@code epoch-00001} and so on, each a directory of its own with the file {@code model}. {@code latest} leads to the
- * newest. The bytes of a file are a local file that is named by its inode, as the example {@code fuse} has them.
+ * newest. The bytes are blobs, so the FUSE and S3 examples can read them.
  */
 final class Checkpoints {
     static final String PREFIX = "epoch-";
@@ -34,13 +32,13 @@ final class Checkpoints {
 
     private final Namespace namespace;
     private final String mount;
-    private final Path contents;
+    private final BlobStore blobs;
     final long directory;
 
-    Checkpoints(Namespace namespace, String mount, String path, Path contents) {
+    Checkpoints(Namespace namespace, String mount, String path, BlobStore blobs) {
         this.namespace = namespace;
         this.mount = mount;
-        this.contents = contents;
+        this.blobs = blobs;
         this.directory = namespace.lookupPath(mount, path.getBytes(StandardCharsets.UTF_8), true, 0).inode();
     }
 
@@ -49,17 +47,16 @@ final class Checkpoints {
      * whoever sees it sees all of it. ALREADY_EXISTS when another job was first.
      */
     void publish(Checkpoint checkpoint) throws IOException {
-        byte[] model = checkpoint.bytes();
         FileName staged = FileName.of("." + UUID.randomUUID());
-        List<MutationResult> made = namespace.transact(List.of(
-                new Mutation.Create(mount, directory, staged, NewInode.directory(DIRECTORY_MODE)),
-                new Mutation.Create(mount, Mutation.resultOf(0), MODEL,
-                        new NewInode(FileType.FILE, FILE_MODE, 0, 0, model.length, 0, null, null))),
-                null);
-        try (FileChannel file = FileChannel.open(file(made.getLast().entry().inode()), StandardOpenOption.CREATE_NEW,
-                StandardOpenOption.WRITE)) {
-            file.write(ByteBuffer.wrap(model));
-            file.force(true);
+        try (Upload upload = blobs.beginUpload(directory)) {
+            Extent model = upload.append(ByteBuffer.wrap(checkpoint.bytes()), 0);
+            upload.seal();
+            namespace.transact(List.of(
+                    new Mutation.Create(mount, directory, staged, NewInode.directory(DIRECTORY_MODE)),
+                    new Mutation.Create(mount, Mutation.resultOf(0), MODEL, NewInode.file(FILE_MODE)),
+                    new Mutation.WriteContent(mount, Mutation.resultOf(1), new ContentChange.Write(List.of(model)))),
+                    null);
+            upload.committed();
         }
         FileName name = FileName.of("%s%05d".formatted(PREFIX, checkpoint.epoch()));
         namespace.transact(List.of(
@@ -83,10 +80,6 @@ final class Checkpoints {
 
     /** @param checkpoint its directory */
     Checkpoint read(long checkpoint) throws IOException {
-        return Checkpoint.of(Files.readAllBytes(file(namespace.lookup(mount, checkpoint, MODEL, 0).inode())));
-    }
-
-    private Path file(long inode) {
-        return contents.resolve(Long.toString(inode));
+        return Checkpoint.of(blobs.contents().readAll(namespace.lookup(mount, checkpoint, MODEL, 0).inode(), 0));
     }
 }

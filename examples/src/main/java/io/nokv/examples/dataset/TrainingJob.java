@@ -1,12 +1,13 @@
 package io.nokv.examples.dataset;
 
+import io.nokv.examples.blob.BlobStore;
+import io.nokv.examples.blob.FileContents;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.client.NamespaceClient;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -22,11 +23,11 @@ import java.util.List;
  */
 public final class TrainingJob {
     private static final String SHARDS = """
-            SELECT path, inode, size FROM TABLE(SUBTREE(?, snapshot => ?))
+            SELECT path, inode FROM TABLE(SUBTREE(?, snapshot => ?))
             WHERE type = 'FILE' ORDER BY path""";
 
     /** A file of the dataset. */
-    private record Shard(String path, long inode, long size) {}
+    private record Shard(String path, long inode) {}
 
     private final Namespace namespace;
     private final String url;
@@ -36,7 +37,7 @@ public final class TrainingJob {
 
     /**
      * @param url of JDBC
-     * @param contents where the bytes of files are, named by their inodes
+     * @param contents the blob directory
      */
     TrainingJob(Namespace namespace, String url, String mount, Path contents, PrintStream out) {
         this.namespace = namespace;
@@ -60,8 +61,14 @@ public final class TrainingJob {
 
     /** @param afterEpoch what happens between two epochs */
     void run(String dataset, String checkpoints, int epochs, Runnable afterEpoch) throws SQLException, IOException {
-        SnapshotInfo snapshot = snapshot(dataset, "training for " + checkpoints);
-        Checkpoints published = new Checkpoints(namespace, mount, checkpoints, contents);
+        try (BlobStore blobs = BlobStore.open(namespace, mount, contents)) {
+            train(dataset, snapshot(dataset, "training for " + checkpoints), blobs.contents(),
+                    new Checkpoints(namespace, mount, checkpoints, blobs), epochs, afterEpoch);
+        }
+    }
+
+    private void train(String dataset, SnapshotInfo snapshot, FileContents files, Checkpoints published, int epochs,
+            Runnable afterEpoch) throws SQLException, IOException {
         Checkpoint last = published.latest();
         Checkpoint checkpoint = last == null ? Checkpoint.NOTHING : last;
         List<Shard> shards = shards(dataset, snapshot.readVersion());
@@ -70,7 +77,7 @@ public final class TrainingJob {
         while (checkpoint.epoch() < epochs) {
             long[] seen = new long[256];
             for (Shard shard : shards) {
-                for (byte b : read(shard)) {
+                for (byte b : files.readAll(shard.inode(), snapshot.readVersion())) {
                     seen[b & 0xff]++;
                 }
             }
@@ -98,21 +105,10 @@ public final class TrainingJob {
             statement.setLong(2, version);
             try (ResultSet rows = statement.executeQuery()) {
                 while (rows.next()) {
-                    shards.add(new Shard(rows.getString("path"), rows.getLong("inode"), rows.getLong("size")));
+                    shards.add(new Shard(rows.getString("path"), rows.getLong("inode")));
                 }
             }
         }
         return shards;
-    }
-
-    private byte[] read(Shard shard) throws IOException {
-        byte[] bytes = shard.size() == 0
-                ? new byte[0]
-                : Files.readAllBytes(contents.resolve(Long.toString(shard.inode())));
-        if (bytes.length != shard.size()) {
-            throw new IOException("shard " + shard.path() + " has " + bytes.length + " bytes, not " + shard.size()
-                    + ": shards are replaced, not written to");
-        }
-        return bytes;
     }
 }

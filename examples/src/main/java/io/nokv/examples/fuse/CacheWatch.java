@@ -1,9 +1,9 @@
 package io.nokv.examples.fuse;
 
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.WatchEvent;
-import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -19,7 +19,7 @@ final class CacheWatch implements AutoCloseable {
     private final Namespace namespace;
     private final String mount;
     private final Inodes inodes;
-    private final Contents contents;
+    private final KernelCache cache;
     private final KernelMount kernel;
     private final Syncs syncs;
     private int losses;
@@ -27,12 +27,12 @@ final class CacheWatch implements AutoCloseable {
     private Namespace.Watch watch;
     private volatile boolean closed;
 
-    private CacheWatch(Namespace namespace, String mount, Inodes inodes, Contents contents, KernelMount kernel,
+    private CacheWatch(Namespace namespace, String mount, Inodes inodes, KernelCache cache, KernelMount kernel,
             Syncs syncs) {
         this.namespace = namespace;
         this.mount = mount;
         this.inodes = inodes;
-        this.contents = contents;
+        this.cache = cache;
         this.kernel = kernel;
         this.syncs = syncs;
         this.watch = namespace.watchSubtree(mount, Namespace.ROOT_INODE, 0);
@@ -40,9 +40,9 @@ final class CacheWatch implements AutoCloseable {
     }
 
     /** Hears of every change from now on. */
-    static CacheWatch start(Namespace namespace, String mount, Inodes inodes, Contents contents, KernelMount kernel,
+    static CacheWatch start(Namespace namespace, String mount, Inodes inodes, KernelCache cache, KernelMount kernel,
             Syncs syncs) {
-        CacheWatch started = new CacheWatch(namespace, mount, inodes, contents, kernel, syncs);
+        CacheWatch started = new CacheWatch(namespace, mount, inodes, cache, kernel, syncs);
         started.thread.start();
         return started;
     }
@@ -56,13 +56,11 @@ final class CacheWatch implements AutoCloseable {
                     LOG.log(Level.WARNING, "changes of others were missed, so the kernel forgets everything", e);
                     startAgain();
                 }
-            } catch (IOException e) {
-                LOG.log(Level.WARNING, "the contents of a removed file stay", e);
             }
         }
     }
 
-    private void hear() throws IOException {
+    private void hear() {
         List<WatchEvent> events = new ArrayList<>();
         WatchEvent next = watch.next(PAUSE_MILLIS);
         if (next == null) {
@@ -99,23 +97,23 @@ final class CacheWatch implements AutoCloseable {
         inodes.all().forEach(inode -> kernel.forgetInode(inode, true));
     }
 
-    private void tell(WatchEvent event) throws IOException {
+    private void tell(WatchEvent event) {
         if (event.name() != null && inodes.find(event.parent()) != null && event.kind() != WatchEvent.Kind.CHANGED) {
             kernel.forgetName(event.parent(), event.name().bytes());
             kernel.forgetInode(event.parent(), false);
         }
         Node node = inodes.find(event.inode());
-        if (node != null) {
-            node.mayBeCapable(true);
-            node.changed(event.version());
-            if (node.isOpen()) {
-                inodes.attributes(event.inode()); // reads go up to the size that is known
-            }
-            kernel.forgetInode(event.inode(), event.kind() == WatchEvent.Kind.CHANGED);
+        if (node == null) {
+            return;
         }
-        if (event.kind() == WatchEvent.Kind.REMOVED && node == null
-                && namespace.batchGetAttr(mount, List.of(event.inode()), 0).getFirst() == null) {
-            contents.delete(event.inode());
+        node.mayBeCapable(true);
+        if (node.isOpen()) {
+            inodes.attributes(event.inode()); // Appends go to the cached size.
+        }
+        if (node.known().type() == FileType.FILE) {
+            cache.advance(node, event.version());
+        } else {
+            kernel.forgetInode(event.inode(), event.kind() == WatchEvent.Kind.CHANGED);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.nokv.examples.fuse;
 
 import io.nokv.fsmeta.api.NamespaceException;
-import java.io.IOException;
 
 /** The numbers of Linux for what went wrong. */
 final class Errno {
@@ -71,8 +70,12 @@ final class Errno {
         };
     }
 
-    /** A full disk is the only failure of a local file that programs tell from others. */
-    static int of(IOException e) {
-        return String.valueOf(e.getMessage()).contains("No space left") ? ENOSPC : EIO;
+    /** Returns the errno of any failure. Of the failures of local files, programs distinguish only a full disk. */
+    static int of(Exception e) {
+        return switch (e) {
+            case Refusal refusal -> refusal.errno;
+            case NamespaceException rejected -> of(rejected);
+            default -> String.valueOf(e.getMessage()).contains("No space left") ? ENOSPC : EIO;
+        };
     }
 }

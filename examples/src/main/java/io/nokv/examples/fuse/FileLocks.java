@@ -2,183 +2,173 @@ package io.nokv.examples.fuse;
 
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.LockResult;
-import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.Session;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 
 /**
- * The session of this mount in the namespace. It has the locks of fcntl(2) and flock(2), which so hold on all mounts, and the files that stay
- * open for long, which so outlive their removal by others.
+ * The locks of fcntl(2) and flock(2), which the server holds for all mounts. As with NFS, writes are committed before a lock changes, and the kernel's
+ * caches are revalidated when one is granted. Thread-safe.
  */
-final class FileLocks implements AutoCloseable {
-    private static final Logger LOG = System.getLogger(FileLocks.class.getName());
+final class FileLocks {
     private static final int UNLOCK = 2;
-    private static final int OF_WHOLE_FILE = 1;
+    private static final int IS_FLOCK = 1;
 
-    /** After so long at most a waiting program notices that it was interrupted. */
+    /** The longest time after which a waiting program notices that it was interrupted. */
     private static final long WAIT_MILLIS = 500;
+
+    /** The fields of {@code fuse_lk_in}. */
+    private record Wanted(Node node, FileState.Owner owner, FileState.Holder holder, FileLock.Type type, long start,
+            long end) {
+        FileLock in(long session) {
+            return new FileLock(node.inode(), session, owner.id(), owner.kind(), type, start, end, 0);
+        }
+    }
 
     private final Namespace namespace;
     private final String mount;
     private final Inodes inodes;
+    private final OpenFiles files;
+    private final FileData data;
     private final KernelMount kernel;
+    private final KernelCache cache;
 
-    /** Of the files that the session has open, the owners of locks with their processes. */
-    private final Map<Long, Map<Long, Integer>> bound = new ConcurrentHashMap<>();
-
-    /** Requests that wait for a lock and were not interrupted. */
+    /** The requests that wait for a lock and were not interrupted. */
     private final Set<Long> waiting = ConcurrentHashMap.newKeySet();
-    private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile Session session;
 
-    FileLocks(Namespace namespace, String mount, Inodes inodes, KernelMount kernel) {
+    FileLocks(Namespace namespace, String mount, Inodes inodes, OpenFiles files, FileData data, KernelMount kernel,
+            KernelCache cache) {
         this.namespace = namespace;
         this.mount = mount;
         this.inodes = inodes;
+        this.files = files;
+        this.data = data;
         this.kernel = kernel;
-        this.session = begin();
-        Thread.ofPlatform().daemon().name("fuse-session").start(this::renew);
+        this.cache = cache;
     }
 
-    // ---- the session --------------------------------------------------------------------------------------------
-
-    private Session begin() {
-        return namespace.createSession(mount, "fuse, process " + ProcessHandle.current().pid(), 0);
-    }
-
-    private void renew() {
-        try {
-            while (!closed.await(session.ttlMillis() / 3, TimeUnit.MILLISECONDS)) {
-                try {
-                    namespace.renewSession(mount, session.id());
-                    inodes.open().forEach(this::bind);
-                } catch (NamespaceException e) {
-                    if (e.reason() == Reason.SESSION_NOT_FOUND) {
-                        LOG.log(Level.WARNING, "the server was away for so long that all locks are lost", e);
-                        bound.clear();
-                        session = begin();
-                    }
-                }
-            }
-        } catch (InterruptedException | NamespaceException e) {
-            LOG.log(Level.ERROR, "there will be no locks", e);
-        }
-    }
-
-    private Map<Long, Integer> bind(long inode) {
-        return bound.computeIfAbsent(inode, key -> {
-            inodes.apply(new Mutation.Open(mount, inode, session.id()));
-            return new ConcurrentHashMap<>();
-        });
-    }
-
-    /** Nobody here has the file open any more. */
-    void release(long inode) {
-        if (bound.remove(inode) != null) {
-            try {
-                inodes.apply(new Mutation.Close(mount, inode, session.id()));
-            } catch (NamespaceException e) {
-                LOG.log(Level.DEBUG, "the session has ended, and with it the file", e);
-            }
-        }
-    }
-
-    @Override
-    public void close() {
-        closed.countDown();
-        try {
-            namespace.destroySession(mount, session.id());
-        } catch (NamespaceException e) {
-            LOG.log(Level.INFO, "the session ends by itself", e);
-        }
-    }
-
-    // ---- locks --------------------------------------------------------------------------------------------------
-
-    /** What {@code fuse_lk_in} asks for. */
-    private FileLock wanted(Request r) {
-        r.skip(8);
+    private Wanted parse(Request r) {
+        long handle = r.nextLong();
         long owner = r.nextLong();
         long start = r.nextLong();
         long end = r.nextLong();
-        int type = r.nextInt();
-        int process = r.nextInt();
-        boolean ofWholeFile = (r.nextInt() & OF_WHOLE_FILE) != 0;
-        bind(r.inode()).put(owner, process);
-        return ofWholeFile
-                ? FileLock.flock(r.inode(), session.id(), owner, FileLock.Type.values()[type])
-                : FileLock.posix(r.inode(), session.id(), owner, FileLock.Type.values()[type], start, end);
+        FileLock.Type type = FileLock.Type.values()[r.nextInt()];
+        FileState.Holder holder = new FileState.Holder(handle, r.nextInt());
+        Node node = inodes.get(r.inode());
+        // The kernel reuses the owner number of an flock before its release arrives here. Handles are never reused.
+        return (r.nextInt() & IS_FLOCK) != 0
+                ? new Wanted(node, new FileState.Owner(FileLock.Kind.FLOCK, handle), holder, type, 0,
+                        FileLock.TO_THE_END)
+                : new Wanted(node, new FileState.Owner(FileLock.Kind.POSIX, owner), holder, type, start, end);
     }
 
     void get(Request r) {
-        FileLock other = namespace.getLock(mount, wanted(r));
+        Wanted wanted = parse(r);
+        long session = files.requireBound(wanted.node);
+        FileLock other = namespace.getLock(mount, wanted.in(session));
         ByteBuffer out = r.answer();
         if (other == null) {
             out.putLong(0).putLong(0).putInt(UNLOCK).putInt(0);
         } else {
-            int process = other.session() == session.id() ? bound.get(r.inode()).getOrDefault(other.owner(), 0) : 0;
-            out.putLong(other.start()).putLong(other.end()).putInt(other.type().ordinal()).putInt(process);
+            FileState.Holder holder = other.session() == session
+                    ? wanted.node.file().owners.get(new FileState.Owner(other.kind(), other.owner()))
+                    : null;
+            out.putLong(other.start()).putLong(other.end()).putInt(other.type().ordinal())
+                    .putInt(holder == null ? 0 : holder.process());
         }
     }
 
-    void set(Request r) {
-        int errno = errno(namespace.setLock(mount, wanted(r), 0));
-        if (errno != 0) {
-            throw new Errno.Refusal(errno);
-        }
-    }
-
-    /** Answers when the lock is there, from a thread of its own: who is to release it must be heard meanwhile. */
-    void await(Request r) {
+    /** Replies from another thread, because the request threads must stay free for the program that holds the lock. */
+    void set(Request r, boolean waits) {
         long request = r.unique();
-        FileLock wanted = wanted(r);
+        Wanted wanted = parse(r);
         waiting.add(request);
-        Thread.ofVirtual().name("fuse-lock").start(() -> {
-            int errno = Errno.EAGAIN;
+        kernel.answerLater(r, _ -> {
             try {
-                while (errno == Errno.EAGAIN) {
-                    errno = waiting.contains(request)
-                            ? errno(namespace.setLock(mount, wanted, WAIT_MILLIS))
-                            : Errno.EINTR;
-                }
-            } catch (NamespaceException e) {
-                errno = Errno.of(e);
+                set(wanted, waits, request);
             } finally {
                 waiting.remove(request);
-                kernel.answer(request, errno);
             }
         });
+    }
+
+    private void set(Wanted wanted, boolean waits, long request) {
+        Node node = wanted.node;
+        data.flush(node);
+        if (wanted.type == FileLock.Type.NONE) {
+            unlock(wanted.in(node.file().session));
+            return;
+        }
+        long session = files.requireBound(node);
+        // Recorded before the request for a release that is in flight, and after it for a close during the wait.
+        record(wanted);
+        LockResult.Outcome outcome;
+        do {
+            outcome = namespace.setLock(mount, wanted.in(session), waits ? WAIT_MILLIS : 0).outcome();
+        } while (outcome == LockResult.Outcome.HELD && waits && waiting.contains(request));
+        switch (outcome) {
+            case HELD -> throw new Errno.Refusal(waits ? Errno.EINTR : Errno.EAGAIN);
+            case DEADLOCK -> throw new Errno.Refusal(Errno.EDEADLK);
+            case GRANTED -> {
+                record(wanted);
+                cache.advance(node, inodes.attributes(node.inode()).version());
+            }
+        }
+    }
+
+    private static void record(Wanted wanted) {
+        FileState file = wanted.node.file();
+        synchronized (file.ownersLock) {
+            file.owners.put(wanted.owner, wanted.holder);
+        }
     }
 
     void interrupt(long request) {
         waiting.remove(request);
     }
 
-    private static int errno(LockResult result) {
-        return switch (result.outcome()) {
-            case GRANTED -> 0;
-            case HELD -> Errno.EAGAIN;
-            case DEADLOCK -> Errno.EDEADLK;
-        };
+    /** Releases the fcntl(2) locks of a process that has closed one descriptor of the file. */
+    void closed(Node node, long process) {
+        FileState.Owner owner = new FileState.Owner(FileLock.Kind.POSIX, process);
+        FileState.Holder holder = node.file().owners.get(owner);
+        if (holder != null) {
+            release(node, owner, holder);
+        }
     }
 
-    /** A process has closed the file, or with {@code ofWholeFile} the last one who had it from the same open(2). */
-    void unlock(long inode, long owner, boolean ofWholeFile) {
-        Map<Long, Integer> owners = bound.get(inode);
-        if (owners != null && owners.remove(owner) != null) {
-            namespace.setLock(mount, ofWholeFile
-                    ? FileLock.flock(inode, session.id(), owner, FileLock.Type.NONE)
-                    : FileLock.posix(inode, session.id(), owner, FileLock.Type.NONE, 0, FileLock.TO_THE_END), 0);
+    /** Releases the locks that belong to an open file description: those of flock(2) and of F_OFD_SETLK. */
+    void released(Node node, long handle) {
+        node.file().owners.forEach((owner, holder) -> {
+            if (holder.handle() == handle) {
+                release(node, owner, holder);
+            }
+        });
+    }
+
+    private void release(Node node, FileState.Owner owner, FileState.Holder holder) {
+        FileState file = node.file();
+        data.flush(node);
+        synchronized (file.ownersLock) {
+            if (file.owners.remove(owner, holder)) {
+                unlock(new FileLock(node.inode(), file.session, owner.id(), owner.kind(), FileLock.Type.NONE, 0,
+                        FileLock.TO_THE_END, 0));
+            }
+        }
+    }
+
+    /** Ignores that the lock has already ended with its session. */
+    private void unlock(FileLock lock) {
+        try {
+            if (lock.session() != 0) {
+                namespace.setLock(mount, lock, 0);
+            }
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.SESSION_NOT_FOUND && e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
         }
     }
 }

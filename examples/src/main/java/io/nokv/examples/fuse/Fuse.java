@@ -1,27 +1,28 @@
 package io.nokv.examples.fuse;
 
-import io.nokv.fsmeta.api.Attributes;
+import io.nokv.examples.blob.BlobStore;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.AsynchronousCommits;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /** Mounts a namespace as a file system: see README.md beside this file. */
 public final class Fuse implements AutoCloseable {
+    /** The interval at which the writes to files that stay open are committed. */
+    private static final Duration WRITE_BACK = Duration.ofSeconds(30);
+
     private final KernelMount kernel;
-    private final CacheWatch watch;
+    /** The parts, in the order in which they are closed. */
+    private final Deque<Runnable> parts;
 
-    private final FileLocks locks;
-
-    private Fuse(KernelMount kernel, CacheWatch watch, FileLocks locks) {
+    private Fuse(KernelMount kernel, Deque<Runnable> parts) {
         this.kernel = kernel;
-        this.watch = watch;
-        this.locks = locks;
+        this.parts = parts;
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
@@ -44,44 +45,43 @@ public final class Fuse implements AutoCloseable {
         }
     }
 
-    /** Mounts {@code mount} on an existing directory, with the bytes of its files in {@code contents}. */
+    /** Mounts {@code mount} on an existing directory, with the bytes of its files in the blob directory {@code contents}. */
     static Fuse mount(Namespace server, String mount, Path directory, Path contents) throws IOException {
         Namespace namespace = AsynchronousCommits.of(server);
-        // Named so that no other database's files are ever taken for leftovers.
-        Contents bytes = new Contents(contents.resolve(mount + "-" + namespace.mount(mount).registeredAtMillis()));
-        sweep(namespace, mount, bytes);
-        Inodes inodes = new Inodes(namespace, mount, bytes);
-        KernelMount kernel = KernelMount.on(directory, "nokv:" + mount);
+        Deque<Runnable> parts = new ArrayDeque<>();
         try {
+            BlobStore blobs = BlobStore.open(server, mount, contents);
+            parts.push(blobs::close);
+            blobs.start();
+            MountSession session = new MountSession(namespace, mount);
+            parts.push(session::close);
+            Inodes inodes = new Inodes(namespace, mount);
             Syncs syncs = new Syncs(namespace, mount);
-            CacheWatch watch = CacheWatch.start(namespace, mount, inodes, bytes, kernel, syncs);
-            FileLocks locks = new FileLocks(namespace, mount, inodes, kernel);
-            kernel.serve(new NamespaceFiles(namespace, mount, bytes, inodes, locks, syncs));
-            return new Fuse(kernel, watch, locks);
-        } catch (RuntimeException e) {
-            kernel.close();
+            KernelMount kernel = KernelMount.on(directory, "nokv:" + mount);
+            try {
+                KernelCache cache = new KernelCache(kernel);
+                FileData data = new FileData(namespace, mount, blobs, inodes, cache, syncs);
+                OpenFiles files = new OpenFiles(mount, inodes, session, data, syncs);
+                FileLocks locks = new FileLocks(namespace, mount, inodes, files, data, kernel, cache);
+                parts.push(CacheWatch.start(namespace, mount, inodes, cache, kernel, syncs)::close);
+                parts.push(() -> inodes.open().forEach(data::flush));
+                blobs.repeat("write back the open files", WRITE_BACK, files::writeBack);
+                kernel.serve(new NamespaceFiles(namespace, mount, blobs, inodes, syncs,
+                        new FileRequests(inodes, files, data, locks, kernel, cache), data));
+            } finally {
+                parts.push(kernel::close);
+            }
+            return new Fuse(kernel, parts);
+        } catch (IOException | RuntimeException e) {
+            parts.forEach(Runnable::run);
             throw e;
         }
     }
 
-    /** Deletes the contents of files that went while nobody was looking. */
-    private static void sweep(Namespace namespace, String mount, Contents contents) throws IOException {
-        List<Long> all = contents.inodes();
-        for (int from = 0; from < all.size(); from += Namespace.MAX_PAGE) {
-            List<Long> some = all.subList(from, Math.min(all.size(), from + Namespace.MAX_PAGE));
-            List<Attributes> found = namespace.batchGetAttr(mount, some, 0);
-            for (int i = 0; i < some.size(); i++) {
-                if (found.get(i) == null) {
-                    contents.delete(some.get(i));
-                }
-            }
-        }
-    }
-
     @Override
-    public void close() {
-        kernel.close();
-        locks.close();
-        watch.close();
+    public synchronized void close() {
+        while (!parts.isEmpty()) {
+            parts.pop().run();
+        }
     }
 }

@@ -5,9 +5,9 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.XattrName;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,16 +21,14 @@ final class Inodes {
 
     private final Namespace namespace;
     private final String mount;
-    private final Contents contents;
     private final Map<Long, Known> known = new ConcurrentHashMap<>();
 
     /** Versions of changes made here, whose events are still to come. */
     private final ConcurrentSkipListSet<Long> changes = new ConcurrentSkipListSet<>();
 
-    Inodes(Namespace namespace, String mount, Contents contents) {
+    Inodes(Namespace namespace, String mount) {
         this.namespace = namespace;
         this.mount = mount;
-        this.contents = contents;
         remember(namespace.getAttr(mount, Namespace.ROOT_INODE, 0));
     }
 
@@ -44,15 +42,10 @@ final class Inodes {
     }
 
     /** The kernel has forgotten what it was told so often. */
-    void forget(long inode, long lookups) throws IOException {
-        Known before = known.get(inode);
-        Known left = known.computeIfPresent(inode, (key, now) -> now.lookups <= lookups
+    void forget(long inode, long lookups) {
+        known.computeIfPresent(inode, (key, now) -> now.lookups <= lookups
                 ? null
                 : new Known(now.node, now.lookups - lookups));
-        if (left == null && before != null && before.node.isRemoved()
-                && namespace.batchGetAttr(mount, List.of(inode), 0).getFirst() == null) { // else another mount has it open
-            contents.delete(inode);
-        }
     }
 
     /** Null when the kernel does not know it. */
@@ -71,9 +64,8 @@ final class Inodes {
     }
 
     /** Those that programs have open now. */
-    List<Long> open() {
-        return known.values().stream().filter(k -> k.node.isOpen() && !k.node.isRemoved()).map(k -> k.node.inode())
-                .toList();
+    List<Node> open() {
+        return known.values().stream().map(Known::node).filter(Node::isOpen).toList();
     }
 
     /** A crash has undone some changes. */
@@ -89,9 +81,6 @@ final class Inodes {
 
     Attributes attributes(long inode) {
         Node node = get(inode);
-        if (node.isRemoved()) {
-            return node.known();
-        }
         try {
             return node.saw(namespace.getAttr(mount, inode, 0));
         } catch (NamespaceException e) {
@@ -109,6 +98,13 @@ final class Inodes {
         return result;
     }
 
+    /** Like {@link #apply}, for several steps. */
+    List<MutationResult> transact(List<? extends Operation> steps) {
+        List<MutationResult> results = namespace.transact(steps, null);
+        changes.add(results.getLast().version());
+        return results;
+    }
+
     boolean isOwn(long version) {
         return changes.contains(version);
     }
@@ -118,77 +114,13 @@ final class Inodes {
         changes.headSet(version).clear();
     }
 
-    /** An entry went, and with it perhaps an inode, which stays for those who have it open. */
-    void unlinked(Attributes attributes, boolean inodeRemoved, long version) throws IOException {
-        Node node = find(attributes.inode());
-        if (node != null && inodeRemoved) {
-            node.remove();
-        } else if (node != null) {
-            node.changed(version);
-        } else if (inodeRemoved) { // another mount has forgotten it
-            contents.delete(attributes.inode());
-        }
-    }
-
-    /** Sets what is not null. Of a file that is open and was written to the namespace hears when it is flushed. */
-    Attributes set(long inode, Integer mode, Integer uid, Integer gid, Long size, Long atimeNs, Long mtimeNs)
-            throws IOException {
-        Node node = get(inode);
-        synchronized (node) {
-            Attributes before = node.isOutdated() ? attributes(inode) : node.known();
-            long now = Node.now();
-            boolean later = node.isRemoved() || node.unsent() != null || node.isOpen() && size != null;
-            Mutation.SetAttr change = new Mutation.SetAttr(mount, inode, mode, uid, gid, size, atimeNs,
-                    mtimeNs == null && size != null ? (Long) now : mtimeNs, later ? (Long) now : null);
-            Attributes after = later ? node.set(change) : node.saw(apply(change).entry().attributes());
-            if (size != null && size < before.size()) {
-                if (node.isOpen()) {
-                    node.cut(size);
-                } else {
-                    contents.cut(inode, size);
-                }
-            }
-            if (!node.isOpen()) {
-                flush(node);
-            }
-            return after;
-        }
-    }
-
-    /** Tells the namespace what was written and set. */
-    void flush(Node node) {
-        synchronized (node) {
-            if (!node.isRemoved() && node.unsent() != null) {
-                try {
-                    node.sent(apply(node.unsent()).entry().attributes());
-                } catch (NamespaceException e) {
-                    if (e.reason() != Reason.NOT_FOUND) {
-                        throw e;
-                    }
-                    node.remove();
-                }
-            }
-        }
-    }
-
-    /**
-     * Takes away what lets a program do more than who runs it, because its contents change.
-     *
-     * @param modeBits whether the bits of the mode go too: not when root writes
-     */
-    void dropPrivileges(Node node, boolean modeBits) throws IOException {
-        Attributes a = node.known();
-        if (modeBits && Node.withoutPrivileges(a.mode()) != a.mode()) {
-            set(a.inode(), Node.withoutPrivileges(a.mode()), null, null, null, null, null);
-        }
-        if (node.mayBeCapable()) {
-            node.mayBeCapable(false);
-            try {
-                apply(new Mutation.RemoveXattr(mount, a.inode(), CAPABILITY));
-            } catch (NamespaceException e) {
-                if (e.reason() != Reason.XATTR_NOT_FOUND && e.reason() != Reason.NOT_FOUND) {
-                    throw e;
-                }
+    /** Records that this mount has removed a name of an inode. */
+    void unlinked(long inode, boolean inodeRemoved) {
+        Node node = find(inode);
+        if (node != null) {
+            node.unlinkedHere();
+            if (inodeRemoved && !node.isOpen()) {
+                node.remove();
             }
         }
     }

@@ -1,8 +1,7 @@
 package io.nokv.examples.fuse;
 
-import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.examples.blob.MissingBytesException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
@@ -13,6 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /** A mount of type fuse: brings each request of the kernel to a file system, on many threads, and the answer back. */
@@ -21,6 +23,11 @@ final class KernelMount implements AutoCloseable {
     interface FileSystem {
         /** False when there is no answer to this kind of request. Throws what {@link Errno} knows numbers for. */
         boolean answer(Request request) throws IOException;
+    }
+
+    /** The work for a request that is answered on another thread. It puts the body of the reply, or throws. */
+    interface Deferred {
+        void answer(ByteBuffer out) throws IOException;
     }
 
     private static final Logger LOG = System.getLogger(KernelMount.class.getName());
@@ -45,10 +52,15 @@ final class KernelMount implements AutoCloseable {
     private final boolean byRoot;
     private final Rounds rounds = new Rounds();
     private final List<Thread> threads = new ArrayList<>();
+    /** Platform threads, because an invalidation blocks in the kernel. */
+    private final ExecutorService deferred = Executors
+            .newCachedThreadPool(Thread.ofPlatform().daemon().name("fuse-deferred-", 0).factory());
 
     /** Somebody has unmounted it. */
     private volatile boolean unmounted;
     private boolean closed;
+    /** Once the device is closed, its descriptor may belong to another file. */
+    private volatile boolean deviceClosed;
 
     private KernelMount(String directory, int device, boolean byRoot) {
         this.directory = directory;
@@ -125,26 +137,42 @@ final class KernelMount implements AutoCloseable {
                 return 0;
             }
             return request.finish(0);
-        } catch (Errno.Refusal e) {
-            return request.finish(e.errno);
-        } catch (NamespaceException e) {
-            int errno = Errno.of(e);
-            if (errno == Errno.EIO) {
-                LOG.log(Level.WARNING, "request " + request.opcode() + " failed", e);
-            }
-            return request.finish(errno);
-        } catch (IOException | UncheckedIOException e) {
-            LOG.log(Level.WARNING, "request " + request.opcode() + " failed", e);
-            return request.finish(Errno.of(e instanceof UncheckedIOException u ? u.getCause() : (IOException) e));
-        } catch (RuntimeException e) {
-            LOG.log(Level.ERROR, "request " + request.opcode() + " failed", e);
-            return request.finish(Errno.EIO);
+        } catch (IOException | RuntimeException e) {
+            return request.finish(errno(request.opcode(), e));
         }
     }
 
-    /** Answers a request, which had no answer at the time, with an errno or 0. */
-    void answer(long unique, int errno) {
-        send(out -> out.putInt(4, -errno).putLong(8, unique));
+    private static int errno(int opcode, Exception e) {
+        int errno = Errno.of(e);
+        if (e instanceof MissingBytesException) {
+            LOG.log(Level.WARNING, e.getMessage());
+        } else if (errno == Errno.EIO && !(e instanceof Errno.Refusal)) {
+            LOG.log(Level.WARNING, "request " + opcode + " failed", e);
+        }
+        return errno;
+    }
+
+    /** Answers a request on another thread, which may wait for later requests. */
+    void answerLater(Request request, Deferred work) {
+        long unique = request.unique();
+        int opcode = request.opcode();
+        deferred.execute(() -> send(out -> {
+            out.putLong(8, unique);
+            try {
+                work.answer(out);
+            } catch (IOException | RuntimeException e) {
+                out.putInt(4, -errno(opcode, e)).position(Request.ANSWER_HEADER_BYTES);
+            }
+        }));
+    }
+
+    /** Runs a task that may wait for requests. It is skipped after the unmount. */
+    void runLater(Runnable task) {
+        try {
+            deferred.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.log(Level.DEBUG, "skipped a task after the unmount", e);
+        }
     }
 
     private static void agree(Request request) {
@@ -194,7 +222,9 @@ final class KernelMount implements AutoCloseable {
             ByteBuffer out = memory.asByteBuffer().order(ByteOrder.nativeOrder()).position(Request.ANSWER_HEADER_BYTES);
             body.accept(out);
             out.putInt(0, out.position());
-            Linux.write(device, memory, out.position(), Linux.errnoPlace(arena));
+            if (!deviceClosed) {
+                Linux.write(device, memory, out.position(), Linux.errnoPlace(arena));
+            }
         }
     }
 
@@ -212,8 +242,10 @@ final class KernelMount implements AutoCloseable {
         }
         // Of a mount that was detached while in use there is no end yet: the kernel sees it with the end of the process.
         if (threads.stream().allMatch(KernelMount::hasEnded)) {
+            deviceClosed = true;
             Linux.call("close", device);
         }
+        deferred.shutdown();
     }
 
     private static boolean hasEnded(Thread thread) {

@@ -1,5 +1,6 @@
 package io.nokv.examples.fuse;
 
+import io.nokv.examples.blob.BlobStore;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -16,32 +17,34 @@ import io.nokv.fsmeta.api.XattrName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
+import java.util.List;
 
-/** A mount of the namespace as a file system: names and attributes are there, the bytes of files in a local directory. */
+/** A mount of the namespace as a file system: it answers the requests about names and attributes, and forwards those about open files. */
 final class NamespaceFiles implements KernelMount.FileSystem {
     /** How long the kernel relies on what it was told when no watch corrects it. */
     private static final int VALID_SECONDS = 10;
     private static final int EXCLUSIVE = 0200;
-    /** O_DSYNC, and a part of O_SYNC. */
-    private static final int OPEN_DSYNC = 010000;
     private static final int BLOCK_BYTES = 4_096;
 
     private final Namespace namespace;
     private final String mount;
-    private final Contents contents;
+    private final BlobStore blobs;
     private final Inodes inodes;
-    private final FileLocks locks;
     private final Syncs syncs;
+    private final FileRequests files;
+    private final FileData data;
     private final Listing listing;
 
-    NamespaceFiles(Namespace namespace, String mount, Contents contents, Inodes inodes, FileLocks locks,
-            Syncs syncs) {
+    NamespaceFiles(Namespace namespace, String mount, BlobStore blobs, Inodes inodes, Syncs syncs, FileRequests files,
+            FileData data) {
         this.namespace = namespace;
         this.mount = mount;
-        this.contents = contents;
+        this.blobs = blobs;
         this.inodes = inodes;
-        this.locks = locks;
         this.syncs = syncs;
+        this.files = files;
+        this.data = data;
         this.listing = new Listing(namespace, mount, inodes);
     }
 
@@ -74,11 +77,11 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             }
             case Protocol.UNLINK -> {
                 MutationResult gone = inodes.apply(new Mutation.Unlink(mount, r.inode(), r.nextName()));
-                inodes.unlinked(gone.entry().attributes(), gone.inodeRemoved(), gone.version());
+                inodes.unlinked(gone.entry().inode(), gone.inodeRemoved());
             }
             case Protocol.RMDIR -> {
                 MutationResult gone = inodes.apply(new Mutation.RemoveDir(mount, r.inode(), r.nextName()));
-                inodes.unlinked(gone.entry().attributes(), gone.inodeRemoved(), gone.version());
+                inodes.unlinked(gone.entry().inode(), gone.inodeRemoved());
             }
             case Protocol.RENAME -> rename(r, Request.inode(r.nextLong()), 0);
             case Protocol.RENAME2 -> {
@@ -88,34 +91,6 @@ final class NamespaceFiles implements KernelMount.FileSystem {
                 rename(r, to, flags);
             }
             case Protocol.CREATE -> create(r);
-            case Protocol.OPEN -> {
-                inodes.get(r.inode()).open(contents, syncs.losses());
-                putOpened(r.answer());
-            }
-            case Protocol.READ -> {
-                r.skip(8);
-                long offset = r.nextLong();
-                int size = r.nextInt();
-                ByteBuffer out = r.answer();
-                inodes.get(r.inode()).read(out.limit(out.position() + size), offset);
-            }
-            case Protocol.WRITE -> write(r);
-            case Protocol.FLUSH -> {
-                r.skip(16);
-                long owner = r.nextLong();
-                inodes.flush(inodes.get(r.inode()));
-                locks.unlock(r.inode(), owner, false);
-            }
-            case Protocol.FSYNC -> {
-                force(inodes.get(r.inode()));
-            }
-            case Protocol.RELEASE -> release(r);
-            case Protocol.GETLK -> locks.get(r);
-            case Protocol.SETLK -> locks.set(r);
-            case Protocol.SETLKW -> {
-                locks.await(r);
-                return false;
-            }
             case Protocol.OPENDIR -> r.answer().putLong(listing.open()).putLong(0);
             case Protocol.READDIR, Protocol.READDIRPLUS -> {
                 long handle = r.nextLong();
@@ -151,11 +126,9 @@ final class NamespaceFiles implements KernelMount.FileSystem {
                 }
                 return false;
             }
-            case Protocol.INTERRUPT -> {
-                locks.interrupt(r.nextLong());
-                return false;
+            default -> {
+                return files.answer(r);
             }
-            default -> throw new Errno.Refusal(Errno.ENOSYS);
         }
         return true;
     }
@@ -181,44 +154,44 @@ final class NamespaceFiles implements KernelMount.FileSystem {
             found = null;
         }
         if (found == null) {
-            Request.putEntry(r.answer(), null, VALID_SECONDS);
+            // Not cached, so that a file is found as soon as another client has created it.
+            Request.putEntry(r.answer(), null, 0);
         } else {
             putEntry(r, found);
         }
     }
 
-    private Attributes make(Request r, FileType type, int mode, int device, FileName name, byte[] target) {
-        NewInode made = new NewInode(type, mode & 07777, r.uid(), r.gid(), target == null ? 0 : target.length, device,
-                null, target).inheritingGroup();
-        return inodes.apply(new Mutation.Create(mount, r.inode(), name, made)).entry().attributes();
+    private Mutation.Create creation(Request r, FileType type, int mode, int device, FileName name, byte[] target) {
+        return new Mutation.Create(mount, r.inode(), name, new NewInode(type, mode & 07777, r.uid(), r.gid(),
+                target == null ? 0 : target.length, device, null, target).inheritingGroup());
     }
 
-    private void create(Request r) throws IOException {
+    private Attributes make(Request r, FileType type, int mode, int device, FileName name, byte[] target) {
+        Mutation.Create create = creation(r, type, mode, device, name, target);
+        MutationResult result = type == FileType.FILE
+                ? inodes.transact(
+                        List.of(create, new Mutation.WriteContent(mount, Mutation.resultOf(0), FileData.EMPTY)))
+                        .getLast()
+                : inodes.apply(create);
+        return result.entry().attributes();
+    }
+
+    private void create(Request r) {
         int flags = r.nextInt();
         int mode = r.nextInt();
         r.skip(8);
-        FileName name = r.nextName();
-        Attributes file;
-        boolean isNew = true;
         try {
-            file = make(r, FileType.FILE, mode, 0, name, null);
+            files.create(r, creation(r, FileType.FILE, mode, 0, r.nextName(), null), VALID_SECONDS);
         } catch (NamespaceException e) {
-            if (e.reason() != Reason.ALREADY_EXISTS || (flags & EXCLUSIVE) != 0) {
-                throw e;
+            if (e.reason() == Reason.ALREADY_EXISTS && (flags & EXCLUSIVE) == 0) {
+                // Another client was first. The kernel looks the name up again, checks the permissions and applies O_TRUNC.
+                throw new Errno.Refusal(Errno.ESTALE);
             }
-            file = namespace.lookup(mount, r.inode(), name, 0).attributes(); // another client was faster
-            isNew = false;
+            throw e;
         }
-        Attributes known = inodes.remember(file);
-        Node node = inodes.get(file.inode());
-        node.mayBeCapable(!isNew);
-        node.open(contents, syncs.losses());
-        ByteBuffer out = r.answer();
-        Request.putEntry(out, known, VALID_SECONDS);
-        putOpened(out);
     }
 
-    private void rename(Request r, long toParent, int flags) throws IOException {
+    private void rename(Request r, long toParent, int flags) {
         Mutation.RenameMode how = switch (flags) {
             case 0 -> Mutation.RenameMode.REPLACE;
             case 1 -> Mutation.RenameMode.NO_REPLACE;
@@ -229,8 +202,8 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         MutationResult done = inodes
                 .apply(new Mutation.Rename(mount, r.inode(), from, mount, toParent, r.nextName(), how));
         Entry replaced = done.replaced();
-        if (replaced != null) {
-            inodes.unlinked(replaced.attributes(), done.inodeRemoved(), done.version());
+        if (replaced != null && how != Mutation.RenameMode.EXCHANGE) {
+            inodes.unlinked(replaced.inode(), done.inodeRemoved());
         }
     }
 
@@ -268,13 +241,14 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         }
         boolean ofContents = (which & (Protocol.SET_SIZE | Protocol.SET_UID | Protocol.SET_GID)) != 0;
         if (ofContents && node.known().type() == FileType.FILE) {
-            inodes.dropPrivileges(node, false);
+            data.dropPrivileges(node, false);
         }
-        putAttributes(r, inodes.set(r.inode(), newMode, (which & Protocol.SET_UID) == 0 ? null : (Integer) uid,
-                (which & Protocol.SET_GID) == 0 ? null : (Integer) gid,
-                (which & Protocol.SET_SIZE) == 0 ? null : (Long) size,
-                time(which, Protocol.SET_ATIME, Protocol.SET_ATIME_NOW, atime, atimeNanos),
-                time(which, Protocol.SET_MTIME, Protocol.SET_MTIME_NOW, mtime, mtimeNanos)));
+        putAttributes(r, data.set(node,
+                new Mutation.SetAttr(mount, r.inode(), newMode, (which & Protocol.SET_UID) == 0 ? null : (Integer) uid,
+                        (which & Protocol.SET_GID) == 0 ? null : (Integer) gid,
+                        (which & Protocol.SET_SIZE) == 0 ? null : (Long) size,
+                        time(which, Protocol.SET_ATIME, Protocol.SET_ATIME_NOW, atime, atimeNanos),
+                        time(which, Protocol.SET_MTIME, Protocol.SET_MTIME_NOW, mtime, mtimeNanos), null)));
     }
 
     private static Long time(int which, int set, int setNow, long seconds, int nanos) {
@@ -286,8 +260,9 @@ final class NamespaceFiles implements KernelMount.FileSystem {
 
     private void putCapacity(Request r) throws IOException {
         Quota used = namespace.quota(mount, Namespace.ROOT_INODE);
-        long total = contents.totalBytes();
-        long free = contents.freeBytes();
+        FileStore disk = blobs.fileStore();
+        long total = disk.getTotalSpace();
+        long free = disk.getUsableSpace();
         if (used.limitBytes() > 0) {
             total = used.limitBytes();
             free = Math.clamp(used.limitBytes() - used.usedBytes(), 0, free);
@@ -298,52 +273,6 @@ final class NamespaceFiles implements KernelMount.FileSystem {
         r.answer().putLong(total / BLOCK_BYTES).putLong(free / BLOCK_BYTES).putLong(free / BLOCK_BYTES)
                 .putLong(used.usedInodes() + freeInodes).putLong(freeInodes).putInt(BLOCK_BYTES)
                 .putInt(FileName.MAX_BYTES).putInt(BLOCK_BYTES).put(new byte[28]);
-    }
-
-    // ---- contents -----------------------------------------------------------------------------------------------
-
-    private static void putOpened(ByteBuffer out) {
-        out.putLong(0).putInt(Protocol.OPEN_KEEP_CACHE).putInt(0);
-    }
-
-    private void release(Request r) throws IOException {
-        r.skip(12);
-        boolean unlocks = (r.nextInt() & Protocol.RELEASE_FLOCK_UNLOCK) != 0;
-        long owner = r.nextLong();
-        Node node = inodes.get(r.inode());
-        try {
-            inodes.flush(node); // pages that were written through a mapping
-            if (unlocks) {
-                locks.unlock(r.inode(), owner, true);
-            }
-        } finally {
-            if (node.release()) {
-                locks.release(r.inode());
-            }
-        }
-    }
-
-    private void force(Node node) throws IOException {
-        node.force();
-        inodes.flush(node);
-        syncs.sync(node);
-    }
-
-    private void write(Request r) throws IOException {
-        r.skip(8);
-        long offset = r.nextLong();
-        int size = r.nextInt();
-        int flags = r.nextInt();
-        r.skip(8);
-        int openFlags = r.nextInt();
-        r.skip(4);
-        Node node = inodes.get(r.inode());
-        inodes.dropPrivileges(node, (flags & Protocol.WRITE_KILL_SUIDGID) != 0);
-        node.write(r.next(size), offset, mount);
-        if ((openFlags & OPEN_DSYNC) != 0) {
-            force(node);
-        }
-        r.answer().putInt(size).putInt(0);
     }
 
     // ---- extended attributes ------------------------------------------------------------------------------------

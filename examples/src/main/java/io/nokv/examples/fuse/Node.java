@@ -1,44 +1,35 @@
 package io.nokv.examples.fuse;
 
 import io.nokv.fsmeta.api.Attributes;
-import io.nokv.fsmeta.api.Mutation;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.time.Instant;
 
-/**
- * An inode that the kernel knows: its attributes as they were seen last, with what was written here and not told to the namespace yet, and
- * its contents while it is open. An inode that has lost its last name lives on here until the kernel forgets it.
- */
+/** An inode that the kernel knows: its latest attributes, with the size and times of the writes that are not committed yet. Thread-safe. */
 final class Node {
     private static final int SETUID = 04000;
     private static final int SETGID = 02000;
     private static final int GROUP_EXECUTES = 0010;
 
     private final long inode;
-    private Attributes known;
-
-    /** What the namespace is to be told; null when there is nothing. */
-    private Mutation.SetAttr unsent;
+    private Attributes stored;
+    /** The end and the time of the pending writes; 0 if there are none. */
+    private long pendingEnd;
+    private long pendingTimeNs;
     private boolean removed;
-
-    /** The version of the last change that was heard of and not seen. */
-    private long changedAt;
+    private boolean unlinkedHere;
 
     /** Whether there may be a {@code security.capability}. */
     private boolean mayBeCapable = true;
-    private int opens;
-    /** Of {@link Syncs#losses}, those that who has it open need not be told of. */
-    private int heardLosses;
-    private FileChannel bytes;
+    /** The value of {@link Syncs#losses} that has been reported to the programs that have the inode open. */
+    private int reportedLosses;
+    /** Null until the file is first opened or changed. */
+    private FileState file;
 
     private long endHandle;
     private long endCookie;
 
     Node(Attributes attributes) {
         this.inode = attributes.inode();
-        this.known = attributes;
+        this.stored = attributes;
     }
 
     static long now() {
@@ -46,108 +37,73 @@ final class Node {
         return now.getEpochSecond() * 1_000_000_000L + now.getNano();
     }
 
-    // ---- attributes -------------------------------------------------------------------------------------------
-
-    synchronized Attributes known() {
-        return known;
-    }
-
     long inode() {
         return inode;
     }
 
-    /** What holds after the namespace has answered with {@code fresh}: an answer that was overtaken changes nothing. */
+    // ---- attributes -------------------------------------------------------------------------------------------
+
+    /** Returns the attributes that programs on this mount see. */
+    synchronized Attributes known() {
+        Attributes a = stored;
+        boolean isWritten = pendingTimeNs != 0;
+        return !isWritten && !removed
+                ? a
+                : new Attributes(inode, a.type(), a.mode(), a.uid(), a.gid(), removed ? 0 : a.linkCount(),
+                        Math.max(a.size(), pendingEnd), a.rdev(), a.atimeNs(), isWritten ? pendingTimeNs : a.mtimeNs(),
+                        isWritten ? pendingTimeNs : a.ctimeNs(), a.createdNs(), a.version(), a.target());
+    }
+
+    /** Caches attributes from the server unless newer ones have overtaken them. A restore can bring a removed inode back. */
     synchronized Attributes saw(Attributes fresh) {
-        if (!removed && fresh.version() >= known.version()) {
-            known = unsent == null ? fresh : with(fresh, unsent);
+        if (fresh.version() >= stored.version()) {
+            stored = fresh;
+            removed = false;
         }
-        return known;
+        return known();
     }
 
-    /** What is known may have been undone, so that whatever the namespace answers next is newer. */
+    /** Makes the next attributes from the server count as newer, because a crash may have undone the cached ones. */
     synchronized void doubt() {
-        if (!removed) {
-            known = new Attributes(inode, known.type(), known.mode(), known.uid(), known.gid(), known.linkCount(),
-                    known.size(), known.rdev(), known.atimeNs(), known.mtimeNs(), known.ctimeNs(), known.createdNs(), 0,
-                    known.target());
+        Attributes a = stored;
+        stored = new Attributes(inode, a.type(), a.mode(), a.uid(), a.gid(), a.linkCount(), a.size(), a.rdev(),
+                a.atimeNs(), a.mtimeNs(), a.ctimeNs(), a.createdNs(), 0, a.target());
+        if (file != null) {
+            file.cachedVersion.set(0);
         }
     }
 
-    /** It was changed by way of one of its names, or by others. */
-    synchronized void changed(long version) {
-        changedAt = Math.max(changedAt, version);
+    synchronized void written(long end) {
+        pendingEnd = Math.max(pendingEnd, end);
+        pendingTimeNs = now();
     }
 
-    synchronized boolean isOutdated() {
-        return !removed && known.version() < changedAt;
-    }
-
-    /** Sets what is not null, here alone until the namespace is told {@link #unsent}. */
-    synchronized Attributes set(Mutation.SetAttr change) {
-        known = with(known, change);
-        if (!removed) {
-            unsent = unsent == null ? change : merged(unsent, change);
+    /** Ends the pending writes. The attributes are the result of their commit, or null if they were dropped. */
+    synchronized void flushed(Attributes fresh) {
+        pendingEnd = 0;
+        pendingTimeNs = 0;
+        if (fresh != null) {
+            saw(fresh);
         }
-        return known;
     }
 
-    /** Null when the namespace knows everything. */
-    synchronized Mutation.SetAttr unsent() {
-        return unsent;
-    }
-
-    /** The namespace has been told everything and answered. */
-    synchronized Attributes sent(Attributes fresh) {
-        unsent = null;
-        return saw(fresh);
-    }
-
-    /** The last name has gone. */
+    /** Records that the server no longer has the inode. */
     synchronized Attributes remove() {
-        if (!removed) {
-            removed = true;
-            unsent = null;
-            known = new Attributes(inode, known.type(), known.mode(), known.uid(), known.gid(), 0, known.size(),
-                    known.rdev(), known.atimeNs(), known.mtimeNs(), now(), known.createdNs(), known.version(),
-                    known.target());
-        }
-        return known;
+        removed = true;
+        return known();
     }
 
     synchronized boolean isRemoved() {
         return removed;
     }
 
-    synchronized boolean isOpen() {
-        return opens > 0;
+    synchronized void unlinkedHere() {
+        unlinkedHere = true;
     }
 
-    private static Attributes with(Attributes a, Mutation.SetAttr change) {
-        return new Attributes(a.inode(), a.type(), or(change.mode(), a.mode()), or(change.uid(), a.uid()),
-                or(change.gid(), a.gid()), a.linkCount(), size(a, change), a.rdev(),
-                or(change.atimeNs(), a.atimeNs()), or(change.mtimeNs(), a.mtimeNs()), or(change.ctimeNs(), a.ctimeNs()),
-                a.createdNs(), a.version(), a.target());
-    }
-
-    private static long size(Attributes a, Mutation.SetAttr change) {
-        return change.has(Mutation.SetAttrOption.SIZE_AT_LEAST)
-                ? Math.max(a.size(), change.size())
-                : or(change.size(), a.size());
-    }
-
-    /** The size is a least one as long as nobody has cut the file off. */
-    private static Mutation.SetAttr merged(Mutation.SetAttr first, Mutation.SetAttr then) {
-        boolean atLeast = (first.size() == null || first.has(Mutation.SetAttrOption.SIZE_AT_LEAST))
-                && (then.size() == null || then.has(Mutation.SetAttrOption.SIZE_AT_LEAST));
-        Mutation.SetAttr both = new Mutation.SetAttr(then.mount(), then.inode(), or(then.mode(), first.mode()),
-                or(then.uid(), first.uid()), or(then.gid(), first.gid()), or(then.size(), first.size()),
-                or(then.atimeNs(), first.atimeNs()), or(then.mtimeNs(), first.mtimeNs()),
-                or(then.ctimeNs(), first.ctimeNs()));
-        return atLeast && both.size() != null ? both.with(Mutation.SetAttrOption.SIZE_AT_LEAST) : both;
-    }
-
-    private static <T> T or(T value, T otherwise) {
-        return value == null ? otherwise : value;
+    /** Returns whether another client has removed the last name, so that the kernel has followed an outdated name. */
+    synchronized boolean isStale() {
+        return removed || stored.linkCount() == 0 && !unlinkedHere;
     }
 
     synchronized boolean mayBeCapable() {
@@ -158,7 +114,7 @@ final class Node {
         mayBeCapable = now;
     }
 
-    /** The mode of a file after somebody wrote to it who may not keep its privileges. */
+    /** Returns the mode of a file after a write by a user who may not keep its privileges. */
     static int withoutPrivileges(int mode) {
         int kept = mode & ~SETUID;
         return (mode & GROUP_EXECUTES) == 0 ? kept : kept & ~SETGID;
@@ -166,70 +122,26 @@ final class Node {
 
     // ---- contents ---------------------------------------------------------------------------------------------
 
-    synchronized void open(Contents contents, int losses) throws IOException {
-        if (opens == 0) {
-            bytes = contents.open(inode);
-            heardLosses = losses;
+    synchronized FileState file() {
+        if (file == null) {
+            file = new FileState();
         }
-        opens++;
+        return file;
     }
 
-    /** Whether that is news. */
-    synchronized boolean hearsOf(int losses) {
-        boolean isNew = losses > heardLosses;
-        heardLosses = losses;
+    synchronized boolean wasOpened() {
+        return file != null;
+    }
+
+    synchronized boolean isOpen() {
+        return file != null && !file.handles.isEmpty();
+    }
+
+    /** Records a value of {@link Syncs#losses} as reported, and returns whether it is new. */
+    synchronized boolean report(int losses) {
+        boolean isNew = losses > reportedLosses;
+        reportedLosses = losses;
         return isNew;
-    }
-
-    /** Whether nobody has it open any more. */
-    synchronized boolean release() throws IOException {
-        if (--opens == 0) {
-            bytes.close();
-            bytes = null;
-        }
-        return opens == 0;
-    }
-
-    private synchronized FileChannel bytes() {
-        if (bytes == null) {
-            throw new Errno.Refusal(Errno.EBADF);
-        }
-        return bytes;
-    }
-
-    /** Fills the buffer, up to the end of the file. */
-    void read(ByteBuffer to, long offset) throws IOException {
-        long size = known().size();
-        to.limit(to.position() + Math.clamp(size - offset, 0, to.remaining()));
-        FileChannel from = bytes();
-        long at = offset;
-        for (int n = 0; n >= 0 && to.hasRemaining(); at += n) {
-            n = from.read(to, at);
-        }
-        while (to.hasRemaining()) {
-            to.put((byte) 0);
-        }
-    }
-
-    void write(ByteBuffer from, long offset, String mount) throws IOException {
-        FileChannel to = bytes();
-        long at = offset;
-        while (from.hasRemaining()) {
-            at += to.write(from, at);
-        }
-        synchronized (this) {
-            long now = now();
-            set(new Mutation.SetAttr(mount, inode, null, null, null, Math.max(known.size(), at), null, now, now)
-                    .with(Mutation.SetAttrOption.SIZE_AT_LEAST)); // others may append, too
-        }
-    }
-
-    void cut(long size) throws IOException {
-        bytes().truncate(size);
-    }
-
-    void force() throws IOException {
-        bytes().force(false);
     }
 
     // ---- listing ----------------------------------------------------------------------------------------------

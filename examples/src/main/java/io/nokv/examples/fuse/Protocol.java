@@ -73,8 +73,8 @@ final class Protocol {
     static final int SET_CTIME = 1 << 10;
     static final int SET_KILL_SUIDGID = 1 << 11;
 
+    static final int WRITE_CACHE = 1;
     static final int WRITE_KILL_SUIDGID = 1 << 2;
-    static final int RELEASE_FLOCK_UNLOCK = 1 << 1;
     static final int OPEN_KEEP_CACHE = 1 << 1;
 
     // Messages that nobody asked for.

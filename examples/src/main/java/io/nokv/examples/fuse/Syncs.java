@@ -41,7 +41,7 @@ final class Syncs {
     /** The same for who has {@code node} open. */
     void sync(Node node) {
         sync();
-        if (node.hearsOf(losses.get())) {
+        if (node.report(losses.get())) {
             throw new Errno.Refusal(Errno.EIO);
         }
     }

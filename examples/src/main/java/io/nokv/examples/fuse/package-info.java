@@ -1,6 +1,14 @@
 /**
- * A file system over FUSE whose names and attributes are in a namespace: {@link io.nokv.examples.fuse.Fuse} mounts it. {@code KernelMount}
- * speaks with the kernel, {@code NamespaceFiles} answers with calls of {@code Namespace}, {@code CacheWatch} tells the kernel what others
- * change. Requests are answered by many threads at once; what the kernel knows of an inode is in a {@code Node}, which is its own lock.
+ * A FUSE file system on a namespace and a blob store. {@link io.nokv.examples.fuse.Fuse} mounts it.
+ *
+ * <pre>
+ * KernelMount                  the protocol with the kernel
+ *  NamespaceFiles, Listing     the requests about names and attributes
+ *  FileRequests                the requests about open files: OpenFiles, FileData, FileLocks
+ *  CacheWatch, KernelCache     the invalidation of the kernel's caches
+ *  Inodes, Node, FileState     the state of the inodes that the kernel knows
+ * </pre>
+ *
+ * Many threads answer requests at once. The lock order is: the cache lock or the owners lock of a file, its read-write lock, the monitor of its node.
  */
 package io.nokv.examples.fuse;

@@ -47,9 +47,6 @@ final class Answer {
     }
 
     void refuse(S3Exception e) throws IOException {
-        if (exchange.getResponseCode() >= 0) {
-            return; // What was sent already cannot be taken back; the client misses the end.
-        }
         if (e.error() == S3Error.NOT_MODIFIED) {
             empty(e.error().status);
             return;

@@ -1,7 +1,6 @@
 package io.nokv.examples.s3;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.TreeRange;
 import io.nokv.fsmeta.api.TreeRange.Directories;
@@ -11,8 +10,8 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * ListObjects and ListObjectsV2. A page is one call of the namespace, which has the order of keys; only for another delimiter than the slash
- * there is a call for each common prefix.
+ * ListObjects and ListObjectsV2. A page takes one listing, which is in the order of keys, and one read of the contents for the ETags. A delimiter
+ * other than the slash takes a listing for each common prefix.
  */
 final class Listing {
     static final int MOST_KEYS = 1_000;
@@ -26,6 +25,8 @@ final class Listing {
     private final List<byte[]> commonPrefixes = new ArrayList<>();
     /** Where the next page begins; null at the end. */
     private byte[] next;
+    /** The version of all reads; 0 before the first. */
+    private long version;
 
     Listing(Objects objects, Request request) {
         this.objects = objects;
@@ -73,9 +74,13 @@ final class Listing {
                 xml.put("NextMarker", name(request, last()));
             }
         }
-        for (TreePage.Item item : found) {
+        List<StoredObject> described = objects.describe(found, version);
+        for (int i = 0; i < found.size(); i++) {
             xml.open("Contents");
-            object(xml, request, item);
+            object(xml, request, found.get(i).key(), described.get(i));
+            if (Boolean.parseBoolean(request.query().get("fetch-owner"))) {
+                xml.open("Owner").put("ID", objects.mount).close("Owner");
+            }
             xml.close("Contents");
         }
         commonPrefixes.forEach(common -> xml.open("CommonPrefixes").put("Prefix", name(request, common)).close(
@@ -99,14 +104,15 @@ final class Listing {
 
     private void read(long bucket) {
         boolean grouped = delimiter.equals("/");
-        long version = request.version();
+        version = request.version();
         while (next != null && found.size() + commonPrefixes.size() < maxKeys) {
             int left = maxKeys - found.size() - commonPrefixes.size();
             TreePage page = objects.namespace.listSubtree(objects.mount, bucket,
                     new TreeRange(utf8(prefix), next, Bytes.EMPTY,
                             grouped ? Directories.GROUPS : Directories.EMPTY),
-                    List.of(StoredObject.ETAG), left, version);
+                    List.of(StoredObject.LEGACY_ETAG), left, version);
             next = page.next();
+            version = page.version();
             for (TreePage.Item item : page.items()) {
                 byte[] common = delimiter.isEmpty() ? null : commonPrefix(item.key());
                 if (common == null) {
@@ -114,7 +120,7 @@ final class Listing {
                 } else {
                     commonPrefixes.add(common);
                     if (!grouped) {
-                        next = nextBehind(common, bucket, version);
+                        next = nextBehind(common, bucket);
                         break;
                     }
                 }
@@ -123,7 +129,7 @@ final class Listing {
     }
 
     /** The first key behind all that begin with {@code common}; null when there is none. */
-    private byte[] nextBehind(byte[] common, long bucket, long version) {
+    private byte[] nextBehind(byte[] common, long bucket) {
         byte[] end = Bytes.prefixEnd(common);
         List<TreePage.Item> behind = end == null
                 ? List.of()
@@ -142,18 +148,14 @@ final class Listing {
         return at < 0 ? null : text.substring(0, at + wanted.length()).getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** What is told of each object. */
-    static void object(Xml xml, Request request, TreePage.Item item) {
-        Attributes attributes = item.entry().attributes();
-        xml.put("Key", name(request, item.key())).put("LastModified", StoredObject.modified(attributes))
-                .put("ETag", StoredObject.etag(attributes, item.xattrs().isEmpty()
-                        ? null
-                        : new String(item.xattrs().getFirst().value(), StandardCharsets.UTF_8)))
-                .put("Size", attributes.isDirectory() ? 0 : attributes.size()).put("StorageClass", "STANDARD");
+    /** Writes the fields of a listed object. */
+    static void object(Xml xml, Request request, byte[] key, StoredObject object) {
+        xml.put("Key", name(request, key)).put("LastModified", object.modified()).put("ETag", object.etag())
+                .put("Size", object.size()).put("StorageClass", "STANDARD");
     }
 
     static boolean isEncoded(Request request) {
-        return request.query().getOrDefault("encoding-type", "").equals("url");
+        return request.query().getOrDefault("encoding-type", "").equalsIgnoreCase("url");
     }
 
     static String name(Request request, byte[] key) {

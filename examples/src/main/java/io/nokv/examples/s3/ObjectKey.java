@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * The key of an object as a path below its bucket.
@@ -37,10 +38,14 @@ record ObjectKey(List<FileName> names, boolean isFolder) {
         return names.getLast();
     }
 
-    /** Below a mount. */
-    byte[] path(FileName bucket) {
-        StringBuilder path = new StringBuilder("/").append(new String(bucket.bytes(), StandardCharsets.UTF_8));
-        names.forEach(name -> path.append('/').append(new String(name.bytes(), StandardCharsets.UTF_8)));
-        return path.toString().getBytes(StandardCharsets.UTF_8);
+    /** Returns the path below the bucket, without a trailing slash. */
+    String relativePath() {
+        return names.stream().map(name -> new String(name.bytes(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining("/"));
+    }
+
+    /** Returns the absolute path in the mount. */
+    String path(FileName bucket) {
+        return "/" + new String(bucket.bytes(), StandardCharsets.UTF_8) + "/" + relativePath();
     }
 }

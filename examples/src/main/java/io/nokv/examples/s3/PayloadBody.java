@@ -3,37 +3,18 @@ package io.nokv.examples.s3;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Supplier;
-import java.util.zip.CRC32;
-import java.util.zip.CRC32C;
-import java.util.zip.Checksum;
 
 /** The bytes of an object as they are uploaded. When they end, their length and every checksum that came with them are checked. One thread. */
 final class PayloadBody extends FilterInputStream {
-    private static final String CHECKSUM = "x-amz-checksum-";
-
     /** @param expected is known when the body has ended */
-    private record Check(MessageDigest digest, Checksum checksum, Supplier<String> expected, S3Error error) {
-        void update(byte[] bytes, int offset, int length) {
-            if (digest != null) {
-                digest.update(bytes, offset, length);
-            } else {
-                checksum.update(bytes, offset, length);
-            }
-        }
-
-        byte[] result() {
-            return digest != null
-                    ? digest.digest()
-                    : ByteBuffer.allocate(Integer.BYTES).putInt((int) checksum.getValue()).array();
-        }
-    }
+    private record Check(MessageDigest digest, Supplier<String> expected, S3Error error) {}
 
     private final List<Check> checks = new ArrayList<>();
     private final long expectedLength;
@@ -56,19 +37,24 @@ final class PayloadBody extends FilterInputStream {
         PayloadBody body = new PayloadBody(chunked ? chunks : request.body(), length == null ? -1 : parse(length));
         String md5 = request.header("content-md5");
         if (md5 != null) {
-            body.checks.add(new Check(SignatureV4.digest("MD5"), null, () -> md5, S3Error.BAD_DIGEST));
+            body.checks.add(new Check(SignatureV4.digest("MD5"), () -> md5, S3Error.BAD_DIGEST));
         }
         if (sha256 != null && !chunked && !sha256.equals(SignatureV4.UNSIGNED)) {
-            body.checks.add(new Check(SignatureV4.digest("SHA-256"), null, () -> base64(sha256), S3Error.WRONG_SHA256));
+            body.checks.add(new Check(SignatureV4.digest("SHA-256"), () -> base64(sha256), S3Error.WRONG_SHA256));
         }
-        request.headers().forEach((name, value) -> {
-            if (name.startsWith(CHECKSUM)) {
-                body.check(name, () -> value);
-            }
-        });
+        // The checksum headers of CompleteMultipartUpload describe the object, not the body.
+        if (!request.method().equals("POST") || !request.has("uploadId")) {
+            request.headers().forEach((name, value) -> {
+                if (ChecksumAlgorithm.ofHeader(name) != null) {
+                    body.check(name, () -> value);
+                }
+            });
+        }
         String trailer = request.header("x-amz-trailer");
-        if (trailer != null && chunked) {
-            for (String name : trailer.split(",")) {
+        if (trailer != null && !chunked) {
+            throw S3Error.INVALID_REQUEST.because("x-amz-trailer needs a body in the aws-chunked encoding");
+        } else if (trailer != null) {
+            for (String name : trailer.toLowerCase(Locale.ROOT).split(",")) {
                 body.check(name.strip(), () -> chunks.trailers().get(name.strip()));
             }
         }
@@ -91,21 +77,12 @@ final class PayloadBody extends FilterInputStream {
         }
     }
 
-    /** A checksum that Java does not have, CRC64NVME, is not checked. */
     private void check(String name, Supplier<String> expected) {
-        MessageDigest digest = switch (name) {
-            case CHECKSUM + "sha1" -> SignatureV4.digest("SHA-1");
-            case CHECKSUM + "sha256" -> SignatureV4.digest("SHA-256");
-            default -> null;
-        };
-        Checksum checksum = switch (name) {
-            case CHECKSUM + "crc32" -> new CRC32();
-            case CHECKSUM + "crc32c" -> new CRC32C();
-            default -> null;
-        };
-        if (digest != null || checksum != null) {
-            checks.add(new Check(digest, checksum, expected, S3Error.BAD_DIGEST));
+        ChecksumAlgorithm algorithm = ChecksumAlgorithm.ofHeader(name);
+        if (algorithm == null) {
+            throw S3Error.NOT_IMPLEMENTED.because("the trailer " + name + " is not implemented");
         }
+        checks.add(new Check(algorithm.newDigest(), expected, S3Error.BAD_DIGEST));
     }
 
     @Override
@@ -118,7 +95,7 @@ final class PayloadBody extends FilterInputStream {
     public int read(byte[] into, int offset, int most) throws IOException {
         int count = ended ? -1 : in.read(into, offset, most);
         if (count >= 0) {
-            checks.forEach(check -> check.update(into, offset, count));
+            checks.forEach(check -> check.digest.update(into, offset, count));
             length += count;
         } else if (!ended) {
             ended = true;
@@ -132,7 +109,7 @@ final class PayloadBody extends FilterInputStream {
             throw S3Error.INCOMPLETE_BODY.because("the body has " + length + " bytes, not " + expectedLength);
         }
         for (Check check : checks) {
-            String result = Base64.getEncoder().encodeToString(check.result());
+            String result = Base64.getEncoder().encodeToString(check.digest.digest());
             String expected = check.expected.get();
             if (!result.equals(expected)) {
                 throw check.error.because("the body has the checksum " + result + ", not " + expected);

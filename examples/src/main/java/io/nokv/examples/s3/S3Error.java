@@ -4,6 +4,7 @@ package io.nokv.examples.s3;
 enum S3Error {
     ACCESS_DENIED("AccessDenied", 403), BAD_DIGEST("BadDigest", 400),
     BUCKET_ALREADY_OWNED_BY_YOU("BucketAlreadyOwnedByYou", 409), BUCKET_NOT_EMPTY("BucketNotEmpty", 409),
+    CONDITIONAL_REQUEST_CONFLICT("ConditionalRequestConflict", 409),
     ENTITY_TOO_SMALL("EntityTooSmall", 400), INCOMPLETE_BODY("IncompleteBody", 400),
     INTERNAL_ERROR("InternalError", 500), INVALID_ACCESS_KEY_ID("InvalidAccessKeyId", 403),
     INVALID_ARGUMENT("InvalidArgument", 400), INVALID_BUCKET_NAME("InvalidBucketName", 400),

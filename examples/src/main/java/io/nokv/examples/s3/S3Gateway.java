@@ -2,56 +2,51 @@ package io.nokv.examples.s3;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.nokv.fsmeta.api.DirPage;
-import io.nokv.fsmeta.api.Entry;
-import io.nokv.fsmeta.api.Mutation;
+import io.nokv.examples.blob.BlobStore;
+import io.nokv.examples.blob.MissingBytesException;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.NewInode;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 
 /**
- * S3's REST API over a mount: buckets are the directories in its root, objects the files below them, and their bytes are files in a local
- * directory. {@code examples/s3/README.md} says what it understands. Thread-safe.
+ * S3's REST API over a mount: buckets are the directories in its root, objects the files below them, and their bytes are blobs in a local
+ * directory. README.md beside this file lists the calls. Thread-safe.
  */
 public final class S3Gateway implements AutoCloseable {
-    private static final Pattern BUCKET = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
-    private static final long UNPUBLISHED_MILLIS = TimeUnit.HOURS.toMillis(1);
-    private static final long UPLOAD_MILLIS = TimeUnit.DAYS.toMillis(7);
+    private static final Logger LOG = System.getLogger(S3Gateway.class.getName());
+    private static final Duration UPLOAD_LIFETIME = Duration.ofDays(7);
 
     private final Objects objects;
-    private final Contents contents;
     private final Uploads uploads;
-    /** Null when nobody has to sign. */
+    private final BucketCalls bucketCalls;
+    private final ObjectCalls objectCalls;
+    /** Null if requests need no signature. */
     private final SignatureV4 signatures;
     private final HttpServer server;
     private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
-    private final ScheduledExecutorService sweeper = Executors
-            .newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("s3-sweep").factory());
 
-    private S3Gateway(Namespace namespace, String mount, Path directory, int port, Map<String, String> secrets)
-            throws IOException {
-        objects = new Objects(namespace, mount);
-        contents = new Contents(directory.resolve("contents"));
-        uploads = new Uploads(directory.resolve("uploads"));
+    private S3Gateway(Objects objects, int port, Map<String, String> secrets) throws IOException {
+        this.objects = objects;
+        uploads = new Uploads(objects);
+        bucketCalls = new BucketCalls(objects);
+        objectCalls = new ObjectCalls(objects, uploads);
         signatures = secrets.isEmpty() ? null : new SignatureV4(secrets, Clock.systemUTC());
-        // Else the system holds the end of each answer back for 40 ms.
+        // Otherwise Nagle's algorithm delays the end of each response by 40 ms.
         System.setProperty("sun.net.httpserver.nodelay", "true");
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         server.setExecutor(requests);
@@ -61,16 +56,24 @@ public final class S3Gateway implements AutoCloseable {
     /**
      * Serves on loopback.
      *
-     * @param directory for the bytes of objects
+     * @param directory the blob directory, which other gateways of the mount share
      * @param port 0 for any
      * @param secrets by access key; empty when requests need no signature
      */
     public static S3Gateway start(Namespace namespace, String mount, Path directory, int port,
             Map<String, String> secrets) throws IOException {
-        S3Gateway gateway = new S3Gateway(namespace, mount, directory, port, secrets);
-        gateway.server.start();
-        gateway.sweeper.scheduleWithFixedDelay(gateway::sweepQuietly, 1, 1, TimeUnit.HOURS);
-        return gateway;
+        BlobStore blobs = BlobStore.open(namespace, mount, directory);
+        try {
+            blobs.start();
+            S3Gateway gateway = new S3Gateway(new Objects(namespace, mount, blobs), port, secrets);
+            blobs.repeat("remove abandoned multipart uploads", Duration.ofHours(1),
+                    () -> gateway.uploads.expire(Instant.now().minus(UPLOAD_LIFETIME)));
+            gateway.server.start();
+            return gateway;
+        } catch (IOException | RuntimeException e) {
+            blobs.close();
+            throw e;
+        }
     }
 
     public static void main(String[] arguments) throws IOException {
@@ -114,25 +117,11 @@ public final class S3Gateway implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
-    private void sweepQuietly() {
-        try {
-            sweep(System.currentTimeMillis() - UNPUBLISHED_MILLIS);
-            uploads.sweep(System.currentTimeMillis() - UPLOAD_MILLIS);
-        } catch (IOException | RuntimeException e) {
-            System.err.println("the bytes of removed objects stay for another hour: " + e);
-        }
-    }
-
-    /** Removes the bytes of objects that are gone; answers how many. */
-    int sweep(long beforeMillis) throws IOException {
-        return Sweep.run(objects, contents, beforeMillis);
-    }
-
     @Override
     public void close() {
-        sweeper.shutdownNow();
         server.stop(0);
         requests.shutdownNow();
+        objects.blobs.close();
     }
 
     // ---- requests -----------------------------------------------------------------------------------------------
@@ -140,151 +129,71 @@ public final class S3Gateway implements AutoCloseable {
     private void handle(HttpExchange exchange) throws IOException {
         Answer answer = new Answer(exchange);
         try (exchange) {
+            Request request;
+            SignatureV4.Chain chain;
             try {
-                Request request = Request.of(exchange);
-                SignatureV4.Chain chain = signatures == null ? null : signatures.check(request);
-                answer(answer, request, PayloadBody.of(request, chain));
+                request = Request.of(exchange);
+                chain = signatures == null ? null : signatures.check(request);
             } catch (S3Exception e) {
                 answer.refuse(e);
-            } catch (NamespaceException e) {
-                answer.refuse(Objects.refused(e, S3Error.INTERNAL_ERROR));
+                return;
+            }
+            try {
+                answer(S3Call.of(request), answer, request, PayloadBody.of(request, chain));
             } catch (IOException | RuntimeException e) {
-                // The client has gone, or the disk has.
-                answer.refuse(S3Error.INTERNAL_ERROR.because(e.toString()));
+                if (exchange.getResponseCode() >= 0) {
+                    throw e; // The server closes the connection, so the client notices that the body is incomplete.
+                }
+                // A client that is still sending would see a reset connection instead of the error.
+                request.body().transferTo(OutputStream.nullOutputStream());
+                answer.refuse(translate(request, e));
             }
         }
     }
 
-    private void answer(Answer answer, Request request, PayloadBody body) throws IOException {
-        if (request.bucket().isEmpty()) {
-            if (!request.method().equals("GET")) {
-                throw S3Error.METHOD_NOT_ALLOWED.because("the list of buckets is read only");
-            }
-            answer.xml(buckets());
-        } else if (request.key().isEmpty()) {
-            bucket(answer, request, body);
-        } else {
-            new ObjectCalls(objects, contents, uploads).answer(answer, request, body);
+    private static S3Exception translate(Request request, Exception failure) {
+        S3Exception error = switch (failure) {
+            case S3Exception e -> e;
+            case NamespaceException e -> Objects.translate(e, S3Error.INTERNAL_ERROR);
+            case MissingBytesException e -> S3Error.INVALID_OBJECT_STATE.because(e.getMessage());
+            default -> S3Error.INTERNAL_ERROR.because(failure.toString());
+        };
+        if (error.error() == S3Error.INTERNAL_ERROR) {
+            LOG.log(Level.WARNING, request.method() + " " + Uris.encode(request.path(), true) + " failed", failure);
         }
+        return error;
     }
 
-    private Xml buckets() {
-        Xml xml = Xml.of("ListAllMyBucketsResult").open("Owner").put("ID", objects.mount).close("Owner")
-                .open("Buckets");
-        DirPage page = null;
-        do {
-            page = objects.namespace.readDirPlus(objects.mount, Namespace.ROOT_INODE,
-                    page == null ? null : page.next(), Namespace.MAX_PAGE, 0);
-            for (Entry entry : page.entries()) {
-                if (entry.attributes().isDirectory()) {
-                    xml.open("Bucket").put("Name", entry.name().escaped())
-                            .put("CreationDate", Instant.ofEpochSecond(0, entry.attributes().createdNs()))
-                            .close("Bucket");
-                }
-            }
-        } while (page.next() != null);
-        return xml.close("Buckets").close("ListAllMyBucketsResult");
-    }
-
-    private void bucket(Answer answer, Request request, PayloadBody body) throws IOException {
-        String bucket = request.bucket();
-        switch (request.method()) {
-            case "PUT" -> {
-                refuseOthers(request, "x-id");
-                if (!BUCKET.matcher(bucket).matches()) {
-                    throw S3Error.INVALID_BUCKET_NAME.because("a bucket is called by 3 to 63 letters a-z, digits, "
-                            + "dots and hyphens, not " + bucket);
-                }
-                change(new Mutation.Create(objects.mount, Namespace.ROOT_INODE, Objects.bucketName(bucket),
-                        NewInode.directory(0755)));
-                answer.header("Location", "/" + bucket).empty(200);
-            }
-            case "DELETE" -> {
-                refuseOthers(request, "x-id");
-                change(new Mutation.RemoveDir(objects.mount, Namespace.ROOT_INODE, Objects.bucketName(bucket)));
-                answer.empty(204);
-            }
-            case "HEAD" -> {
-                objects.bucket(bucket, 0);
+    private void answer(S3Call call, Answer answer, Request request, PayloadBody body) throws IOException {
+        switch (call) {
+            case LIST_BUCKETS -> answer.xml(bucketCalls.list(request));
+            case CREATE_BUCKET -> bucketCalls.create(answer, request, body);
+            case DELETE_BUCKET -> bucketCalls.delete(answer, request);
+            case HEAD_BUCKET -> {
+                objects.bucket(request.bucket(), 0);
                 answer.empty(200);
             }
-            case "POST" -> {
-                if (!request.has("delete")) {
-                    throw S3Error.NOT_IMPLEMENTED.because("of the posts to a bucket there is DeleteObjects alone");
-                }
-                answer.xml(delete(bucket, body));
-            }
-            case "GET" -> read(answer, request);
-            default -> throw S3Error.METHOD_NOT_ALLOWED.because("a bucket has no " + request.method());
-        }
-    }
-
-    /** Parameters that select another call, as {@code acl}. */
-    private static void refuseOthers(Request request, String known) {
-        for (String parameter : request.query().keySet()) {
-            if (!parameter.equals(known) && !parameter.startsWith("X-Amz-")) {
-                throw S3Error.NOT_IMPLEMENTED.because("the gateway does not know the parameter " + parameter);
-            }
-        }
-    }
-
-    private void change(Mutation mutation) {
-        try {
-            objects.namespace.apply(mutation, null);
-        } catch (NamespaceException e) {
-            throw Objects.refused(e, switch (e.reason()) {
-                case ALREADY_EXISTS -> S3Error.BUCKET_ALREADY_OWNED_BY_YOU;
-                case NOT_EMPTY -> S3Error.BUCKET_NOT_EMPTY;
-                case NOT_FOUND, NOT_A_DIRECTORY -> S3Error.NO_SUCH_BUCKET;
-                default -> S3Error.INTERNAL_ERROR;
-            });
-        }
-    }
-
-    private void read(Answer answer, Request request) throws IOException {
-        if (request.has("location")) {
-            objects.bucket(request.bucket(), 0);
-            answer.xml(Xml.of("LocationConstraint").close("LocationConstraint"));
-        } else if (request.has("versioning")) {
-            objects.bucket(request.bucket(), 0);
-            answer.xml(Xml.of("VersioningConfiguration").close("VersioningConfiguration"));
-        } else if (request.has("versions")) {
-            answer.xml(Versions.list(objects, request));
-        } else if (request.has("events")) {
-            Events events = new Events(objects, request);
-            try (Namespace.Watch watch = events.watch(0)) {
-                events.send(watch, answer.stream("application/x-ndjson"));
-            } catch (NamespaceException e) {
-                if (e.reason() != Reason.CANCELLED && e.reason() != Reason.CLOSED) {
-                    throw e;
-                }
-            }
-        } else {
-            for (String other : new String[]{"acl", "cors", "encryption", "lifecycle", "notification", "object-lock",
-                    "policy", "replication", "tagging", "uploads", "website"}) {
-                if (request.has(other)) {
-                    throw S3Error.NOT_IMPLEMENTED.because("the gateway does not know the parameter " + other);
-                }
-            }
-            answer.xml(new Listing(objects, request).answer());
-        }
-    }
-
-    private Xml delete(String bucket, PayloadBody body) {
-        Xml xml = Xml.of("DeleteResult");
-        for (SortedMap<String, String> object : Xml.items(body, "Object")) {
-            String key = object.getOrDefault("Key", "");
-            try {
-                if (object.containsKey("VersionId")) {
-                    throw S3Error.NOT_IMPLEMENTED.because("versions are snapshots, which are retired as a whole");
-                }
-                objects.delete(bucket, key);
-                xml.open("Deleted").put("Key", key).close("Deleted");
-            } catch (S3Exception e) {
-                xml.open("Error").put("Key", key).put("Code", e.error().code).put("Message", e.getMessage())
-                        .close("Error");
+            case GET_BUCKET_LOCATION -> answer.xml(bucketCalls.emptyConfiguration(request, "LocationConstraint"));
+            case GET_BUCKET_VERSIONING ->
+                answer.xml(bucketCalls.emptyConfiguration(request, "VersioningConfiguration"));
+            case GET_EVENTS -> bucketCalls.streamEvents(answer, request);
+            case LIST_OBJECTS, LIST_OBJECTS_V2 -> answer.xml(new Listing(objects, request).answer());
+            case LIST_OBJECT_VERSIONS -> answer.xml(Versions.list(objects, request));
+            case DELETE_OBJECTS -> answer.xml(bucketCalls.deleteObjects(request, body));
+            case GET_OBJECT -> Download.answer(answer, request, objects);
+            case GET_OBJECT_TAGGING -> answer.xml(objectCalls.tags(request));
+            case PUT_OBJECT -> objectCalls.put(answer, request, body);
+            case COPY_OBJECT -> objectCalls.copy(answer, request);
+            case DELETE_OBJECT -> objectCalls.delete(answer, request);
+            case CREATE_MULTIPART_UPLOAD -> answer.xml(objectCalls.beginUpload(request));
+            case UPLOAD_PART -> objectCalls.putPart(answer, request, body);
+            case UPLOAD_PART_COPY -> objectCalls.copyPart(answer, request);
+            case LIST_PARTS -> answer.xml(uploads.list(request));
+            case COMPLETE_MULTIPART_UPLOAD -> answer.xml(objectCalls.completeUpload(request, body));
+            case ABORT_MULTIPART_UPLOAD -> {
+                uploads.abort(request);
+                answer.empty(204);
             }
         }
-        return xml.close("DeleteResult");
     }
 }

@@ -56,6 +56,9 @@ final class Uris {
         SortedMap<String, String> parameters = new TreeMap<>();
         if (raw != null && !raw.isEmpty()) {
             for (String pair : raw.split("&")) {
+                if (pair.isEmpty()) {
+                    continue;
+                }
                 int equals = pair.indexOf('=');
                 parameters.put(decode(equals < 0 ? pair : pair.substring(0, equals), true),
                         equals < 0 ? "" : decode(pair.substring(equals + 1), true));

@@ -24,11 +24,11 @@ final class Versions {
     private static final long PRESENT = 0;
 
     /** @param version of the snapshot, or {@link #PRESENT} */
-    private record Found(long version, TreePage.Item item) {
+    private record Found(long version, TreePage.Item item, StoredObject object) {
         boolean isSameAs(Found later) {
             Attributes a = item.entry().attributes();
             Attributes b = later.item.entry().attributes();
-            return a.inode() == b.inode() && a.mtimeNs() == b.mtimeNs();
+            return a.inode() == b.inode() && a.mtimeNs() == b.mtimeNs() && a.size() == b.size();
         }
     }
 
@@ -55,8 +55,10 @@ final class Versions {
         for (long version : versions) {
             TreePage page = page(objects, bucket, range, most, version);
             end = end == null || page.next() != null && Bytes.ORDER.compare(page.next(), end) < 0 ? page.next() : end;
-            for (TreePage.Item item : page.items()) {
-                Found found = new Found(version, item);
+            List<StoredObject> described = objects.describe(page.items(), page.version());
+            for (int i = 0; i < described.size(); i++) {
+                TreePage.Item item = page.items().get(i);
+                Found found = new Found(version, item, described.get(i));
                 List<Found> later = byKey.computeIfAbsent(item.key(), _ -> new ArrayList<>());
                 if (later.isEmpty() || !found.isSameAs(later.getLast())) {
                     later.add(found);
@@ -83,7 +85,7 @@ final class Versions {
             for (Found one : found) {
                 xml.open("Version").put("VersionId", one.version == PRESENT ? "null" : one.version)
                         .put("IsLatest", one.version == PRESENT);
-                Listing.object(xml, request, one.item);
+                Listing.object(xml, request, one.item.key(), one.object);
                 xml.close("Version");
             }
             count += found.size();
@@ -98,7 +100,7 @@ final class Versions {
     /** Empty for a snapshot that is older than the bucket, or was retired meanwhile. */
     private static TreePage page(Objects objects, long bucket, TreeRange range, int most, long version) {
         try {
-            return objects.namespace.listSubtree(objects.mount, bucket, range, List.of(StoredObject.ETAG), most,
+            return objects.namespace.listSubtree(objects.mount, bucket, range, List.of(StoredObject.LEGACY_ETAG), most,
                     version);
         } catch (NamespaceException e) {
             if (version != PRESENT && (e.reason() == Reason.NOT_FOUND || e.reason() == Reason.VERSION_TOO_OLD)) {

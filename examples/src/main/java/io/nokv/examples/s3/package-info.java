@@ -1,15 +1,16 @@
 /**
- * An S3 gateway: object stores' clients over a mount.
+ * An S3 gateway over a mount.
  *
  * <pre>
- * S3Gateway   the HTTP server and the calls about buckets
- *  SignatureV4, PayloadBody    who asks, and the bytes of an upload with their checksums
- *  ObjectCalls                 the calls about one object: Download, Uploads in parts
- *  Listing, Versions, Events   pages of keys, and what happens to them
- *  Objects                     the changes of the namespace, one transaction each
- *  Contents, Sweep             the bytes, in a local directory
+ * S3Gateway                     the HTTP server
+ *  S3Call                       the implemented calls, with the parameters and headers that each accepts
+ *  SignatureV4, PayloadBody     authentication, and the request body with its checksums
+ *  BucketCalls                  the calls on buckets: Listing, Versions, Events
+ *  ObjectCalls                  the calls on one object: Download, Uploads (multipart), Preconditions
+ *  Objects                      the changes of the namespace, one transaction each
+ *  ObjectData                   the bytes of a new object or part, in the blob store
  * </pre>
  *
- * Each request has a virtual thread of its own.
+ * Each request runs on its own virtual thread.
  */
 package io.nokv.examples.s3;

@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.examples.blob.BlobStore;
+import io.nokv.examples.blob.Upload;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.MayFail;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.Namespace;
@@ -17,8 +21,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,17 +35,24 @@ class TrainingJobTest {
     @TempDir
     Path directory;
     private NamespaceClient client;
+    private BlobStore blobs;
 
     private long mkdir(String name) {
         return client.apply(new Mutation.Create(MOUNT, Namespace.ROOT_INODE, FileName.of(name),
                 NewInode.directory(0755)), null).entry().inode();
     }
 
+    /** Creates or overwrites a shard. */
     private void shard(long set, String name, String bytes) {
-        long inode = client.apply(new Mutation.Create(MOUNT, set, FileName.of(name),
-                new NewInode(FileType.FILE, 0644, 0, 0, bytes.length(), 0, null, null)), null).entry().inode();
-        try {
-            Files.writeString(directory.resolve(Long.toString(inode)), bytes);
+        try (Upload upload = blobs.beginUpload(set)) {
+            Extent extent = upload.append(ByteBuffer.wrap(bytes.getBytes(StandardCharsets.UTF_8)), 0);
+            upload.seal();
+            client.transact(
+                    List.of(new MayFail(new Mutation.Create(MOUNT, set, FileName.of(name), NewInode.file(0644))),
+                            new Mutation.WriteContent(MOUNT, Mutation.resultOf(0),
+                                    new ContentChange.Write(List.of(extent)))),
+                    null);
+            upload.committed();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -55,17 +66,19 @@ class TrainingJobTest {
                 NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
             String[] address = server.grpcAddress().split(":");
             client = NamespaceClient.connect(address[0], Integer.parseInt(address[1]));
+            blobs = BlobStore.open(client, MOUNT, directory);
             long set = mkdir("set");
             shard(set, "0", "aa");
             shard(set, "1", "ab");
             long checkpoints = mkdir("checkpoints");
             Path cursor = directory.resolve("cursor");
-            Checkpoints published = new Checkpoints(client, MOUNT, "/checkpoints", directory);
+            Checkpoints published = new Checkpoints(client, MOUNT, "/checkpoints", blobs);
             // Where the follower begins.
             CheckpointFollower.run(client, MOUNT, published, cursor, 0, out);
             TrainingJob job = new TrainingJob(client, "jdbc:nokv://" + server.jdbcAddress() + "/" + MOUNT, MOUNT,
                     directory, out);
             assertThrows(IllegalStateException.class, () -> job.run("/set", "/checkpoints", 3, () -> {
+                shard(set, "0", "cc");
                 shard(set, "2", "ccc");
                 throw new IllegalStateException("interrupted");
             }));
@@ -84,6 +97,7 @@ class TrainingJobTest {
             assertTrue(lines.containsAll(List.of("epoch-00001 has seen 4 bytes" + version,
                     "epoch-00002 has seen 8 bytes" + version, "epoch-00003 has seen 12 bytes" + version)),
                     lines.toString());
+            blobs.close();
             client.close();
         }
     }

@@ -189,6 +189,7 @@ class FuseTest {
     @Test
     void aRemovedFileLivesWhileItIsOpen() throws IOException {
         Path file = Files.writeString(namespace.mounted.resolve("file"), "before");
+        long inode = (Long) Files.getAttribute(file, "unix:ino");
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
             Files.delete(file);
             open.seek(6);
@@ -199,14 +200,6 @@ class FuseTest {
             assertArrayEquals("before and after".getBytes(StandardCharsets.UTF_8), all);
             assertEquals(16, open.length());
         }
-        await(() -> contents().isEmpty());
-    }
-
-    private List<Path> contents() {
-        try (var files = Files.walk(scratch.resolve("contents"))) {
-            return files.filter(Files::isRegularFile).toList();
-        } catch (IOException e) {
-            return List.of(scratch); // one went while it looked
-        }
+        await(() -> namespace.client.batchGetAttr(MountedNamespace.MOUNT, List.of(inode), 0).getFirst() == null);
     }
 }

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
@@ -26,6 +27,9 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +120,7 @@ class S3GatewayTest {
         assertEquals("train", got.headers().firstValue("x-amz-meta-label").orElseThrow());
         long inode = client.lookupPath(MOUNT, "/one/a b/c+d".getBytes(StandardCharsets.UTF_8), true, 0).inode();
         assertArrayEquals("train".getBytes(StandardCharsets.UTF_8),
-                client.getXattr(MOUNT, inode, io.nokv.fsmeta.api.XattrName.of("user.label"), 0));
+                client.getXattr(MOUNT, inode, XattrName.of("user.label"), 0));
         HttpResponse<byte[]> head = send(request("/one/a%20b/c%2Bd").HEAD());
         assertEquals("5", head.headers().firstValue("content-length").orElseThrow());
         for (String[] range : new String[][]{{"bytes=1-2", "el"}, {"bytes=3-", "lo"}, {"bytes=-1", "o"},
@@ -134,6 +138,19 @@ class S3GatewayTest {
         expect(412, "PreconditionFailed", send(request("/one/a%20b/c%2Bd").header("If-None-Match", "*")
                 .PUT(HttpRequest.BodyPublishers.ofString("other"))));
         assertEquals("hello", text(send("GET", "/one/a%20b/c%2Bd", "")));
+    }
+
+    @Test
+    void theQueryInTheReadmeFindsAnObjectByItsMetadata() throws Exception {
+        bucket("labels");
+        send(request("/labels/cat").header("x-amz-meta-label", "cat").PUT(HttpRequest.BodyPublishers.ofString("x")));
+        String query = Files.readAllLines(Path.of("src/main/java/io/nokv/examples/s3/README.md")).stream()
+                .filter(line -> line.startsWith("SELECT ")).findFirst().orElseThrow();
+        try (Connection sql = DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/" + MOUNT);
+                ResultSet rows = sql.createStatement().executeQuery(query)) {
+            assertTrue(rows.next());
+            assertEquals("/labels/cat", rows.getString(1));
+        }
     }
 
     @Test
@@ -163,7 +180,7 @@ class S3GatewayTest {
         assertEquals(204, send("DELETE", "/tree", "").statusCode());
     }
 
-    /** As the file system of the examples keeps them. */
+    /** The bytes are where the gateway of release 0.2.0 looked for them. */
     @Test
     void filesOfOthersAreObjects() throws Exception {
         bucket("others");
@@ -177,7 +194,7 @@ class S3GatewayTest {
                 .PUT(HttpRequest.BodyPublishers.noBody())).statusCode());
         assertEquals(List.of("f", "g"), all("Key", text(send("GET", "/others", ""))));
         Files.writeString(directory.resolve("s3/outside"), "secret");
-        client.apply(new Mutation.SetXattr(MOUNT, inode, StoredObject.CONTENT,
+        client.apply(new Mutation.SetXattr(MOUNT, inode, XattrName.of("s3.content"),
                 "../outside".getBytes(StandardCharsets.UTF_8), Mutation.XattrMode.ANY), null);
         expect(403, "InvalidObjectState", send("GET", "/others/f", ""));
         expect(403, "InvalidObjectState", send(request("/others/h").header("x-amz-copy-source", "others/f")
@@ -192,7 +209,6 @@ class S3GatewayTest {
         SnapshotInfo snapshot = client.snapshotSubtree(MOUNT, root, "one");
         send("PUT", "/versions/a", "new");
         send("PUT", "/versions/b", "later");
-        gateway.sweep(Long.MAX_VALUE);
         String at = "versionId=" + snapshot.readVersion();
         assertEquals("old", text(send("GET", "/versions/a?" + at, "")));
         client.snapshotSubtree(MOUNT, root, "two");
@@ -210,7 +226,6 @@ class S3GatewayTest {
         assertEquals(200, send(request("/versions/c").header("x-amz-copy-source", "/versions/a?" + at)
                 .PUT(HttpRequest.BodyPublishers.noBody())).statusCode());
         client.retireSnapshot(MOUNT, root, snapshot.readVersion());
-        assertEquals(1, gateway.sweep(Long.MAX_VALUE));
         assertEquals("old", text(send("GET", "/versions/c", "")));
     }
 
