@@ -71,6 +71,11 @@ final class JdbcSession implements Session {
     }
 
     @Override
+    public long inodeOf(String path) {
+        return calls.one(0, "SELECT inode FROM inodes WHERE mount = ? AND inode = INODE_OF(?)", mount, path);
+    }
+
+    @Override
     public boolean stat(long parent, String name) {
         return calls.drain("SELECT " + ATTRIBUTES + " FROM entries WHERE mount = ? AND parent = ? AND name = ?", mount,
                 parent,

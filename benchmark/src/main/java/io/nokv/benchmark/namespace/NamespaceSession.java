@@ -1,7 +1,9 @@
 package io.nokv.benchmark.namespace;
 
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
@@ -29,11 +31,26 @@ final class NamespaceSession implements Session {
     private final Namespace namespace;
     private final String mount;
     private final boolean owned;
+    /** False for the server of an earlier release, which is measured with a lookup before each call. */
+    private final boolean takesPaths;
 
     NamespaceSession(Namespace namespace, String mount, boolean owned) {
         this.namespace = namespace;
         this.mount = mount;
         this.owned = owned;
+        this.takesPaths = takesPaths(namespace, mount);
+    }
+
+    private static boolean takesPaths(Namespace namespace, String mount) {
+        try {
+            namespace.stat(mount, EntryPath.of("/"), 0);
+            return true;
+        } catch (NamespaceException e) {
+            if (e.reason() == Reason.UNSUPPORTED || e.reason() == Reason.INVALID_ARGUMENT) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     private static RequestId newId() {
@@ -133,6 +150,59 @@ final class NamespaceSession implements Session {
         namespace.apply(new Mutation.Unlink(mount, parent, FileName.of(name)), newId());
     }
 
+    @Override
+    public long inodeOf(String path) {
+        return namespace.lookupPath(mount, path.getBytes(StandardCharsets.UTF_8), false, 0).inode();
+    }
+
+    private static EntryPath path(String directory, String name) {
+        return EntryPath.of(directory + "/" + name);
+    }
+
+    @Override
+    public void create(String directory, String name) {
+        if (takesPaths) {
+            namespace.apply(Change.create(mount, path(directory, name), NewInode.file(0644)), newId());
+        } else {
+            Session.super.create(directory, name);
+        }
+    }
+
+    @Override
+    public void rename(String fromDirectory, String fromName, String toDirectory, String toName) {
+        if (takesPaths) {
+            namespace.apply(Change.rename(mount, path(fromDirectory, fromName), path(toDirectory, toName),
+                    RenameMode.REPLACE), newId());
+        } else {
+            Session.super.rename(fromDirectory, fromName, toDirectory, toName);
+        }
+    }
+
+    @Override
+    public void link(String existing, String directory, String name) {
+        if (takesPaths) {
+            namespace.apply(Change.link(mount, EntryPath.of(existing), path(directory, name)), newId());
+        } else {
+            Session.super.link(existing, directory, name);
+        }
+    }
+
+    @Override
+    public void unlink(String directory, String name) {
+        if (takesPaths) {
+            namespace.apply(Change.unlink(mount, path(directory, name)), newId());
+        } else {
+            Session.super.unlink(directory, name);
+        }
+    }
+
+    @Override
+    public int readDirPlus(String directory) {
+        return takesPaths
+                ? namespace.readDirPlus(mount, EntryPath.of(directory), null, PAGE, 0).entries().size()
+                : Session.super.readDirPlus(directory);
+    }
+
     /** Beside the store the walk is one call; a remote client lists directory by directory, at one version. */
     @Override
     public long walk(String path) {
@@ -171,8 +241,8 @@ final class NamespaceSession implements Session {
 
     @Override
     public long du(String path) {
-        byte[] bytes = path.getBytes(StandardCharsets.UTF_8);
-        return namespace.du(mount, namespace.lookupPath(mount, bytes, false, 0).inode(), 0).bytes();
+        return (takesPaths ? namespace.du(mount, EntryPath.of(path), 0) : namespace.du(mount, inodeOf(path), 0))
+                .bytes();
     }
 
     @Override

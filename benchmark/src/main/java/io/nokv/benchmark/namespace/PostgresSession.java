@@ -64,6 +64,17 @@ final class PostgresSession implements Session {
 
     @Override
     public boolean statPath(String path) {
+        Object[] arguments = components(path);
+        return calls.drain(PostgresSchema.statPath(arguments.length), arguments) == 1;
+    }
+
+    @Override
+    public long inodeOf(String path) {
+        Object[] arguments = components(path);
+        return calls.one(0, PostgresSchema.statPath(arguments.length), arguments);
+    }
+
+    private static Object[] components(String path) {
         String[] parts = path.substring(1).split("/");
         Object[] arguments = new Object[parts.length];
         // The joins come before the WHERE clause: components 2..n first, component 1 last.
@@ -71,7 +82,7 @@ final class PostgresSession implements Session {
             arguments[i - 1] = bytes(parts[i]);
         }
         arguments[parts.length - 1] = bytes(parts[0]);
-        return calls.drain(PostgresSchema.statPath(parts.length), arguments) == 1;
+        return arguments;
     }
 
     @Override

@@ -33,6 +33,31 @@ public interface Session extends AutoCloseable {
 
     void unlink(long parent, String name);
 
+    /** Returns the inode of a path that exists, in one call. */
+    long inodeOf(String path);
+
+    /** Creates a file by path. By default, this and the next methods resolve each path in a call of its own. */
+    default void create(String directory, String name) {
+        create(inodeOf(directory), name);
+    }
+
+    default void rename(String fromDirectory, String fromName, String toDirectory, String toName) {
+        rename(inodeOf(fromDirectory), fromName, inodeOf(toDirectory), toName);
+    }
+
+    default void link(String existing, String directory, String name) {
+        link(inodeOf(existing), inodeOf(directory), name);
+    }
+
+    default void unlink(String directory, String name) {
+        unlink(inodeOf(directory), name);
+    }
+
+    /** Lists a directory of at most 1,000 entries with attributes, and returns their number. */
+    default int readDirPlus(String directory) {
+        return readDirPlus(inodeOf(directory));
+    }
+
     /** Visits everything below with attributes; the number of entries. */
     long walk(String path);
 

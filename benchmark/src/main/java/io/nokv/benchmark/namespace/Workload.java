@@ -1,6 +1,7 @@
 package io.nokv.benchmark.namespace;
 
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 /** One row of the table: an operation that many clients repeat for a while. */
 enum Workload {
@@ -110,6 +111,50 @@ enum Workload {
             return n -> s.unlink(own, Fixture.file((int) n));
         }
     },
+    LIST_PATH("ReadDirPlus of 100 by path", false) {
+        @Override
+        Client client(Session s, Fixture f, long scratch, int id, SplittableRandom random) {
+            return _ -> must(s.readDirPlus("/listed100") == 100);
+        }
+    },
+    CREATE_PATH("create by path, depth 5", true) {
+        @Override
+        Client client(Session s, Fixture f, long scratch, int id, SplittableRandom random) {
+            String own = deepDirectory(s, f, scratch, "c" + id);
+            return n -> s.create(own, "f" + n);
+        }
+    },
+    RENAME_PATH("rename by path, depth 5", true) {
+        @Override
+        Client client(Session s, Fixture f, long scratch, int id, SplittableRandom random) {
+            String from = deepDirectory(s, f, scratch, "rf" + id);
+            String to = deepDirectory(s, f, scratch, "rt" + id);
+            s.create(from, "f");
+            return n -> {
+                if (n % 2 == 0) {
+                    s.rename(from, "f", to, "g");
+                } else {
+                    s.rename(to, "g", from, "f");
+                }
+            };
+        }
+    },
+    LINK_PATH("link by path, depth 5", true) {
+        @Override
+        Client client(Session s, Fixture f, long scratch, int id, SplittableRandom random) {
+            String own = deepDirectory(s, f, scratch, "l" + id);
+            s.create(own, "target");
+            return n -> s.link(own + "/target", own, "n" + n);
+        }
+    },
+    UNLINK_PATH("unlink by path, depth 5", true) {
+        @Override
+        Client client(Session s, Fixture f, long scratch, int id, SplittableRandom random) {
+            String own = deepDirectory(s, f, scratch, "u" + id);
+            s.createMany(s.inodeOf(own), IntStream.range(0, f.removable()).mapToObj(Fixture::file).toList());
+            return n -> s.unlink(own, Fixture.file((int) n));
+        }
+    },
     WALK("subtree walk of 10,824", false) {
         @Override
         Client client(Session s, Fixture f, long scratch, int id, SplittableRandom random) {
@@ -152,7 +197,14 @@ enum Workload {
 
     /** The most operations one client may do; Long.MAX_VALUE when it never runs out. */
     long limit(Fixture fixture) {
-        return this == UNLINK ? fixture.removable() : Long.MAX_VALUE;
+        return this == UNLINK || this == UNLINK_PATH ? fixture.removable() : Long.MAX_VALUE;
+    }
+
+    /** Creates a directory at depth 4 whose name is unique to this cell, and returns its path. */
+    private static String deepDirectory(Session s, Fixture f, long scratch, String name) {
+        String top = name + "-" + scratch;
+        s.mkdir(s.mkdir(s.mkdir(f.scratch(), top), "a"), "b");
+        return "/scratch/" + top + "/a/b";
     }
 
     private static void must(boolean holds) {
