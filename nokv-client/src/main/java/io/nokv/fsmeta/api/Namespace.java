@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /**
@@ -71,16 +72,25 @@ public interface Namespace extends AutoCloseable {
         throw new NamespaceException(Reason.UNSUPPORTED, "this namespace does not support reads by path");
     }
 
+    /**
+     * Resolves a path and passes the result to {@code read}, which reads the entry by its inode at that version. A user with a uid then sees the
+     * entry even if its ancestors may only be searched, as in Linux.
+     */
+    default <T> T readByPath(String mount, EntryPath path, long version, Function<Stat, T> read) {
+        return read.apply(stat(mount, path, version));
+    }
+
     /** Resolves a path, and reads further parts of its entry at the same version. */
     default Stat stat(String mount, EntryPath path, Set<Stat.Part> parts, long version) {
-        Stat found = stat(mount, path, version);
-        long inode = found.entry().inode();
-        return new Stat(found.entry(),
-                parts.contains(Stat.Part.XATTRS) ? listXattrs(mount, inode, found.version()) : List.of(),
-                parts.contains(Stat.Part.CONTENT) && found.entry().attributes().type() == FileType.FILE
-                        ? contents().read(mount, inode, 0, 0, Stat.EXTENTS, found.version())
-                        : null,
-                found.version());
+        return readByPath(mount, path, version, found -> {
+            long inode = found.entry().inode();
+            return new Stat(found.entry(),
+                    parts.contains(Stat.Part.XATTRS) ? listXattrs(mount, inode, found.version()) : List.of(),
+                    parts.contains(Stat.Part.CONTENT) && found.entry().attributes().type() == FileType.FILE
+                            ? contents().read(mount, inode, 0, 0, Stat.EXTENTS, found.version())
+                            : null,
+                    found.version());
+        });
     }
 
     Attributes getAttr(String mount, long inode, long version);
@@ -141,27 +151,27 @@ public interface Namespace extends AutoCloseable {
 
     /** Resolves a path and lists its names at one version. Further pages should pass the version of the first. */
     default NamePage readDir(String mount, EntryPath directory, FileName after, int limit, long version) {
-        Stat found = stat(mount, directory.forListing(), version);
-        return readDir(mount, found.entry().inode(), after, limit, found.version());
+        return readByPath(mount, directory.forListing(), version,
+                found -> readDir(mount, found.entry().inode(), after, limit, found.version()));
     }
 
     /** Resolves a path and lists its entries at one version. */
     default DirPage readDirPlus(String mount, EntryPath directory, FileName after, int limit, long version) {
-        Stat found = stat(mount, directory.forListing(), version);
-        return readDirPlus(mount, found.entry().inode(), after, limit, found.version());
+        return readByPath(mount, directory.forListing(), version,
+                found -> readDirPlus(mount, found.entry().inode(), after, limit, found.version()));
     }
 
     /** Resolves a path and lists its tree at one version. */
     default TreePage listSubtree(String mount, EntryPath directory, TreeRange range, List<XattrName> xattrs, int limit,
             long version) {
-        Stat found = stat(mount, directory.forListing(), version);
-        return listSubtree(mount, found.entry().inode(), range, xattrs, limit, found.version());
+        return readByPath(mount, directory.forListing(), version,
+                found -> listSubtree(mount, found.entry().inode(), range, xattrs, limit, found.version()));
     }
 
     /** Resolves a path and sums its tree at one version. */
     default DiskUsage du(String mount, EntryPath directory, long version) {
-        Stat found = stat(mount, directory.forListing(), version);
-        return du(mount, found.entry().inode(), found.version());
+        return readByPath(mount, directory.forListing(), version,
+                found -> du(mount, found.entry().inode(), found.version()));
     }
 
     /**

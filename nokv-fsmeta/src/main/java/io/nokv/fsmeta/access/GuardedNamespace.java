@@ -216,6 +216,12 @@ final class GuardedNamespace implements LocalNamespace {
     }
 
     @Override
+    public <T> T readByPath(String mount, EntryPath path, long version, Function<Stat, T> read) {
+        Stat found = stat(mount, path, version);
+        return rights.identity() == null ? read.apply(found) : new ReachedEntry(mount, found).during(read);
+    }
+
+    @Override
     public Attributes getAttr(String mount, long inode, long version) {
         return read(mount, version, () -> all.getAttr(mount, inode, version), part -> part.getAttr(inode));
     }

@@ -79,6 +79,10 @@ final class SubtreeView {
         this.reachable = who == null
                 ? visible
                 : new GrantedDirectories(all, mount, this::isRoot, this::isSearchable, false);
+        Entry byPath = who == null ? null : ReachedEntry.current(mount, all.version());
+        if (byPath != null) {
+            reached(byPath);
+        }
     }
 
     private boolean isRoot(long inode) {

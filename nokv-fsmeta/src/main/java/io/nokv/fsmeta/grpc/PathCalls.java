@@ -3,7 +3,6 @@ package io.nokv.fsmeta.grpc;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
@@ -16,6 +15,7 @@ import io.nokv.proto.fsmeta.v1.MutationResponse;
 import io.nokv.proto.fsmeta.v1.ReadDirRequest;
 import io.nokv.proto.fsmeta.v1.StatRequest;
 import io.nokv.proto.fsmeta.v1.StatResponse;
+import java.util.function.ObjLongConsumer;
 
 /** The handlers of the calls that take a path. */
 record PathCalls(Namespace namespace, ReadCalls reads) {
@@ -30,42 +30,49 @@ record PathCalls(Namespace namespace, ReadCalls reads) {
     }
 
     ListPathResponse list(ListPathRequest request) {
-        ListPathResponse.Builder out = ListPathResponse.newBuilder();
-        return (switch (request.getListingCase()) {
-            case READ_DIR -> out.setReadDir(reads.readDir(resolved(request, request.getReadDir(), out)));
-            case READ_DIR_PLUS ->
-                out.setReadDirPlus(reads.readDirPlus(resolved(request, request.getReadDirPlus(), out)));
+        return switch (request.getListingCase()) {
+            case READ_DIR -> {
+                ReadDirRequest q = request.getReadDir();
+                yield list(request, q.getMount(), q.getDirectory(), q.getVersion(), (out, version) -> out.setReadDir(
+                        reads.readDir(q.toBuilder().setDirectory(out.getDirectory()).setVersion(version).build())));
+            }
+            case READ_DIR_PLUS -> {
+                ReadDirRequest q = request.getReadDirPlus();
+                yield list(request, q.getMount(), q.getDirectory(), q.getVersion(),
+                        (out, version) -> out.setReadDirPlus(
+                                reads.readDirPlus(
+                                        q.toBuilder().setDirectory(out.getDirectory()).setVersion(version).build())));
+            }
             case LIST_SUBTREE -> {
                 ListSubtreeRequest q = request.getListSubtree();
-                long version = resolve(request, q.getMount(), q.getDirectory(), q.getVersion(), out);
-                yield out.setListSubtree(
-                        reads.listSubtree(q.toBuilder().setDirectory(out.getDirectory()).setVersion(version).build()));
+                yield list(request, q.getMount(), q.getDirectory(), q.getVersion(),
+                        (out, version) -> out.setListSubtree(
+                                reads.listSubtree(
+                                        q.toBuilder().setDirectory(out.getDirectory()).setVersion(version).build())));
             }
             case DU -> {
                 DuRequest q = request.getDu();
-                long version = resolve(request, q.getMount(), q.getDirectory(), q.getVersion(), out);
-                yield out.setDu(reads.du(q.toBuilder().setDirectory(out.getDirectory()).setVersion(version).build()));
+                yield list(request, q.getMount(), q.getDirectory(), q.getVersion(), (out, version) -> out
+                        .setDu(reads.du(q.toBuilder().setDirectory(out.getDirectory()).setVersion(version).build())));
             }
             case LISTING_NOT_SET -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the listing is missing or of a kind unknown to this server");
-        }).build();
+        };
     }
 
-    private ReadDirRequest resolved(ListPathRequest request, ReadDirRequest q, ListPathResponse.Builder out) {
-        long version = resolve(request, q.getMount(), q.getDirectory(), q.getVersion(), out);
-        return q.toBuilder().setDirectory(out.getDirectory()).setVersion(version).build();
-    }
-
-    /** Sets the directory of the response, and returns the version at which the path led to it. */
-    private long resolve(ListPathRequest request, String mount, long directory, long version,
-            ListPathResponse.Builder out) {
+    /** Resolves the path. {@code listing} receives the response with its directory, and the version at which the path led there. */
+    private ListPathResponse list(ListPathRequest request, String mount, long directory, long version,
+            ObjLongConsumer<ListPathResponse.Builder> listing) {
         if (directory != 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "a listing by path must not name directory " + directory + "; use the start of the path");
         }
-        Stat found = namespace.stat(WireRequests.mount(mount), WirePaths.path(request.getPath()).forListing(), version);
-        out.setDirectory(found.entry().inode());
-        return found.version();
+        return namespace.readByPath(WireRequests.mount(mount), WirePaths.path(request.getPath()).forListing(), version,
+                found -> {
+                    ListPathResponse.Builder out = ListPathResponse.newBuilder().setDirectory(found.entry().inode());
+                    listing.accept(out, found.version());
+                    return out.build();
+                });
     }
 
     /** Returns the request inside {@code request}, which determines its cost. */

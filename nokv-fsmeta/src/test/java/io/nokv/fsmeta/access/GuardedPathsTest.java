@@ -3,6 +3,7 @@ package io.nokv.fsmeta.access;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -10,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Identity;
@@ -22,9 +25,11 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Stat;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -128,6 +133,21 @@ class GuardedPathsTest {
         assertEquals(7, made.uid());
         ada.apply(Change.of(new Mutation.SetAttr(MOUNT, 0, 0600, null, null, null, null, null, null))
                 .at(EntryPath.of("/searchable/open/a/f")).ifUnchanged(made), null);
+        EntryPath file = EntryPath.of("/searchable/open/a/f");
+        byte[] data = {1, 2};
+        ada.apply(Change.of(new Mutation.WriteContent(MOUNT, 0, new ContentChange.Replace(Content.inline(data))))
+                .at(file), null);
+        assertArrayEquals(data, ada.stat(MOUNT, file, EnumSet.allOf(Stat.Part.class), 0).content().content().data());
+        assertEquals(1, ada.readDirPlus(MOUNT, file.parent(), null, 10, 0).entries().size());
+        assertEquals(Reason.NOT_FOUND, refusal(() -> ada.getAttr(MOUNT, made.inode(), 0)));
+        assertEquals(Reason.PERMISSION_DENIED,
+                refusal(() -> ada.readDir(MOUNT, EntryPath.of("/searchable"), null, 10, 0)));
+        assertEquals(Reason.NOT_FOUND, refusal(() -> ada.readDir(MOUNT, EntryPath.of("/closed/open"), null, 10, 0)));
+        fs.namespace().apply(create("/searchable/private"), null);
+        fs.namespace().apply(Change.of(new Mutation.SetAttr(MOUNT, 0, 0600, null, null, null, null, null, null))
+                .at(EntryPath.of("/searchable/private")), null);
+        assertEquals(Reason.PERMISSION_DENIED,
+                refusal(() -> ada.stat(MOUNT, EntryPath.of("/searchable/private"), Set.of(Stat.Part.CONTENT), 0)));
         for (String path : List.of("/closed/open/f", "/closed/missing/f", "/closed/f", "/searchable/f")) {
             assertEquals(Reason.PERMISSION_DENIED, refusal(() -> ada.apply(create(path), null)), path);
         }

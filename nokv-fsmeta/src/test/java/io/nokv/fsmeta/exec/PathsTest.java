@@ -10,6 +10,8 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
@@ -330,6 +332,15 @@ class PathsTest {
                 assertTrue(result.version() > before.version());
                 assertEquals(result.version(), stat(path).version(), change::toString);
                 assertEquals(result.version(), result.entry().attributes().version());
+            }
+        }
+        for (String path : List.of("/d/plain", "/d/linked")) {
+            for (ContentChange content : List.of(new ContentChange.Replace(Content.inline(new byte[]{1})),
+                    new ContentChange.Replace(Content.inline(new byte[]{2})), new ContentChange.Truncate(1))) {
+                Change change = Change.of(new Mutation.WriteContent(MOUNT, 0, content, 7L)).at(at(path))
+                        .ifUnchanged(stat(path));
+                assertEquals(namespace.apply(change, null).version(), stat(path).version());
+                assertEquals(Reason.CONDITION_FAILED, rejection(change));
             }
         }
     }
