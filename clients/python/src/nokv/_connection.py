@@ -1,0 +1,145 @@
+"""Calls with authentication, retries and fail-over."""
+
+from __future__ import annotations
+
+import base64
+import enum
+import os
+import random
+import re
+import time
+from typing import Any, Sequence
+
+from nokv._wire import MAX_RESPONSE_BYTES, Failure, Metadata, Stream, Tls, Wire, is_loopback, open_wire
+from nokv.errors import NokvError, UnknownOutcome, error
+from nokv.model import Identity
+
+DEFAULT_PORT = 8090
+
+# The same call may succeed later, or on another server.
+_TRANSIENT_REASONS = {"OVERLOADED", "CLOSED", "CONFLICT", "TIMEOUT", "CANCELLED", "UNKNOWN_OUTCOME"}
+_TRANSIENT_CODES = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED", "UNKNOWN", "INTERNAL"}
+# These rejections of a retry do not rule out that an earlier attempt commits.
+_INCONCLUSIVE_REASONS = _TRANSIENT_REASONS | {
+    "NO_SPACE", "LOCKED", "CORRUPTION", "IO_ERROR", "READ_ONLY", "UNSUPPORTED", "INTERNAL", "NOT_PERMITTED", "NOT_AUTHENTICATED",
+    "MOUNT_NOT_FOUND"}
+_REASON_OF_CODE = {
+    "DEADLINE_EXCEEDED": "TIMEOUT", "UNIMPLEMENTED": "UNSUPPORTED", "UNAUTHENTICATED": "NOT_AUTHENTICATED",
+    "PERMISSION_DENIED": "NOT_PERMITTED", "INVALID_ARGUMENT": "INVALID_ARGUMENT", "RESOURCE_EXHAUSTED": "TOO_LARGE"}
+
+# The wires that a forked child has inherited. They are never closed, because their sockets belong to the parent.
+_inherited: list[Wire] = []
+
+
+class Repeat(enum.Enum):
+    """The rule for sending a call again when it may have reached the server."""
+
+    ALWAYS = enum.auto()
+    BY_REQUEST_ID = enum.auto()
+    NEVER = enum.auto()
+
+
+def is_transient(failure: Failure) -> bool:
+    return failure.code in _TRANSIENT_CODES if failure.reason is None else failure.reason in _TRANSIENT_REASONS
+
+
+def as_error(failure: Failure, server: str) -> NokvError:
+    if failure.reason is not None:
+        return error(failure.reason, failure.details)
+    return error(_REASON_OF_CODE.get(failure.code, "IO_ERROR"), f"call to {server} failed: {failure.code}: {failure.details}")
+
+
+def backoff(attempt: int) -> float:
+    """Returns the seconds to wait after this many failed attempts."""
+    return random.uniform(0, min(1.0, 0.01 * (1 << min(attempt, 7))))
+
+
+def _parse_servers(servers: str | Sequence[str]) -> list[str]:
+    parsed = []
+    for server in servers.split(",") if isinstance(servers, str) else servers:
+        match = re.fullmatch(r"([\w.-]+|\[[\w:.%]+\])(?::(\d{1,5}))?", server.strip())
+        if match is None:
+            raise ValueError(f"invalid server {server.rpartition('@')[2]!r}; expected HOST or HOST:PORT")
+        parsed.append(f"{match[1]}:{match[2] or DEFAULT_PORT}")
+    if not parsed:
+        raise ValueError("no server was given")
+    return list(dict.fromkeys(parsed))
+
+
+class Connection:
+    """The servers of one database. Thread-safe, picklable, and usable after a fork."""
+
+    def __init__(self, servers: str | Sequence[str], user: str | None, password: str | None, tls: Tls | None,
+                 identity: Identity | None, timeout: float) -> None:
+        if timeout <= 0:
+            raise ValueError(f"timeout must be positive, not {timeout}")
+        if (user is None) != (password is None):
+            raise ValueError("user and password must be given together")
+        self.servers = _parse_servers(servers)
+        self.timeout = timeout
+        self._tls = tls
+        self._metadata: Metadata = (("nokv-max-response-bytes", str(MAX_RESPONSE_BYTES)),)
+        if user is not None:
+            remote = [server for server in self.servers if not is_loopback(server)]
+            if tls is None and remote:
+                raise ValueError(f"cannot send a password to {remote[0]} without TLS; set tls=True or ca_file")
+            self._metadata += (("authorization", "Basic " + base64.b64encode(f"{user}:{password}".encode()).decode()),)
+        if identity is not None:
+            numbers = (identity.uid, identity.gid, identity.umask, *identity.groups)
+            self._metadata += (("nokv-identity", " ".join(map(str, numbers))),)
+        self.server = self.servers[0]
+        self._wires: dict[int, Wire] = {}
+
+    def __getstate__(self) -> dict[str, Any]:
+        return {**self.__dict__, "_wires": {}}
+
+    def _wire(self) -> Wire:
+        # No lock: another thread could hold it during a fork. A wire has no resources before its first call.
+        pid = os.getpid()
+        wire = self._wires.get(pid)
+        if wire is None:
+            _inherited.extend(other for owner, other in list(self._wires.items()) if owner != pid)
+            wire = self._wires.setdefault(pid, open_wire(self._tls))
+        return wire
+
+    def leave(self, server: str) -> None:
+        """Moves on to the next server, unless another thread has already left this one."""
+        if self.server == server:
+            self.server = self.servers[(self.servers.index(server) + 1) % len(self.servers)]
+
+    def call(self, method: str, request: bytes, repeat: Repeat, is_retry: bool = False) -> bytes:
+        """Sends a call until it has a result or the timeout has passed."""
+        deadline = time.monotonic() + self.timeout
+        # A frozen server must not use up the whole timeout. A slow call gets twice the time in its next attempt.
+        patience = self.timeout if len(self.servers) == 1 or repeat is Repeat.NEVER else self.timeout / 4
+        may_have_happened = is_retry
+        attempt = 0
+        while True:
+            server = self.server
+            metadata = self._metadata + ((("nokv-retry", "1"),) if may_have_happened else ())
+            try:
+                return self._wire().call(server, method, request, metadata, max(0.001, min(patience, deadline - time.monotonic())))
+            except Failure as failure:
+                transient = is_transient(failure)
+                lost = transient and not failure.was_never_sent and failure.reason in (None, "UNKNOWN_OUTCOME")
+                may_have_happened |= lost and repeat is not Repeat.ALWAYS
+                if transient and failure.reason != "CONFLICT":
+                    self.leave(server)
+                if failure.code == "DEADLINE_EXCEEDED":
+                    patience *= 2
+                attempt += 1
+                pause = backoff(attempt // len(self.servers))
+                if not transient or (lost and repeat is Repeat.NEVER) or time.monotonic() + pause >= deadline:
+                    last = as_error(failure, server)
+                    if may_have_happened and (failure.reason is None or failure.reason in _INCONCLUSIVE_REASONS):
+                        raise UnknownOutcome("UNKNOWN_OUTCOME", f"{method} may or may not have happened: {last}") from None
+                    raise last from None
+            time.sleep(pause)
+
+    def stream(self, server: str, method: str, request: bytes) -> Stream:
+        return self._wire().stream(server, method, request, self._metadata)
+
+    def close(self) -> None:
+        wire = self._wires.pop(os.getpid(), None)
+        if wire is not None:
+            wire.close()

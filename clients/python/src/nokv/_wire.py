@@ -1,0 +1,255 @@
+"""Single gRPC calls, without retries.
+
+gRPC's core does not survive a fork: a child that uses it can hang, even on a new channel. A process that was forked after this
+module opened a channel therefore sends its calls through a relay, which is a fresh interpreter with its own gRPC.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import json
+import os
+import pickle
+import subprocess
+import sys
+import threading
+from dataclasses import dataclass
+from typing import IO, Any, Callable, Iterator, Protocol
+
+import grpc
+
+Metadata = tuple[tuple[str, str], ...]
+
+MAX_RESPONSE_BYTES = 128 << 20
+_SERVICE = "/nokv.fsmeta.v1.FSMetadata/"
+_OPTIONS = [
+    ("grpc.max_receive_message_length", MAX_RESPONSE_BYTES),
+    ("grpc.enable_retries", 0),
+    ("grpc.initial_reconnect_backoff_ms", 100),
+    ("grpc.max_reconnect_backoff_ms", 1000),
+    ("grpc.keepalive_time_ms", 15_000),  # The server disconnects a client that pings within 10 s.
+    ("grpc.keepalive_timeout_ms", 10_000),
+    ("grpc.http2.max_pings_without_data", 0),
+]
+
+# The process that has started the gRPC core, or None.
+_grpc_pid: int | None = None
+
+
+class Failure(Exception):
+    """A failed call. `reason` is None unless the server itself has sent the error."""
+
+    def __init__(self, code: str, details: str, reason: str | None = None) -> None:
+        super().__init__(code, details, reason)
+        self.code = code
+        self.details = details
+        self.reason = reason
+
+    @property
+    def was_never_sent(self) -> bool:
+        return self.reason is None and self.details.startswith(("failed to connect to all addresses", "DNS resolution failed"))
+
+
+@dataclass(frozen=True)
+class Stream:
+    """The responses of a streaming call. Any thread may cancel it, which makes the iterator raise `Failure`."""
+
+    responses: Iterator[bytes]
+    cancel: Callable[[], object]
+
+
+@dataclass(frozen=True)
+class Tls:
+    """`roots` holds the trusted certificates in PEM format, or None for gRPC's default ones."""
+
+    roots: bytes | None
+
+
+class Wire(Protocol):
+    """The channels of one process to any number of servers. Thread-safe."""
+
+    def call(self, server: str, method: str, request: bytes, metadata: Metadata, timeout: float) -> bytes: ...
+
+    def stream(self, server: str, method: str, request: bytes, metadata: Metadata) -> Stream: ...
+
+    def close(self) -> None: ...
+
+
+def open_wire(tls: Tls | None) -> Wire:
+    if _grpc_pid in (None, os.getpid()):
+        return _Channels(tls)
+    return _Relays(tls)
+
+
+def is_loopback(server: str) -> bool:
+    host = server.rpartition(":")[0].strip("[]")
+    try:
+        return ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return host == "localhost"
+
+
+def _failure(error: Any) -> Failure:
+    return Failure(error.code().name, error.details() or "", dict(error.trailing_metadata() or ()).get("nokv-reason"))
+
+
+class _Channels:
+    """gRPC in this process."""
+
+    def __init__(self, tls: Tls | None) -> None:
+        global _grpc_pid
+        _grpc_pid = os.getpid()
+        self._tls = tls
+        self._lock = threading.Lock()
+        self._channels: dict[str, Any] = {}
+
+    def _channel(self, server: str) -> Any:
+        with self._lock:
+            if server not in self._channels:
+                options = _OPTIONS + ([("grpc.enable_http_proxy", 0)] if is_loopback(server) else [])
+                # Without the scheme, a host named "unix" would be taken for one.
+                target = "dns:///" + server
+                self._channels[server] = (
+                    grpc.insecure_channel(target, options) if self._tls is None
+                    else grpc.secure_channel(target, grpc.ssl_channel_credentials(self._tls.roots), options))
+            return self._channels[server]
+
+    def call(self, server: str, method: str, request: bytes, metadata: Metadata, timeout: float) -> bytes:
+        try:
+            response: bytes = self._channel(server).unary_unary(_SERVICE + method)(request, timeout=timeout, metadata=metadata)
+            return response
+        except grpc.RpcError as error:
+            raise _failure(error) from None
+
+    def stream(self, server: str, method: str, request: bytes, metadata: Metadata) -> Stream:
+        call = self._channel(server).unary_stream(_SERVICE + method)(request, metadata=metadata)
+
+        def responses() -> Iterator[bytes]:
+            try:
+                yield from call
+            except grpc.RpcError as error:
+                raise _failure(error) from None
+
+        return Stream(responses(), call.cancel)
+
+    def close(self) -> None:
+        with self._lock:
+            channels, self._channels = self._channels, {}
+        for channel in channels.values():
+            channel.close()
+
+
+class _Relay:
+    """One relay process. It runs one call at a time, and exits when its input is closed."""
+
+    def __init__(self, tls: Tls | None) -> None:
+        program = "import json, sys; sys.path[:] = json.loads(sys.argv[1]); from nokv._wire import serve_relay; serve_relay()"
+        # Its own session keeps the terminal's signals away from it.
+        self._process = subprocess.Popen([sys.executable, "-c", program, json.dumps([str(entry) for entry in sys.path])],
+                                         stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True)
+        assert self._process.stdin is not None and self._process.stdout is not None
+        self._requests: IO[bytes] = self._process.stdin
+        self._responses: IO[bytes] = self._process.stdout
+        self.send(tls)
+
+    def send(self, message: object) -> None:
+        try:
+            _write(self._requests, message)
+        except OSError as error:
+            raise Failure("UNAVAILABLE", f"the relay process has ended: {error}") from None
+
+    def receive(self) -> bytes | Failure | None:
+        try:
+            message: bytes | Failure | None = pickle.load(self._responses)
+            return message
+        except (EOFError, OSError, pickle.UnpicklingError):
+            raise Failure("UNAVAILABLE", "the relay process has ended") from None
+
+    def kill(self) -> None:
+        self._process.kill()
+
+    def close(self) -> None:
+        self._process.kill()
+        self._process.wait()
+        self._responses.close()
+        try:
+            self._requests.close()
+        except OSError:
+            pass  # A request was still buffered.
+
+
+class _Relays:
+    """gRPC in relay processes, one for each concurrent call."""
+
+    def __init__(self, tls: Tls | None) -> None:
+        self._tls = tls
+        self._idle: list[_Relay] = []
+
+    def call(self, server: str, method: str, request: bytes, metadata: Metadata, timeout: float) -> bytes:
+        try:
+            relay = self._idle.pop()
+        except IndexError:
+            relay = _Relay(self._tls)
+        try:
+            relay.send((server, method, request, metadata, timeout))
+            response = relay.receive()
+        except BaseException:
+            relay.close()
+            raise
+        self._idle.append(relay)
+        if isinstance(response, Failure):
+            raise response
+        return response or b""
+
+    def stream(self, server: str, method: str, request: bytes, metadata: Metadata) -> Stream:
+        relay = _Relay(self._tls)
+
+        def responses() -> Iterator[bytes]:
+            try:
+                relay.send((server, method, request, metadata, None))
+                while (response := relay.receive()) is not None:
+                    if isinstance(response, Failure):
+                        raise response
+                    yield response
+            finally:
+                relay.close()
+
+        return Stream(responses(), relay.kill)
+
+    def close(self) -> None:
+        idle, self._idle = self._idle, []
+        for relay in idle:
+            relay.close()
+
+
+def _write(pipe: IO[bytes], message: object) -> None:
+    pipe.write(pickle.dumps(message))
+    pipe.flush()
+
+
+def serve_relay() -> None:
+    """Runs the calls that arrive on the standard input. A call without a timeout is a stream."""
+    requests, responses = sys.stdin.buffer, sys.stdout.buffer
+    wire = _Channels(pickle.load(requests))
+
+    def run(server: str, method: str, request: bytes, metadata: Metadata, timeout: float | None) -> None:
+        try:
+            if timeout is not None:
+                _write(responses, wire.call(server, method, request, metadata, timeout))
+                return
+            for response in wire.stream(server, method, request, metadata).responses:
+                _write(responses, response)
+            _write(responses, None)
+        except Failure as failure:
+            _write(responses, failure)
+
+    try:
+        while True:
+            call = pickle.load(requests)
+            if call[-1] is None:
+                # This thread must notice the end of the input while the stream is silent.
+                threading.Thread(target=run, args=call, daemon=True).start()
+            else:
+                run(*call)
+    except (EOFError, BrokenPipeError):
+        os._exit(0)

@@ -1,0 +1,132 @@
+"""Access to the bytes that content references point to."""
+
+from __future__ import annotations
+
+import os
+import urllib.parse
+from typing import Any, Mapping, Protocol
+
+import fsspec.core
+from fsspec.implementations.local import LocalFileSystem
+
+from nokv.client import Client
+from nokv.errors import IsADirectory, NokvError
+from nokv.model import Content, Entry
+
+
+class BlobStore(Protocol):
+    """The storage of immutable blobs, by id."""
+
+    def read(self, blob: str, start: int, end: int) -> bytes:
+        """Returns the bytes from `start` to before `end`."""
+
+    def write(self, blob: str, data: bytes) -> None:
+        """Stores a blob durably."""
+
+    def delete(self, blob: str) -> None:
+        """Deletes a blob if it exists."""
+
+
+class FsspecBlobStore:
+    """Blobs in any fsspec file system, such as a local directory or "s3://bucket/prefix". Picklable.
+
+    A blob is the object URL/XX/ID, where XX are the first two digits of its id. The FUSE and S3 examples use the same layout.
+    """
+
+    def __init__(self, url: str, **storage_options: Any) -> None:
+        self._url = url
+        self._options = storage_options
+
+    def _locate(self, blob: str) -> tuple[Any, str]:
+        # fsspec caches its file systems by process, so this is cheap and safe after a fork.
+        filesystem, directory = fsspec.core.url_to_fs(self._url, **self._options)
+        name = bytes.fromhex(blob).hex()
+        return filesystem, f"{directory.rstrip('/')}/{name[:2]}/{name}"
+
+    def read(self, blob: str, start: int, end: int) -> bytes:
+        filesystem, path = self._locate(blob)
+        return bytes(filesystem.cat_file(path, start=start, end=end))
+
+    def write(self, blob: str, data: bytes) -> None:
+        filesystem, path = self._locate(blob)
+        if not isinstance(filesystem, LocalFileSystem):
+            filesystem.pipe_file(path, data)
+            return
+        shard = os.path.dirname(path)
+        os.makedirs(shard, exist_ok=True)
+        with open(path, "wb") as file:
+            file.write(data)
+            file.flush()
+            os.fsync(file.fileno())
+        for name in (shard, os.path.dirname(shard)) if os.name == "posix" else ():
+            directory = os.open(name, os.O_RDONLY)
+            try:
+                os.fsync(directory)
+            finally:
+                os.close(directory)
+
+    def delete(self, blob: str) -> None:
+        filesystem, path = self._locate(blob)
+        try:
+            filesystem.rm_file(path)
+        except FileNotFoundError:
+            pass
+
+
+class ContentReader:
+    """A reader of file bytes from inline data, from a location, or from the blobs of extents.
+
+    `locations` maps the URL schemes that may be read to their fsspec options. None allows every scheme, including local files.
+    """
+
+    def __init__(self, client: Client, blobs: BlobStore | None = None,
+                 locations: Mapping[str, Mapping[str, Any]] | None = None) -> None:
+        self._client = client
+        self._blobs = blobs
+        self._locations = locations
+
+    def read(self, entry: Entry, start: int = 0, end: int | None = None) -> bytes:
+        """Returns a range of a file as of `entry.read_version`. The entry must have been read with `content=True`."""
+        if start < 0:
+            raise ValueError(f"offset {start} is negative")
+        if entry.is_directory:
+            raise IsADirectory("IS_A_DIRECTORY", f"cannot read {entry.name!r}: it is a directory")
+        content = entry.content
+        if content is None:
+            raise NokvError("INVALID_ARGUMENT", f"cannot read {entry.name!r}: it is no regular file, or was read without content")
+        end = entry.size if end is None else min(end, entry.size)
+        if start >= end:
+            return b""
+        if content.kind == "inline":
+            return content.data[start:end].ljust(end - start, b"\0")
+        if content.kind == "location":
+            return _whole(self._read_location(content, start, end), end - start, content.location)
+        if content.kind != "extents":
+            raise NokvError("UNSUPPORTED", f"cannot read {entry.name!r}: NoKV has no reference to its {entry.size} bytes")
+        data = bytearray(end - start)
+        for extent in self._client.extents(entry, start, end):
+            if self._blobs is None:
+                raise NokvError("UNSUPPORTED", f"cannot read {entry.name!r}: its bytes are in blobs; set the option blobs")
+            part = self._blobs.read(extent.blob, extent.blob_offset, extent.blob_offset + extent.length)
+            data[extent.offset - start:extent.offset - start + extent.length] = _whole(part, extent.length, "blob " + extent.blob)
+        return bytes(data)
+
+    def _read_location(self, content: Content, start: int, end: int) -> bytes:
+        scheme, separator, rest = content.location.partition(":")
+        if not separator or not rest.startswith("/"):
+            raise NokvError("UNSUPPORTED", f"cannot read location {content.location!r}: it is not a URL")
+        if self._locations is not None and scheme not in self._locations:
+            raise NokvError("UNSUPPORTED", f"cannot read {content.location}: scheme {scheme!r} is not in the option locations")
+        # The class is chosen directly, so that "::" in a stored location cannot chain further file systems.
+        kind = fsspec.get_filesystem_class(scheme)
+        filesystem = kind(**{**kind._get_kwargs_from_urls(content.location), **(self._locations or {}).get(scheme, {})})
+        path = content.location
+        if scheme == "file":
+            path = urllib.parse.unquote(urllib.parse.urlsplit(path).path, errors="surrogateescape")
+        return bytes(filesystem.cat_file(path, start=start, end=end))
+
+
+def _whole(data: bytes, length: int, source: str) -> bytes:
+    if len(data) != length:
+        raise NokvError("IO_ERROR", f"{source} returned {len(data)} bytes instead of {length}")
+    return data

@@ -1,0 +1,1966 @@
+from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
+from google.protobuf import descriptor as _descriptor
+from google.protobuf import message as _message
+from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
+
+AUTHORITY_ACTION_ACQUIRE: AuthorityAction
+AUTHORITY_ACTION_HAND_OVER: AuthorityAction
+AUTHORITY_ACTION_RELEASE: AuthorityAction
+AUTHORITY_ACTION_SEIZE: AuthorityAction
+AUTHORITY_ACTION_UNSPECIFIED: AuthorityAction
+CONTENT_KIND_EXTENTS: ContentKind
+CONTENT_KIND_INLINE: ContentKind
+CONTENT_KIND_LOCATION: ContentKind
+CONTENT_KIND_NONE: ContentKind
+CONTENT_KIND_UNSPECIFIED: ContentKind
+DESCRIPTOR: _descriptor.FileDescriptor
+INODE_TYPE_BLOCK_DEVICE: InodeType
+INODE_TYPE_CHAR_DEVICE: InodeType
+INODE_TYPE_DIRECTORY: InodeType
+INODE_TYPE_FIFO: InodeType
+INODE_TYPE_FILE: InodeType
+INODE_TYPE_SOCKET: InodeType
+INODE_TYPE_SYMLINK: InodeType
+INODE_TYPE_UNSPECIFIED: InodeType
+LISTED_DIRECTORIES_ALL: ListedDirectories
+LISTED_DIRECTORIES_GROUPS: ListedDirectories
+LISTED_DIRECTORIES_UNSPECIFIED: ListedDirectories
+MISSING_FILES_RECREATE: MissingFiles
+MISSING_FILES_SKIP: MissingFiles
+MISSING_FILES_UNSPECIFIED: MissingFiles
+RENAME_MODE_EXCHANGE: RenameMode
+RENAME_MODE_NO_REPLACE: RenameMode
+RENAME_MODE_REPLACE: RenameMode
+RENAME_MODE_UNSPECIFIED: RenameMode
+XATTR_MODE_CREATE: XattrMode
+XATTR_MODE_REPLACE: XattrMode
+XATTR_MODE_UNSPECIFIED: XattrMode
+
+class ApplyRequest(_message.Message):
+    __slots__ = ["change", "conditions", "parents", "path", "request_id", "to_path"]
+    CHANGE_FIELD_NUMBER: _ClassVar[int]
+    CONDITIONS_FIELD_NUMBER: _ClassVar[int]
+    PARENTS_FIELD_NUMBER: _ClassVar[int]
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    TO_PATH_FIELD_NUMBER: _ClassVar[int]
+    change: TransactStep
+    conditions: _containers.RepeatedCompositeFieldContainer[EntryCondition]
+    parents: NewInodeSpec
+    path: PathSpec
+    request_id: RequestId
+    to_path: PathSpec
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., change: _Optional[_Union[TransactStep, _Mapping]] = ..., path: _Optional[_Union[PathSpec, _Mapping]] = ..., to_path: _Optional[_Union[PathSpec, _Mapping]] = ..., parents: _Optional[_Union[NewInodeSpec, _Mapping]] = ..., conditions: _Optional[_Iterable[_Union[EntryCondition, _Mapping]]] = ...) -> None: ...
+
+class AuthorityInfo(_message.Message):
+    __slots__ = ["directory", "era", "owner", "successor"]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    ERA_FIELD_NUMBER: _ClassVar[int]
+    OWNER_FIELD_NUMBER: _ClassVar[int]
+    SUCCESSOR_FIELD_NUMBER: _ClassVar[int]
+    directory: int
+    era: int
+    owner: str
+    successor: str
+    def __init__(self, directory: _Optional[int] = ..., owner: _Optional[str] = ..., era: _Optional[int] = ..., successor: _Optional[str] = ...) -> None: ...
+
+class BatchGetAttrRequest(_message.Message):
+    __slots__ = ["inodes", "mount", "version"]
+    INODES_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    inodes: _containers.RepeatedScalarFieldContainer[int]
+    mount: str
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., inodes: _Optional[_Iterable[int]] = ..., version: _Optional[int] = ...) -> None: ...
+
+class BatchGetAttrResponse(_message.Message):
+    __slots__ = ["answers", "version"]
+    class Found(_message.Message):
+        __slots__ = ["inode"]
+        INODE_FIELD_NUMBER: _ClassVar[int]
+        inode: InodeInfo
+        def __init__(self, inode: _Optional[_Union[InodeInfo, _Mapping]] = ...) -> None: ...
+    ANSWERS_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    answers: _containers.RepeatedCompositeFieldContainer[BatchGetAttrResponse.Found]
+    version: int
+    def __init__(self, answers: _Optional[_Iterable[_Union[BatchGetAttrResponse.Found, _Mapping]]] = ..., version: _Optional[int] = ...) -> None: ...
+
+class BatchGetContentRequest(_message.Message):
+    __slots__ = ["inodes", "mount", "version"]
+    INODES_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    inodes: _containers.RepeatedScalarFieldContainer[int]
+    mount: str
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., inodes: _Optional[_Iterable[int]] = ..., version: _Optional[int] = ...) -> None: ...
+
+class BatchGetContentResponse(_message.Message):
+    __slots__ = ["answers", "version"]
+    class Found(_message.Message):
+        __slots__ = ["content"]
+        CONTENT_FIELD_NUMBER: _ClassVar[int]
+        content: Content
+        def __init__(self, content: _Optional[_Union[Content, _Mapping]] = ...) -> None: ...
+    ANSWERS_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    answers: _containers.RepeatedCompositeFieldContainer[BatchGetContentResponse.Found]
+    version: int
+    def __init__(self, answers: _Optional[_Iterable[_Union[BatchGetContentResponse.Found, _Mapping]]] = ..., version: _Optional[int] = ...) -> None: ...
+
+class BatchLookupRequest(_message.Message):
+    __slots__ = ["mount", "names", "parent", "version"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAMES_FIELD_NUMBER: _ClassVar[int]
+    PARENT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    names: _containers.RepeatedScalarFieldContainer[bytes]
+    parent: int
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., parent: _Optional[int] = ..., names: _Optional[_Iterable[bytes]] = ..., version: _Optional[int] = ...) -> None: ...
+
+class BatchLookupResponse(_message.Message):
+    __slots__ = ["answers", "version"]
+    class Found(_message.Message):
+        __slots__ = ["entry"]
+        ENTRY_FIELD_NUMBER: _ClassVar[int]
+        entry: EntryInfo
+        def __init__(self, entry: _Optional[_Union[EntryInfo, _Mapping]] = ...) -> None: ...
+    ANSWERS_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    answers: _containers.RepeatedCompositeFieldContainer[BatchLookupResponse.Found]
+    version: int
+    def __init__(self, answers: _Optional[_Iterable[_Union[BatchLookupResponse.Found, _Mapping]]] = ..., version: _Optional[int] = ...) -> None: ...
+
+class BatchReadDirRequest(_message.Message):
+    __slots__ = ["directories", "limit", "mount", "version"]
+    DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    directories: _containers.RepeatedScalarFieldContainer[int]
+    limit: int
+    mount: str
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., directories: _Optional[_Iterable[int]] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ...) -> None: ...
+
+class BatchReadDirResponse(_message.Message):
+    __slots__ = ["answers", "version"]
+    class Found(_message.Message):
+        __slots__ = ["page"]
+        PAGE_FIELD_NUMBER: _ClassVar[int]
+        page: ReadDirPlusResponse
+        def __init__(self, page: _Optional[_Union[ReadDirPlusResponse, _Mapping]] = ...) -> None: ...
+    ANSWERS_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    answers: _containers.RepeatedCompositeFieldContainer[BatchReadDirResponse.Found]
+    version: int
+    def __init__(self, answers: _Optional[_Iterable[_Union[BatchReadDirResponse.Found, _Mapping]]] = ..., version: _Optional[int] = ...) -> None: ...
+
+class BeginUploadsRequest(_message.Message):
+    __slots__ = ["adopt", "count", "lease_ms", "mount", "near"]
+    ADOPT_FIELD_NUMBER: _ClassVar[int]
+    COUNT_FIELD_NUMBER: _ClassVar[int]
+    LEASE_MS_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NEAR_FIELD_NUMBER: _ClassVar[int]
+    adopt: _containers.RepeatedScalarFieldContainer[bytes]
+    count: int
+    lease_ms: int
+    mount: str
+    near: int
+    def __init__(self, mount: _Optional[str] = ..., near: _Optional[int] = ..., count: _Optional[int] = ..., lease_ms: _Optional[int] = ..., adopt: _Optional[_Iterable[bytes]] = ...) -> None: ...
+
+class BlobsRequest(_message.Message):
+    __slots__ = ["blobs", "mount"]
+    BLOBS_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    blobs: _containers.RepeatedScalarFieldContainer[bytes]
+    mount: str
+    def __init__(self, mount: _Optional[str] = ..., blobs: _Optional[_Iterable[bytes]] = ...) -> None: ...
+
+class BlobsResponse(_message.Message):
+    __slots__ = []
+    def __init__(self) -> None: ...
+
+class ByteRange(_message.Message):
+    __slots__ = ["length", "offset"]
+    LENGTH_FIELD_NUMBER: _ClassVar[int]
+    OFFSET_FIELD_NUMBER: _ClassVar[int]
+    length: int
+    offset: int
+    def __init__(self, offset: _Optional[int] = ..., length: _Optional[int] = ...) -> None: ...
+
+class CallerIdentity(_message.Message):
+    __slots__ = ["gid", "groups", "uid", "umask"]
+    GID_FIELD_NUMBER: _ClassVar[int]
+    GROUPS_FIELD_NUMBER: _ClassVar[int]
+    UID_FIELD_NUMBER: _ClassVar[int]
+    UMASK_FIELD_NUMBER: _ClassVar[int]
+    gid: int
+    groups: _containers.RepeatedScalarFieldContainer[int]
+    uid: int
+    umask: int
+    def __init__(self, uid: _Optional[int] = ..., gid: _Optional[int] = ..., groups: _Optional[_Iterable[int]] = ..., umask: _Optional[int] = ...) -> None: ...
+
+class ChangeAuthorityRequest(_message.Message):
+    __slots__ = ["action", "directory", "era", "mount", "owner"]
+    ACTION_FIELD_NUMBER: _ClassVar[int]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    ERA_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    OWNER_FIELD_NUMBER: _ClassVar[int]
+    action: AuthorityAction
+    directory: int
+    era: int
+    mount: str
+    owner: str
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., action: _Optional[_Union[AuthorityAction, str]] = ..., owner: _Optional[str] = ..., era: _Optional[int] = ...) -> None: ...
+
+class CheckDatabaseRequest(_message.Message):
+    __slots__ = []
+    def __init__(self) -> None: ...
+
+class CheckDatabaseResponse(_message.Message):
+    __slots__ = ["directories", "finding", "totals"]
+    class Finding(_message.Message):
+        __slots__ = ["detail", "inode", "kind", "mount", "name"]
+        DETAIL_FIELD_NUMBER: _ClassVar[int]
+        INODE_FIELD_NUMBER: _ClassVar[int]
+        KIND_FIELD_NUMBER: _ClassVar[int]
+        MOUNT_FIELD_NUMBER: _ClassVar[int]
+        NAME_FIELD_NUMBER: _ClassVar[int]
+        detail: str
+        inode: int
+        kind: str
+        mount: str
+        name: bytes
+        def __init__(self, kind: _Optional[str] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., name: _Optional[bytes] = ..., detail: _Optional[str] = ...) -> None: ...
+    class Totals(_message.Message):
+        __slots__ = ["bytes", "directories", "entries", "findings", "inodes", "mounts", "version"]
+        BYTES_FIELD_NUMBER: _ClassVar[int]
+        DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+        ENTRIES_FIELD_NUMBER: _ClassVar[int]
+        FINDINGS_FIELD_NUMBER: _ClassVar[int]
+        INODES_FIELD_NUMBER: _ClassVar[int]
+        MOUNTS_FIELD_NUMBER: _ClassVar[int]
+        VERSION_FIELD_NUMBER: _ClassVar[int]
+        bytes: int
+        directories: int
+        entries: int
+        findings: int
+        inodes: int
+        mounts: int
+        version: int
+        def __init__(self, version: _Optional[int] = ..., mounts: _Optional[int] = ..., directories: _Optional[int] = ..., inodes: _Optional[int] = ..., entries: _Optional[int] = ..., bytes: _Optional[int] = ..., findings: _Optional[int] = ...) -> None: ...
+    DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    FINDING_FIELD_NUMBER: _ClassVar[int]
+    TOTALS_FIELD_NUMBER: _ClassVar[int]
+    directories: int
+    finding: CheckDatabaseResponse.Finding
+    totals: CheckDatabaseResponse.Totals
+    def __init__(self, finding: _Optional[_Union[CheckDatabaseResponse.Finding, _Mapping]] = ..., directories: _Optional[int] = ..., totals: _Optional[_Union[CheckDatabaseResponse.Totals, _Mapping]] = ...) -> None: ...
+
+class CheckUsageRequest(_message.Message):
+    __slots__ = ["mount", "repair"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    REPAIR_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    repair: bool
+    def __init__(self, mount: _Optional[str] = ..., repair: bool = ...) -> None: ...
+
+class CheckUsageResponse(_message.Message):
+    __slots__ = ["differences", "directories", "done", "found"]
+    class Difference(_message.Message):
+        __slots__ = ["counted_bytes", "counted_inodes", "directory", "kept_bytes", "kept_inodes", "scope"]
+        COUNTED_BYTES_FIELD_NUMBER: _ClassVar[int]
+        COUNTED_INODES_FIELD_NUMBER: _ClassVar[int]
+        DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+        KEPT_BYTES_FIELD_NUMBER: _ClassVar[int]
+        KEPT_INODES_FIELD_NUMBER: _ClassVar[int]
+        SCOPE_FIELD_NUMBER: _ClassVar[int]
+        counted_bytes: int
+        counted_inodes: int
+        directory: bool
+        kept_bytes: int
+        kept_inodes: int
+        scope: int
+        def __init__(self, scope: _Optional[int] = ..., directory: bool = ..., kept_bytes: _Optional[int] = ..., kept_inodes: _Optional[int] = ..., counted_bytes: _Optional[int] = ..., counted_inodes: _Optional[int] = ...) -> None: ...
+    DIFFERENCES_FIELD_NUMBER: _ClassVar[int]
+    DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    DONE_FIELD_NUMBER: _ClassVar[int]
+    FOUND_FIELD_NUMBER: _ClassVar[int]
+    differences: _containers.RepeatedCompositeFieldContainer[CheckUsageResponse.Difference]
+    directories: int
+    done: bool
+    found: int
+    def __init__(self, directories: _Optional[int] = ..., done: bool = ..., differences: _Optional[_Iterable[_Union[CheckUsageResponse.Difference, _Mapping]]] = ..., found: _Optional[int] = ...) -> None: ...
+
+class CloneSubtreeRequest(_message.Message):
+    __slots__ = ["directory", "mount", "to_name", "to_parent", "version"]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    TO_NAME_FIELD_NUMBER: _ClassVar[int]
+    TO_PARENT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    directory: int
+    mount: str
+    to_name: bytes
+    to_parent: int
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., version: _Optional[int] = ..., to_parent: _Optional[int] = ..., to_name: _Optional[bytes] = ...) -> None: ...
+
+class CloneSubtreeResponse(_message.Message):
+    __slots__ = ["entries", "inode"]
+    ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    entries: int
+    inode: int
+    def __init__(self, entries: _Optional[int] = ..., inode: _Optional[int] = ...) -> None: ...
+
+class CloseRequest(_message.Message):
+    __slots__ = ["inode", "mount", "request_id", "session"]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    SESSION_FIELD_NUMBER: _ClassVar[int]
+    inode: int
+    mount: str
+    request_id: RequestId
+    session: int
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., session: _Optional[int] = ...) -> None: ...
+
+class Compaction(_message.Message):
+    __slots__ = ["expected", "replacement"]
+    EXPECTED_FIELD_NUMBER: _ClassVar[int]
+    REPLACEMENT_FIELD_NUMBER: _ClassVar[int]
+    expected: _containers.RepeatedCompositeFieldContainer[Extent]
+    replacement: _containers.RepeatedCompositeFieldContainer[Extent]
+    def __init__(self, expected: _Optional[_Iterable[_Union[Extent, _Mapping]]] = ..., replacement: _Optional[_Iterable[_Union[Extent, _Mapping]]] = ...) -> None: ...
+
+class Content(_message.Message):
+    __slots__ = ["checksum", "data", "extents", "kind", "location", "next", "size"]
+    CHECKSUM_FIELD_NUMBER: _ClassVar[int]
+    DATA_FIELD_NUMBER: _ClassVar[int]
+    EXTENTS_FIELD_NUMBER: _ClassVar[int]
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    LOCATION_FIELD_NUMBER: _ClassVar[int]
+    NEXT_FIELD_NUMBER: _ClassVar[int]
+    SIZE_FIELD_NUMBER: _ClassVar[int]
+    checksum: str
+    data: bytes
+    extents: _containers.RepeatedCompositeFieldContainer[Extent]
+    kind: ContentKind
+    location: str
+    next: int
+    size: int
+    def __init__(self, kind: _Optional[_Union[ContentKind, str]] = ..., size: _Optional[int] = ..., extents: _Optional[_Iterable[_Union[Extent, _Mapping]]] = ..., location: _Optional[str] = ..., data: _Optional[bytes] = ..., checksum: _Optional[str] = ..., next: _Optional[int] = ...) -> None: ...
+
+class CopyClusterRequest(_message.Message):
+    __slots__ = ["pages"]
+    PAGES_FIELD_NUMBER: _ClassVar[int]
+    pages: bytes
+    def __init__(self, pages: _Optional[bytes] = ...) -> None: ...
+
+class CopyClusterResponse(_message.Message):
+    __slots__ = ["content", "more"]
+    CONTENT_FIELD_NUMBER: _ClassVar[int]
+    MORE_FIELD_NUMBER: _ClassVar[int]
+    content: bytes
+    more: bool
+    def __init__(self, content: _Optional[bytes] = ..., more: bool = ...) -> None: ...
+
+class CopyDatabaseRequest(_message.Message):
+    __slots__ = ["file"]
+    FILE_FIELD_NUMBER: _ClassVar[int]
+    file: int
+    def __init__(self, file: _Optional[int] = ...) -> None: ...
+
+class CopyDatabaseResponse(_message.Message):
+    __slots__ = ["content", "files"]
+    class File(_message.Message):
+        __slots__ = ["bytes", "checksum", "name"]
+        BYTES_FIELD_NUMBER: _ClassVar[int]
+        CHECKSUM_FIELD_NUMBER: _ClassVar[int]
+        NAME_FIELD_NUMBER: _ClassVar[int]
+        bytes: int
+        checksum: int
+        name: str
+        def __init__(self, name: _Optional[str] = ..., bytes: _Optional[int] = ..., checksum: _Optional[int] = ...) -> None: ...
+    class Files(_message.Message):
+        __slots__ = ["files", "layout", "more", "version"]
+        FILES_FIELD_NUMBER: _ClassVar[int]
+        LAYOUT_FIELD_NUMBER: _ClassVar[int]
+        MORE_FIELD_NUMBER: _ClassVar[int]
+        VERSION_FIELD_NUMBER: _ClassVar[int]
+        files: _containers.RepeatedCompositeFieldContainer[CopyDatabaseResponse.File]
+        layout: str
+        more: bool
+        version: int
+        def __init__(self, version: _Optional[int] = ..., layout: _Optional[str] = ..., files: _Optional[_Iterable[_Union[CopyDatabaseResponse.File, _Mapping]]] = ..., more: bool = ...) -> None: ...
+    CONTENT_FIELD_NUMBER: _ClassVar[int]
+    FILES_FIELD_NUMBER: _ClassVar[int]
+    content: bytes
+    files: CopyDatabaseResponse.Files
+    def __init__(self, files: _Optional[_Union[CopyDatabaseResponse.Files, _Mapping]] = ..., content: _Optional[bytes] = ...) -> None: ...
+
+class CreateIndexRequest(_message.Message):
+    __slots__ = ["mount", "name", "xattr"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    XATTR_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    name: str
+    xattr: bytes
+    def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ..., xattr: _Optional[bytes] = ...) -> None: ...
+
+class CreateRequest(_message.Message):
+    __slots__ = ["inode", "mount", "name", "parent", "request_id"]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    PARENT_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    inode: NewInodeSpec
+    mount: str
+    name: bytes
+    parent: int
+    request_id: RequestId
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., parent: _Optional[int] = ..., name: _Optional[bytes] = ..., inode: _Optional[_Union[NewInodeSpec, _Mapping]] = ...) -> None: ...
+
+class CreateSessionRequest(_message.Message):
+    __slots__ = ["client", "mount", "ttl_ms"]
+    CLIENT_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    TTL_MS_FIELD_NUMBER: _ClassVar[int]
+    client: str
+    mount: str
+    ttl_ms: int
+    def __init__(self, mount: _Optional[str] = ..., client: _Optional[str] = ..., ttl_ms: _Optional[int] = ...) -> None: ...
+
+class DestroySessionRequest(_message.Message):
+    __slots__ = ["mount", "session"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    SESSION_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    session: int
+    def __init__(self, mount: _Optional[str] = ..., session: _Optional[int] = ...) -> None: ...
+
+class DirectoryEvent(_message.Message):
+    __slots__ = ["cursor", "inode", "kind", "name", "other_name", "other_parent", "parent", "version"]
+    class Kind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    CURSOR_FIELD_NUMBER: _ClassVar[int]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    KIND_CHANGED: DirectoryEvent.Kind
+    KIND_CREATED: DirectoryEvent.Kind
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    KIND_LINKED: DirectoryEvent.Kind
+    KIND_REMOVED: DirectoryEvent.Kind
+    KIND_RENAMED_FROM: DirectoryEvent.Kind
+    KIND_RENAMED_TO: DirectoryEvent.Kind
+    KIND_UNSPECIFIED: DirectoryEvent.Kind
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    OTHER_NAME_FIELD_NUMBER: _ClassVar[int]
+    OTHER_PARENT_FIELD_NUMBER: _ClassVar[int]
+    PARENT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    cursor: int
+    inode: int
+    kind: DirectoryEvent.Kind
+    name: bytes
+    other_name: bytes
+    other_parent: int
+    parent: int
+    version: int
+    def __init__(self, cursor: _Optional[int] = ..., version: _Optional[int] = ..., kind: _Optional[_Union[DirectoryEvent.Kind, str]] = ..., parent: _Optional[int] = ..., name: _Optional[bytes] = ..., inode: _Optional[int] = ..., other_parent: _Optional[int] = ..., other_name: _Optional[bytes] = ...) -> None: ...
+
+class DropIndexRequest(_message.Message):
+    __slots__ = ["mount", "name"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    name: str
+    def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ...) -> None: ...
+
+class DuRequest(_message.Message):
+    __slots__ = ["directory", "mount", "version"]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    directory: int
+    mount: str
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., version: _Optional[int] = ...) -> None: ...
+
+class DuResponse(_message.Message):
+    __slots__ = ["bytes", "directories", "files"]
+    BYTES_FIELD_NUMBER: _ClassVar[int]
+    DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    FILES_FIELD_NUMBER: _ClassVar[int]
+    bytes: int
+    directories: int
+    files: int
+    def __init__(self, files: _Optional[int] = ..., directories: _Optional[int] = ..., bytes: _Optional[int] = ...) -> None: ...
+
+class EntryCondition(_message.Message):
+    __slots__ = ["destination", "exists", "inode", "path", "version"]
+    DESTINATION_FIELD_NUMBER: _ClassVar[int]
+    EXISTS_FIELD_NUMBER: _ClassVar[int]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    destination: bool
+    exists: bool
+    inode: int
+    path: PathSpec
+    version: int
+    def __init__(self, exists: bool = ..., inode: _Optional[int] = ..., version: _Optional[int] = ..., path: _Optional[_Union[PathSpec, _Mapping]] = ..., destination: bool = ...) -> None: ...
+
+class EntryInfo(_message.Message):
+    __slots__ = ["content", "inode", "name", "parent"]
+    CONTENT_FIELD_NUMBER: _ClassVar[int]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    PARENT_FIELD_NUMBER: _ClassVar[int]
+    content: Content
+    inode: InodeInfo
+    name: bytes
+    parent: int
+    def __init__(self, parent: _Optional[int] = ..., name: _Optional[bytes] = ..., inode: _Optional[_Union[InodeInfo, _Mapping]] = ..., content: _Optional[_Union[Content, _Mapping]] = ...) -> None: ...
+
+class Extent(_message.Message):
+    __slots__ = ["blob", "blob_offset", "length", "offset"]
+    BLOB_FIELD_NUMBER: _ClassVar[int]
+    BLOB_OFFSET_FIELD_NUMBER: _ClassVar[int]
+    LENGTH_FIELD_NUMBER: _ClassVar[int]
+    OFFSET_FIELD_NUMBER: _ClassVar[int]
+    blob: bytes
+    blob_offset: int
+    length: int
+    offset: int
+    def __init__(self, offset: _Optional[int] = ..., length: _Optional[int] = ..., blob: _Optional[bytes] = ..., blob_offset: _Optional[int] = ...) -> None: ...
+
+class ExtentList(_message.Message):
+    __slots__ = ["extents"]
+    EXTENTS_FIELD_NUMBER: _ClassVar[int]
+    extents: _containers.RepeatedCompositeFieldContainer[Extent]
+    def __init__(self, extents: _Optional[_Iterable[_Union[Extent, _Mapping]]] = ...) -> None: ...
+
+class FindByXattrRequest(_message.Message):
+    __slots__ = ["after", "limit", "mount", "to", "version", "xattr"]
+    AFTER_FIELD_NUMBER: _ClassVar[int]
+    FROM_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    TO_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    XATTR_FIELD_NUMBER: _ClassVar[int]
+    after: bytes
+    limit: int
+    mount: str
+    to: bytes
+    version: int
+    xattr: bytes
+    def __init__(self, mount: _Optional[str] = ..., xattr: _Optional[bytes] = ..., to: _Optional[bytes] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ..., **kwargs) -> None: ...
+
+class FindByXattrResponse(_message.Message):
+    __slots__ = ["found", "next", "version"]
+    class Found(_message.Message):
+        __slots__ = ["inode", "value"]
+        INODE_FIELD_NUMBER: _ClassVar[int]
+        VALUE_FIELD_NUMBER: _ClassVar[int]
+        inode: int
+        value: bytes
+        def __init__(self, inode: _Optional[int] = ..., value: _Optional[bytes] = ...) -> None: ...
+    FOUND_FIELD_NUMBER: _ClassVar[int]
+    NEXT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    found: _containers.RepeatedCompositeFieldContainer[FindByXattrResponse.Found]
+    next: bytes
+    version: int
+    def __init__(self, found: _Optional[_Iterable[_Union[FindByXattrResponse.Found, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ...) -> None: ...
+
+class GetAttrRequest(_message.Message):
+    __slots__ = ["inode", "mount", "version"]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    inode: int
+    mount: str
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., inode: _Optional[int] = ..., version: _Optional[int] = ...) -> None: ...
+
+class GetAttrResponse(_message.Message):
+    __slots__ = ["inode"]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    inode: InodeInfo
+    def __init__(self, inode: _Optional[_Union[InodeInfo, _Mapping]] = ...) -> None: ...
+
+class GetContentRequest(_message.Message):
+    __slots__ = ["inode", "length", "limit", "mount", "offset", "version"]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    LENGTH_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    OFFSET_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    inode: int
+    length: int
+    limit: int
+    mount: str
+    offset: int
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., inode: _Optional[int] = ..., offset: _Optional[int] = ..., length: _Optional[int] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ...) -> None: ...
+
+class GetContentResponse(_message.Message):
+    __slots__ = ["content", "version"]
+    CONTENT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    content: Content
+    version: int
+    def __init__(self, content: _Optional[_Union[Content, _Mapping]] = ..., version: _Optional[int] = ...) -> None: ...
+
+class GetLockRequest(_message.Message):
+    __slots__ = ["lock", "mount"]
+    LOCK_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    lock: LockInfo
+    mount: str
+    def __init__(self, mount: _Optional[str] = ..., lock: _Optional[_Union[LockInfo, _Mapping]] = ...) -> None: ...
+
+class GetLockResponse(_message.Message):
+    __slots__ = ["lock"]
+    LOCK_FIELD_NUMBER: _ClassVar[int]
+    lock: LockInfo
+    def __init__(self, lock: _Optional[_Union[LockInfo, _Mapping]] = ...) -> None: ...
+
+class GetMountRequest(_message.Message):
+    __slots__ = ["name"]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    def __init__(self, name: _Optional[str] = ...) -> None: ...
+
+class GetQuotaUsageRequest(_message.Message):
+    __slots__ = ["mount", "scope"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    SCOPE_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    scope: int
+    def __init__(self, mount: _Optional[str] = ..., scope: _Optional[int] = ...) -> None: ...
+
+class GetReadVersionRequest(_message.Message):
+    __slots__ = []
+    def __init__(self) -> None: ...
+
+class GetReadVersionResponse(_message.Message):
+    __slots__ = ["version"]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    version: int
+    def __init__(self, version: _Optional[int] = ...) -> None: ...
+
+class GetXattrRequest(_message.Message):
+    __slots__ = ["inode", "mount", "name", "version"]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    inode: int
+    mount: str
+    name: bytes
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., inode: _Optional[int] = ..., name: _Optional[bytes] = ..., version: _Optional[int] = ...) -> None: ...
+
+class GetXattrResponse(_message.Message):
+    __slots__ = ["value"]
+    VALUE_FIELD_NUMBER: _ClassVar[int]
+    value: bytes
+    def __init__(self, value: _Optional[bytes] = ...) -> None: ...
+
+class IndexInfo(_message.Message):
+    __slots__ = ["mount", "name", "ready", "xattr"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    READY_FIELD_NUMBER: _ClassVar[int]
+    XATTR_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    name: str
+    ready: bool
+    xattr: bytes
+    def __init__(self, mount: _Optional[str] = ..., name: _Optional[str] = ..., xattr: _Optional[bytes] = ..., ready: bool = ...) -> None: ...
+
+class InodeInfo(_message.Message):
+    __slots__ = ["atime_ns", "created_ns", "ctime_ns", "gid", "inode", "link_count", "mode", "mtime_ns", "rdev", "size", "target", "type", "uid", "version"]
+    ATIME_NS_FIELD_NUMBER: _ClassVar[int]
+    CREATED_NS_FIELD_NUMBER: _ClassVar[int]
+    CTIME_NS_FIELD_NUMBER: _ClassVar[int]
+    GID_FIELD_NUMBER: _ClassVar[int]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    LINK_COUNT_FIELD_NUMBER: _ClassVar[int]
+    MODE_FIELD_NUMBER: _ClassVar[int]
+    MTIME_NS_FIELD_NUMBER: _ClassVar[int]
+    RDEV_FIELD_NUMBER: _ClassVar[int]
+    SIZE_FIELD_NUMBER: _ClassVar[int]
+    TARGET_FIELD_NUMBER: _ClassVar[int]
+    TYPE_FIELD_NUMBER: _ClassVar[int]
+    UID_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    atime_ns: int
+    created_ns: int
+    ctime_ns: int
+    gid: int
+    inode: int
+    link_count: int
+    mode: int
+    mtime_ns: int
+    rdev: int
+    size: int
+    target: bytes
+    type: InodeType
+    uid: int
+    version: int
+    def __init__(self, inode: _Optional[int] = ..., type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., link_count: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., atime_ns: _Optional[int] = ..., mtime_ns: _Optional[int] = ..., ctime_ns: _Optional[int] = ..., created_ns: _Optional[int] = ..., version: _Optional[int] = ..., target: _Optional[bytes] = ...) -> None: ...
+
+class InodeTimes(_message.Message):
+    __slots__ = ["atime_ns", "ctime_ns", "mtime_ns"]
+    ATIME_NS_FIELD_NUMBER: _ClassVar[int]
+    CTIME_NS_FIELD_NUMBER: _ClassVar[int]
+    MTIME_NS_FIELD_NUMBER: _ClassVar[int]
+    atime_ns: int
+    ctime_ns: int
+    mtime_ns: int
+    def __init__(self, atime_ns: _Optional[int] = ..., mtime_ns: _Optional[int] = ..., ctime_ns: _Optional[int] = ...) -> None: ...
+
+class LinkRequest(_message.Message):
+    __slots__ = ["inode", "mount", "name", "parent", "request_id"]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    PARENT_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    inode: int
+    mount: str
+    name: bytes
+    parent: int
+    request_id: RequestId
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., parent: _Optional[int] = ..., name: _Optional[bytes] = ...) -> None: ...
+
+class ListAuthoritiesRequest(_message.Message):
+    __slots__ = ["mount"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    def __init__(self, mount: _Optional[str] = ...) -> None: ...
+
+class ListAuthoritiesResponse(_message.Message):
+    __slots__ = ["authorities"]
+    AUTHORITIES_FIELD_NUMBER: _ClassVar[int]
+    authorities: _containers.RepeatedCompositeFieldContainer[AuthorityInfo]
+    def __init__(self, authorities: _Optional[_Iterable[_Union[AuthorityInfo, _Mapping]]] = ...) -> None: ...
+
+class ListIndexesRequest(_message.Message):
+    __slots__ = ["mount"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    def __init__(self, mount: _Optional[str] = ...) -> None: ...
+
+class ListIndexesResponse(_message.Message):
+    __slots__ = ["indexes"]
+    INDEXES_FIELD_NUMBER: _ClassVar[int]
+    indexes: _containers.RepeatedCompositeFieldContainer[IndexInfo]
+    def __init__(self, indexes: _Optional[_Iterable[_Union[IndexInfo, _Mapping]]] = ...) -> None: ...
+
+class ListMountsRequest(_message.Message):
+    __slots__ = []
+    def __init__(self) -> None: ...
+
+class ListMountsResponse(_message.Message):
+    __slots__ = ["mounts"]
+    MOUNTS_FIELD_NUMBER: _ClassVar[int]
+    mounts: _containers.RepeatedCompositeFieldContainer[MountInfo]
+    def __init__(self, mounts: _Optional[_Iterable[_Union[MountInfo, _Mapping]]] = ...) -> None: ...
+
+class ListPathRequest(_message.Message):
+    __slots__ = ["du", "list_subtree", "path", "read_dir", "read_dir_plus"]
+    DU_FIELD_NUMBER: _ClassVar[int]
+    LIST_SUBTREE_FIELD_NUMBER: _ClassVar[int]
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    READ_DIR_FIELD_NUMBER: _ClassVar[int]
+    READ_DIR_PLUS_FIELD_NUMBER: _ClassVar[int]
+    du: DuRequest
+    list_subtree: ListSubtreeRequest
+    path: PathSpec
+    read_dir: ReadDirRequest
+    read_dir_plus: ReadDirRequest
+    def __init__(self, path: _Optional[_Union[PathSpec, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ...) -> None: ...
+
+class ListPathResponse(_message.Message):
+    __slots__ = ["directory", "du", "list_subtree", "read_dir", "read_dir_plus"]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    DU_FIELD_NUMBER: _ClassVar[int]
+    LIST_SUBTREE_FIELD_NUMBER: _ClassVar[int]
+    READ_DIR_FIELD_NUMBER: _ClassVar[int]
+    READ_DIR_PLUS_FIELD_NUMBER: _ClassVar[int]
+    directory: int
+    du: DuResponse
+    list_subtree: ListSubtreeResponse
+    read_dir: ReadDirResponse
+    read_dir_plus: ReadDirPlusResponse
+    def __init__(self, directory: _Optional[int] = ..., read_dir: _Optional[_Union[ReadDirResponse, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirPlusResponse, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeResponse, _Mapping]] = ..., du: _Optional[_Union[DuResponse, _Mapping]] = ...) -> None: ...
+
+class ListQuotasRequest(_message.Message):
+    __slots__ = ["mount"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    def __init__(self, mount: _Optional[str] = ...) -> None: ...
+
+class ListQuotasResponse(_message.Message):
+    __slots__ = ["quotas"]
+    QUOTAS_FIELD_NUMBER: _ClassVar[int]
+    quotas: _containers.RepeatedCompositeFieldContainer[QuotaInfo]
+    def __init__(self, quotas: _Optional[_Iterable[_Union[QuotaInfo, _Mapping]]] = ...) -> None: ...
+
+class ListReleasedBlobsRequest(_message.Message):
+    __slots__ = ["after", "limit", "mount"]
+    AFTER_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    after: bytes
+    limit: int
+    mount: str
+    def __init__(self, mount: _Optional[str] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ...) -> None: ...
+
+class ListReleasedBlobsResponse(_message.Message):
+    __slots__ = ["blobs"]
+    BLOBS_FIELD_NUMBER: _ClassVar[int]
+    blobs: _containers.RepeatedScalarFieldContainer[bytes]
+    def __init__(self, blobs: _Optional[_Iterable[bytes]] = ...) -> None: ...
+
+class ListSessionsRequest(_message.Message):
+    __slots__ = ["mount"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    def __init__(self, mount: _Optional[str] = ...) -> None: ...
+
+class ListSessionsResponse(_message.Message):
+    __slots__ = ["sessions"]
+    SESSIONS_FIELD_NUMBER: _ClassVar[int]
+    sessions: _containers.RepeatedCompositeFieldContainer[SessionInfo]
+    def __init__(self, sessions: _Optional[_Iterable[_Union[SessionInfo, _Mapping]]] = ...) -> None: ...
+
+class ListSnapshotsRequest(_message.Message):
+    __slots__ = ["mount"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    def __init__(self, mount: _Optional[str] = ...) -> None: ...
+
+class ListSnapshotsResponse(_message.Message):
+    __slots__ = ["snapshots"]
+    SNAPSHOTS_FIELD_NUMBER: _ClassVar[int]
+    snapshots: _containers.RepeatedCompositeFieldContainer[SnapshotDetails]
+    def __init__(self, snapshots: _Optional[_Iterable[_Union[SnapshotDetails, _Mapping]]] = ...) -> None: ...
+
+class ListSubtreeRequest(_message.Message):
+    __slots__ = ["directories", "directory", "end", "limit", "mount", "prefix", "start", "version", "xattrs"]
+    DIRECTORIES_FIELD_NUMBER: _ClassVar[int]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    END_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    PREFIX_FIELD_NUMBER: _ClassVar[int]
+    START_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    XATTRS_FIELD_NUMBER: _ClassVar[int]
+    directories: ListedDirectories
+    directory: int
+    end: bytes
+    limit: int
+    mount: str
+    prefix: bytes
+    start: bytes
+    version: int
+    xattrs: _containers.RepeatedScalarFieldContainer[bytes]
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., prefix: _Optional[bytes] = ..., start: _Optional[bytes] = ..., end: _Optional[bytes] = ..., directories: _Optional[_Union[ListedDirectories, str]] = ..., xattrs: _Optional[_Iterable[bytes]] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ...) -> None: ...
+
+class ListSubtreeResponse(_message.Message):
+    __slots__ = ["items", "next", "version"]
+    class Item(_message.Message):
+        __slots__ = ["entry", "key", "xattrs"]
+        ENTRY_FIELD_NUMBER: _ClassVar[int]
+        KEY_FIELD_NUMBER: _ClassVar[int]
+        XATTRS_FIELD_NUMBER: _ClassVar[int]
+        entry: EntryInfo
+        key: bytes
+        xattrs: _containers.RepeatedCompositeFieldContainer[Xattr]
+        def __init__(self, key: _Optional[bytes] = ..., entry: _Optional[_Union[EntryInfo, _Mapping]] = ..., xattrs: _Optional[_Iterable[_Union[Xattr, _Mapping]]] = ...) -> None: ...
+    ITEMS_FIELD_NUMBER: _ClassVar[int]
+    NEXT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    items: _containers.RepeatedCompositeFieldContainer[ListSubtreeResponse.Item]
+    next: bytes
+    version: int
+    def __init__(self, items: _Optional[_Iterable[_Union[ListSubtreeResponse.Item, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ...) -> None: ...
+
+class ListXattrsRequest(_message.Message):
+    __slots__ = ["further_inodes", "inode", "mount", "version"]
+    FURTHER_INODES_FIELD_NUMBER: _ClassVar[int]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    further_inodes: _containers.RepeatedScalarFieldContainer[int]
+    inode: int
+    mount: str
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., inode: _Optional[int] = ..., version: _Optional[int] = ..., further_inodes: _Optional[_Iterable[int]] = ...) -> None: ...
+
+class ListXattrsResponse(_message.Message):
+    __slots__ = ["further", "xattrs"]
+    class Further(_message.Message):
+        __slots__ = ["xattrs"]
+        XATTRS_FIELD_NUMBER: _ClassVar[int]
+        xattrs: _containers.RepeatedCompositeFieldContainer[Xattr]
+        def __init__(self, xattrs: _Optional[_Iterable[_Union[Xattr, _Mapping]]] = ...) -> None: ...
+    FURTHER_FIELD_NUMBER: _ClassVar[int]
+    XATTRS_FIELD_NUMBER: _ClassVar[int]
+    further: _containers.RepeatedCompositeFieldContainer[ListXattrsResponse.Further]
+    xattrs: _containers.RepeatedCompositeFieldContainer[Xattr]
+    def __init__(self, xattrs: _Optional[_Iterable[_Union[Xattr, _Mapping]]] = ..., further: _Optional[_Iterable[_Union[ListXattrsResponse.Further, _Mapping]]] = ...) -> None: ...
+
+class LockInfo(_message.Message):
+    __slots__ = ["end", "inode", "kind", "owner", "session", "start", "token", "type"]
+    class Kind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    class Type(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    END_FIELD_NUMBER: _ClassVar[int]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    KIND_FLOCK: LockInfo.Kind
+    KIND_POSIX: LockInfo.Kind
+    KIND_UNSPECIFIED: LockInfo.Kind
+    OWNER_FIELD_NUMBER: _ClassVar[int]
+    SESSION_FIELD_NUMBER: _ClassVar[int]
+    START_FIELD_NUMBER: _ClassVar[int]
+    TOKEN_FIELD_NUMBER: _ClassVar[int]
+    TYPE_FIELD_NUMBER: _ClassVar[int]
+    TYPE_NONE: LockInfo.Type
+    TYPE_READ: LockInfo.Type
+    TYPE_UNSPECIFIED: LockInfo.Type
+    TYPE_WRITE: LockInfo.Type
+    end: int
+    inode: int
+    kind: LockInfo.Kind
+    owner: int
+    session: int
+    start: int
+    token: int
+    type: LockInfo.Type
+    def __init__(self, inode: _Optional[int] = ..., session: _Optional[int] = ..., owner: _Optional[int] = ..., kind: _Optional[_Union[LockInfo.Kind, str]] = ..., type: _Optional[_Union[LockInfo.Type, str]] = ..., start: _Optional[int] = ..., end: _Optional[int] = ..., token: _Optional[int] = ...) -> None: ...
+
+class LookupPathRequest(_message.Message):
+    __slots__ = ["follow_last", "mount", "path", "version"]
+    FOLLOW_LAST_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    follow_last: bool
+    mount: str
+    path: bytes
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., path: _Optional[bytes] = ..., follow_last: bool = ..., version: _Optional[int] = ...) -> None: ...
+
+class LookupRequest(_message.Message):
+    __slots__ = ["mount", "name", "parent", "version"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    PARENT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    name: bytes
+    parent: int
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., parent: _Optional[int] = ..., name: _Optional[bytes] = ..., version: _Optional[int] = ...) -> None: ...
+
+class LookupResponse(_message.Message):
+    __slots__ = ["entry"]
+    ENTRY_FIELD_NUMBER: _ClassVar[int]
+    entry: EntryInfo
+    def __init__(self, entry: _Optional[_Union[EntryInfo, _Mapping]] = ...) -> None: ...
+
+class MountInfo(_message.Message):
+    __slots__ = ["name", "registered_at_ms", "retired_at_ms", "root_inode", "schema_version", "state"]
+    class State(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    REGISTERED_AT_MS_FIELD_NUMBER: _ClassVar[int]
+    RETIRED_AT_MS_FIELD_NUMBER: _ClassVar[int]
+    ROOT_INODE_FIELD_NUMBER: _ClassVar[int]
+    SCHEMA_VERSION_FIELD_NUMBER: _ClassVar[int]
+    STATE_ACTIVE: MountInfo.State
+    STATE_FIELD_NUMBER: _ClassVar[int]
+    STATE_RETIRED: MountInfo.State
+    STATE_UNSPECIFIED: MountInfo.State
+    name: str
+    registered_at_ms: int
+    retired_at_ms: int
+    root_inode: int
+    schema_version: int
+    state: MountInfo.State
+    def __init__(self, name: _Optional[str] = ..., root_inode: _Optional[int] = ..., schema_version: _Optional[int] = ..., state: _Optional[_Union[MountInfo.State, str]] = ..., registered_at_ms: _Optional[int] = ..., retired_at_ms: _Optional[int] = ...) -> None: ...
+
+class MutationResponse(_message.Message):
+    __slots__ = ["entry", "error", "inode_removed", "replaced", "version"]
+    ENTRY_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    INODE_REMOVED_FIELD_NUMBER: _ClassVar[int]
+    REPLACED_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    entry: EntryInfo
+    error: PipelineError
+    inode_removed: bool
+    replaced: EntryInfo
+    version: int
+    def __init__(self, version: _Optional[int] = ..., entry: _Optional[_Union[EntryInfo, _Mapping]] = ..., replaced: _Optional[_Union[EntryInfo, _Mapping]] = ..., inode_removed: bool = ..., error: _Optional[_Union[PipelineError, _Mapping]] = ...) -> None: ...
+
+class NameInfo(_message.Message):
+    __slots__ = ["inode", "name", "type"]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    TYPE_FIELD_NUMBER: _ClassVar[int]
+    inode: int
+    name: bytes
+    type: InodeType
+    def __init__(self, name: _Optional[bytes] = ..., inode: _Optional[int] = ..., type: _Optional[_Union[InodeType, str]] = ...) -> None: ...
+
+class NewInodeSpec(_message.Message):
+    __slots__ = ["gid", "inherit_group", "mode", "rdev", "size", "target", "times", "type", "uid"]
+    GID_FIELD_NUMBER: _ClassVar[int]
+    INHERIT_GROUP_FIELD_NUMBER: _ClassVar[int]
+    MODE_FIELD_NUMBER: _ClassVar[int]
+    RDEV_FIELD_NUMBER: _ClassVar[int]
+    SIZE_FIELD_NUMBER: _ClassVar[int]
+    TARGET_FIELD_NUMBER: _ClassVar[int]
+    TIMES_FIELD_NUMBER: _ClassVar[int]
+    TYPE_FIELD_NUMBER: _ClassVar[int]
+    UID_FIELD_NUMBER: _ClassVar[int]
+    gid: int
+    inherit_group: bool
+    mode: int
+    rdev: int
+    size: int
+    target: bytes
+    times: InodeTimes
+    type: InodeType
+    uid: int
+    def __init__(self, type: _Optional[_Union[InodeType, str]] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., rdev: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., target: _Optional[bytes] = ..., inherit_group: bool = ...) -> None: ...
+
+class OpenRequest(_message.Message):
+    __slots__ = ["inode", "mount", "request_id", "session"]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    SESSION_FIELD_NUMBER: _ClassVar[int]
+    inode: int
+    mount: str
+    request_id: RequestId
+    session: int
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., session: _Optional[int] = ...) -> None: ...
+
+class PathSpec(_message.Message):
+    __slots__ = ["path", "start", "symlinks"]
+    class Symlinks(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    START_FIELD_NUMBER: _ClassVar[int]
+    SYMLINKS_ALL: PathSpec.Symlinks
+    SYMLINKS_FIELD_NUMBER: _ClassVar[int]
+    SYMLINKS_NONE: PathSpec.Symlinks
+    SYMLINKS_UNSPECIFIED: PathSpec.Symlinks
+    path: bytes
+    start: int
+    symlinks: PathSpec.Symlinks
+    def __init__(self, path: _Optional[bytes] = ..., start: _Optional[int] = ..., symlinks: _Optional[_Union[PathSpec.Symlinks, str]] = ...) -> None: ...
+
+class PipelineCall(_message.Message):
+    __slots__ = ["abort_uploads", "acknowledge_blobs", "apply", "async_leader", "batch_get_attr", "batch_get_content", "batch_lookup", "batch_read_dir", "begin_uploads", "change_authority", "close", "create", "create_index", "create_session", "destroy_session", "drop_index", "du", "era", "find_by_xattr", "get_attr", "get_content", "get_lock", "get_mount", "get_quota_usage", "get_read_version", "get_xattr", "id", "identity", "link", "list_authorities", "list_indexes", "list_mounts", "list_path", "list_quotas", "list_released_blobs", "list_sessions", "list_snapshots", "list_subtree", "list_xattrs", "lookup", "lookup_inode", "lookup_path", "max_response_bytes", "max_staleness_ms", "open", "principal", "purge_mount", "read_dir", "read_dir_plus", "register_mount", "remove_dir", "remove_subtree", "remove_xattr", "rename", "rename_subtree", "renew_session", "renew_uploads", "retire_mount", "retire_snapshot_subtree", "retry", "set_attr", "set_lock", "set_quota", "set_xattr", "snapshot_subtree", "stat", "symlink", "sync", "transact", "unlink", "write_content"]
+    ABORT_UPLOADS_FIELD_NUMBER: _ClassVar[int]
+    ACKNOWLEDGE_BLOBS_FIELD_NUMBER: _ClassVar[int]
+    APPLY_FIELD_NUMBER: _ClassVar[int]
+    ASYNC_LEADER_FIELD_NUMBER: _ClassVar[int]
+    BATCH_GET_ATTR_FIELD_NUMBER: _ClassVar[int]
+    BATCH_GET_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    BATCH_LOOKUP_FIELD_NUMBER: _ClassVar[int]
+    BATCH_READ_DIR_FIELD_NUMBER: _ClassVar[int]
+    BEGIN_UPLOADS_FIELD_NUMBER: _ClassVar[int]
+    CHANGE_AUTHORITY_FIELD_NUMBER: _ClassVar[int]
+    CLOSE_FIELD_NUMBER: _ClassVar[int]
+    CREATE_FIELD_NUMBER: _ClassVar[int]
+    CREATE_INDEX_FIELD_NUMBER: _ClassVar[int]
+    CREATE_SESSION_FIELD_NUMBER: _ClassVar[int]
+    DESTROY_SESSION_FIELD_NUMBER: _ClassVar[int]
+    DROP_INDEX_FIELD_NUMBER: _ClassVar[int]
+    DU_FIELD_NUMBER: _ClassVar[int]
+    ERA_FIELD_NUMBER: _ClassVar[int]
+    FIND_BY_XATTR_FIELD_NUMBER: _ClassVar[int]
+    GET_ATTR_FIELD_NUMBER: _ClassVar[int]
+    GET_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    GET_LOCK_FIELD_NUMBER: _ClassVar[int]
+    GET_MOUNT_FIELD_NUMBER: _ClassVar[int]
+    GET_QUOTA_USAGE_FIELD_NUMBER: _ClassVar[int]
+    GET_READ_VERSION_FIELD_NUMBER: _ClassVar[int]
+    GET_XATTR_FIELD_NUMBER: _ClassVar[int]
+    IDENTITY_FIELD_NUMBER: _ClassVar[int]
+    ID_FIELD_NUMBER: _ClassVar[int]
+    LINK_FIELD_NUMBER: _ClassVar[int]
+    LIST_AUTHORITIES_FIELD_NUMBER: _ClassVar[int]
+    LIST_INDEXES_FIELD_NUMBER: _ClassVar[int]
+    LIST_MOUNTS_FIELD_NUMBER: _ClassVar[int]
+    LIST_PATH_FIELD_NUMBER: _ClassVar[int]
+    LIST_QUOTAS_FIELD_NUMBER: _ClassVar[int]
+    LIST_RELEASED_BLOBS_FIELD_NUMBER: _ClassVar[int]
+    LIST_SESSIONS_FIELD_NUMBER: _ClassVar[int]
+    LIST_SNAPSHOTS_FIELD_NUMBER: _ClassVar[int]
+    LIST_SUBTREE_FIELD_NUMBER: _ClassVar[int]
+    LIST_XATTRS_FIELD_NUMBER: _ClassVar[int]
+    LOOKUP_FIELD_NUMBER: _ClassVar[int]
+    LOOKUP_INODE_FIELD_NUMBER: _ClassVar[int]
+    LOOKUP_PATH_FIELD_NUMBER: _ClassVar[int]
+    MAX_RESPONSE_BYTES_FIELD_NUMBER: _ClassVar[int]
+    MAX_STALENESS_MS_FIELD_NUMBER: _ClassVar[int]
+    OPEN_FIELD_NUMBER: _ClassVar[int]
+    PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
+    PURGE_MOUNT_FIELD_NUMBER: _ClassVar[int]
+    READ_DIR_FIELD_NUMBER: _ClassVar[int]
+    READ_DIR_PLUS_FIELD_NUMBER: _ClassVar[int]
+    REGISTER_MOUNT_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_DIR_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_SUBTREE_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_XATTR_FIELD_NUMBER: _ClassVar[int]
+    RENAME_FIELD_NUMBER: _ClassVar[int]
+    RENAME_SUBTREE_FIELD_NUMBER: _ClassVar[int]
+    RENEW_SESSION_FIELD_NUMBER: _ClassVar[int]
+    RENEW_UPLOADS_FIELD_NUMBER: _ClassVar[int]
+    RETIRE_MOUNT_FIELD_NUMBER: _ClassVar[int]
+    RETIRE_SNAPSHOT_SUBTREE_FIELD_NUMBER: _ClassVar[int]
+    RETRY_FIELD_NUMBER: _ClassVar[int]
+    SET_ATTR_FIELD_NUMBER: _ClassVar[int]
+    SET_LOCK_FIELD_NUMBER: _ClassVar[int]
+    SET_QUOTA_FIELD_NUMBER: _ClassVar[int]
+    SET_XATTR_FIELD_NUMBER: _ClassVar[int]
+    SNAPSHOT_SUBTREE_FIELD_NUMBER: _ClassVar[int]
+    STAT_FIELD_NUMBER: _ClassVar[int]
+    SYMLINK_FIELD_NUMBER: _ClassVar[int]
+    SYNC_FIELD_NUMBER: _ClassVar[int]
+    TRANSACT_FIELD_NUMBER: _ClassVar[int]
+    UNLINK_FIELD_NUMBER: _ClassVar[int]
+    WRITE_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    abort_uploads: BlobsRequest
+    acknowledge_blobs: BlobsRequest
+    apply: ApplyRequest
+    async_leader: int
+    batch_get_attr: BatchGetAttrRequest
+    batch_get_content: BatchGetContentRequest
+    batch_lookup: BatchLookupRequest
+    batch_read_dir: BatchReadDirRequest
+    begin_uploads: BeginUploadsRequest
+    change_authority: ChangeAuthorityRequest
+    close: CloseRequest
+    create: CreateRequest
+    create_index: CreateIndexRequest
+    create_session: CreateSessionRequest
+    destroy_session: DestroySessionRequest
+    drop_index: DropIndexRequest
+    du: DuRequest
+    era: int
+    find_by_xattr: FindByXattrRequest
+    get_attr: GetAttrRequest
+    get_content: GetContentRequest
+    get_lock: GetLockRequest
+    get_mount: GetMountRequest
+    get_quota_usage: GetQuotaUsageRequest
+    get_read_version: GetReadVersionRequest
+    get_xattr: GetXattrRequest
+    id: int
+    identity: CallerIdentity
+    link: LinkRequest
+    list_authorities: ListAuthoritiesRequest
+    list_indexes: ListIndexesRequest
+    list_mounts: ListMountsRequest
+    list_path: ListPathRequest
+    list_quotas: ListQuotasRequest
+    list_released_blobs: ListReleasedBlobsRequest
+    list_sessions: ListSessionsRequest
+    list_snapshots: ListSnapshotsRequest
+    list_subtree: ListSubtreeRequest
+    list_xattrs: ListXattrsRequest
+    lookup: LookupRequest
+    lookup_inode: GetAttrRequest
+    lookup_path: LookupPathRequest
+    max_response_bytes: int
+    max_staleness_ms: int
+    open: OpenRequest
+    principal: str
+    purge_mount: PurgeMountRequest
+    read_dir: ReadDirRequest
+    read_dir_plus: ReadDirRequest
+    register_mount: RegisterMountRequest
+    remove_dir: RemoveDirRequest
+    remove_subtree: RemoveSubtreeRequest
+    remove_xattr: RemoveXattrRequest
+    rename: RenameRequest
+    rename_subtree: RenameRequest
+    renew_session: RenewSessionRequest
+    renew_uploads: RenewUploadsRequest
+    retire_mount: RetireMountRequest
+    retire_snapshot_subtree: RetireSnapshotSubtreeRequest
+    retry: bool
+    set_attr: SetAttrRequest
+    set_lock: SetLockRequest
+    set_quota: SetQuotaRequest
+    set_xattr: SetXattrRequest
+    snapshot_subtree: SnapshotSubtreeRequest
+    stat: StatRequest
+    symlink: SymlinkRequest
+    sync: SyncRequest
+    transact: TransactRequest
+    unlink: UnlinkRequest
+    write_content: WriteContentRequest
+    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., lookup_path: _Optional[_Union[LookupPathRequest, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirRequest, _Mapping]] = ..., transact: _Optional[_Union[TransactRequest, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupRequest, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrRequest, _Mapping]] = ..., rename_subtree: _Optional[_Union[RenameRequest, _Mapping]] = ..., get_read_version: _Optional[_Union[GetReadVersionRequest, _Mapping]] = ..., register_mount: _Optional[_Union[RegisterMountRequest, _Mapping]] = ..., retire_mount: _Optional[_Union[RetireMountRequest, _Mapping]] = ..., get_mount: _Optional[_Union[GetMountRequest, _Mapping]] = ..., list_mounts: _Optional[_Union[ListMountsRequest, _Mapping]] = ..., get_quota_usage: _Optional[_Union[GetQuotaUsageRequest, _Mapping]] = ..., set_quota: _Optional[_Union[SetQuotaRequest, _Mapping]] = ..., list_quotas: _Optional[_Union[ListQuotasRequest, _Mapping]] = ..., snapshot_subtree: _Optional[_Union[SnapshotSubtreeRequest, _Mapping]] = ..., retire_snapshot_subtree: _Optional[_Union[RetireSnapshotSubtreeRequest, _Mapping]] = ..., list_snapshots: _Optional[_Union[ListSnapshotsRequest, _Mapping]] = ..., get_xattr: _Optional[_Union[GetXattrRequest, _Mapping]] = ..., list_xattrs: _Optional[_Union[ListXattrsRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., du: _Optional[_Union[DuRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., list_subtree: _Optional[_Union[ListSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., create_session: _Optional[_Union[CreateSessionRequest, _Mapping]] = ..., renew_session: _Optional[_Union[RenewSessionRequest, _Mapping]] = ..., destroy_session: _Optional[_Union[DestroySessionRequest, _Mapping]] = ..., list_sessions: _Optional[_Union[ListSessionsRequest, _Mapping]] = ..., lookup_inode: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockRequest, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockRequest, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirRequest, _Mapping]] = ..., sync: _Optional[_Union[SyncRequest, _Mapping]] = ..., create_index: _Optional[_Union[CreateIndexRequest, _Mapping]] = ..., drop_index: _Optional[_Union[DropIndexRequest, _Mapping]] = ..., list_indexes: _Optional[_Union[ListIndexesRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., get_content: _Optional[_Union[GetContentRequest, _Mapping]] = ..., batch_get_content: _Optional[_Union[BatchGetContentRequest, _Mapping]] = ..., begin_uploads: _Optional[_Union[BeginUploadsRequest, _Mapping]] = ..., renew_uploads: _Optional[_Union[RenewUploadsRequest, _Mapping]] = ..., abort_uploads: _Optional[_Union[BlobsRequest, _Mapping]] = ..., list_released_blobs: _Optional[_Union[ListReleasedBlobsRequest, _Mapping]] = ..., acknowledge_blobs: _Optional[_Union[BlobsRequest, _Mapping]] = ..., find_by_xattr: _Optional[_Union[FindByXattrRequest, _Mapping]] = ..., purge_mount: _Optional[_Union[PurgeMountRequest, _Mapping]] = ..., change_authority: _Optional[_Union[ChangeAuthorityRequest, _Mapping]] = ..., list_authorities: _Optional[_Union[ListAuthoritiesRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., list_path: _Optional[_Union[ListPathRequest, _Mapping]] = ..., async_leader: _Optional[int] = ..., identity: _Optional[_Union[CallerIdentity, _Mapping]] = ..., max_staleness_ms: _Optional[int] = ..., era: _Optional[int] = ..., principal: _Optional[str] = ..., max_response_bytes: _Optional[int] = ..., retry: bool = ...) -> None: ...
+
+class PipelineError(_message.Message):
+    __slots__ = ["code", "message", "reason", "retryable"]
+    CODE_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    REASON_FIELD_NUMBER: _ClassVar[int]
+    RETRYABLE_FIELD_NUMBER: _ClassVar[int]
+    code: int
+    message: str
+    reason: str
+    retryable: bool
+    def __init__(self, code: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., retryable: bool = ...) -> None: ...
+
+class PipelineReply(_message.Message):
+    __slots__ = ["authorities", "authority", "batch_get_attr", "batch_lookup", "batch_read_dir", "blobs", "content", "contents", "du", "error", "found", "get_attr", "get_lock", "id", "index", "indexes", "list_path", "lookup", "mount", "mounts", "mutation", "quota", "quotas", "read_dir", "read_dir_plus", "read_version", "released_blobs", "session", "sessions", "set_lock", "snapshot", "snapshots", "stat", "subtree", "sync", "transact", "uploads", "xattr", "xattrs"]
+    AUTHORITIES_FIELD_NUMBER: _ClassVar[int]
+    AUTHORITY_FIELD_NUMBER: _ClassVar[int]
+    BATCH_GET_ATTR_FIELD_NUMBER: _ClassVar[int]
+    BATCH_LOOKUP_FIELD_NUMBER: _ClassVar[int]
+    BATCH_READ_DIR_FIELD_NUMBER: _ClassVar[int]
+    BLOBS_FIELD_NUMBER: _ClassVar[int]
+    CONTENTS_FIELD_NUMBER: _ClassVar[int]
+    CONTENT_FIELD_NUMBER: _ClassVar[int]
+    DU_FIELD_NUMBER: _ClassVar[int]
+    ERROR_FIELD_NUMBER: _ClassVar[int]
+    FOUND_FIELD_NUMBER: _ClassVar[int]
+    GET_ATTR_FIELD_NUMBER: _ClassVar[int]
+    GET_LOCK_FIELD_NUMBER: _ClassVar[int]
+    ID_FIELD_NUMBER: _ClassVar[int]
+    INDEXES_FIELD_NUMBER: _ClassVar[int]
+    INDEX_FIELD_NUMBER: _ClassVar[int]
+    LIST_PATH_FIELD_NUMBER: _ClassVar[int]
+    LOOKUP_FIELD_NUMBER: _ClassVar[int]
+    MOUNTS_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    MUTATION_FIELD_NUMBER: _ClassVar[int]
+    QUOTAS_FIELD_NUMBER: _ClassVar[int]
+    QUOTA_FIELD_NUMBER: _ClassVar[int]
+    READ_DIR_FIELD_NUMBER: _ClassVar[int]
+    READ_DIR_PLUS_FIELD_NUMBER: _ClassVar[int]
+    READ_VERSION_FIELD_NUMBER: _ClassVar[int]
+    RELEASED_BLOBS_FIELD_NUMBER: _ClassVar[int]
+    SESSIONS_FIELD_NUMBER: _ClassVar[int]
+    SESSION_FIELD_NUMBER: _ClassVar[int]
+    SET_LOCK_FIELD_NUMBER: _ClassVar[int]
+    SNAPSHOTS_FIELD_NUMBER: _ClassVar[int]
+    SNAPSHOT_FIELD_NUMBER: _ClassVar[int]
+    STAT_FIELD_NUMBER: _ClassVar[int]
+    SUBTREE_FIELD_NUMBER: _ClassVar[int]
+    SYNC_FIELD_NUMBER: _ClassVar[int]
+    TRANSACT_FIELD_NUMBER: _ClassVar[int]
+    UPLOADS_FIELD_NUMBER: _ClassVar[int]
+    XATTRS_FIELD_NUMBER: _ClassVar[int]
+    XATTR_FIELD_NUMBER: _ClassVar[int]
+    authorities: ListAuthoritiesResponse
+    authority: AuthorityInfo
+    batch_get_attr: BatchGetAttrResponse
+    batch_lookup: BatchLookupResponse
+    batch_read_dir: BatchReadDirResponse
+    blobs: BlobsResponse
+    content: GetContentResponse
+    contents: BatchGetContentResponse
+    du: DuResponse
+    error: PipelineError
+    found: FindByXattrResponse
+    get_attr: GetAttrResponse
+    get_lock: GetLockResponse
+    id: int
+    index: IndexInfo
+    indexes: ListIndexesResponse
+    list_path: ListPathResponse
+    lookup: LookupResponse
+    mount: MountInfo
+    mounts: ListMountsResponse
+    mutation: MutationResponse
+    quota: QuotaInfo
+    quotas: ListQuotasResponse
+    read_dir: ReadDirResponse
+    read_dir_plus: ReadDirPlusResponse
+    read_version: GetReadVersionResponse
+    released_blobs: ListReleasedBlobsResponse
+    session: SessionInfo
+    sessions: ListSessionsResponse
+    set_lock: SetLockResponse
+    snapshot: SnapshotDetails
+    snapshots: ListSnapshotsResponse
+    stat: StatResponse
+    subtree: ListSubtreeResponse
+    sync: SyncResponse
+    transact: TransactResponse
+    uploads: UploadsResponse
+    xattr: GetXattrResponse
+    xattrs: ListXattrsResponse
+    def __init__(self, id: _Optional[int] = ..., lookup: _Optional[_Union[LookupResponse, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrResponse, _Mapping]] = ..., error: _Optional[_Union[PipelineError, _Mapping]] = ..., read_dir_plus: _Optional[_Union[ReadDirPlusResponse, _Mapping]] = ..., mutation: _Optional[_Union[MutationResponse, _Mapping]] = ..., read_dir: _Optional[_Union[ReadDirResponse, _Mapping]] = ..., transact: _Optional[_Union[TransactResponse, _Mapping]] = ..., batch_lookup: _Optional[_Union[BatchLookupResponse, _Mapping]] = ..., batch_get_attr: _Optional[_Union[BatchGetAttrResponse, _Mapping]] = ..., read_version: _Optional[_Union[GetReadVersionResponse, _Mapping]] = ..., mount: _Optional[_Union[MountInfo, _Mapping]] = ..., mounts: _Optional[_Union[ListMountsResponse, _Mapping]] = ..., quota: _Optional[_Union[QuotaInfo, _Mapping]] = ..., quotas: _Optional[_Union[ListQuotasResponse, _Mapping]] = ..., snapshot: _Optional[_Union[SnapshotDetails, _Mapping]] = ..., snapshots: _Optional[_Union[ListSnapshotsResponse, _Mapping]] = ..., xattr: _Optional[_Union[GetXattrResponse, _Mapping]] = ..., xattrs: _Optional[_Union[ListXattrsResponse, _Mapping]] = ..., du: _Optional[_Union[DuResponse, _Mapping]] = ..., subtree: _Optional[_Union[ListSubtreeResponse, _Mapping]] = ..., session: _Optional[_Union[SessionInfo, _Mapping]] = ..., sessions: _Optional[_Union[ListSessionsResponse, _Mapping]] = ..., set_lock: _Optional[_Union[SetLockResponse, _Mapping]] = ..., get_lock: _Optional[_Union[GetLockResponse, _Mapping]] = ..., batch_read_dir: _Optional[_Union[BatchReadDirResponse, _Mapping]] = ..., sync: _Optional[_Union[SyncResponse, _Mapping]] = ..., index: _Optional[_Union[IndexInfo, _Mapping]] = ..., indexes: _Optional[_Union[ListIndexesResponse, _Mapping]] = ..., content: _Optional[_Union[GetContentResponse, _Mapping]] = ..., contents: _Optional[_Union[BatchGetContentResponse, _Mapping]] = ..., uploads: _Optional[_Union[UploadsResponse, _Mapping]] = ..., blobs: _Optional[_Union[BlobsResponse, _Mapping]] = ..., released_blobs: _Optional[_Union[ListReleasedBlobsResponse, _Mapping]] = ..., found: _Optional[_Union[FindByXattrResponse, _Mapping]] = ..., authority: _Optional[_Union[AuthorityInfo, _Mapping]] = ..., authorities: _Optional[_Union[ListAuthoritiesResponse, _Mapping]] = ..., stat: _Optional[_Union[StatResponse, _Mapping]] = ..., list_path: _Optional[_Union[ListPathResponse, _Mapping]] = ...) -> None: ...
+
+class PipelineRequest(_message.Message):
+    __slots__ = ["calls", "horizon"]
+    CALLS_FIELD_NUMBER: _ClassVar[int]
+    HORIZON_FIELD_NUMBER: _ClassVar[int]
+    calls: _containers.RepeatedCompositeFieldContainer[PipelineCall]
+    horizon: int
+    def __init__(self, calls: _Optional[_Iterable[_Union[PipelineCall, _Mapping]]] = ..., horizon: _Optional[int] = ...) -> None: ...
+
+class PipelineResponse(_message.Message):
+    __slots__ = ["horizon", "replies"]
+    HORIZON_FIELD_NUMBER: _ClassVar[int]
+    REPLIES_FIELD_NUMBER: _ClassVar[int]
+    horizon: int
+    replies: _containers.RepeatedCompositeFieldContainer[PipelineReply]
+    def __init__(self, replies: _Optional[_Iterable[_Union[PipelineReply, _Mapping]]] = ..., horizon: _Optional[int] = ...) -> None: ...
+
+class PurgeMountRequest(_message.Message):
+    __slots__ = ["name"]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    def __init__(self, name: _Optional[str] = ...) -> None: ...
+
+class QuotaInfo(_message.Message):
+    __slots__ = ["limit_bytes", "limit_inodes", "mount", "scope", "used_bytes", "used_inodes"]
+    LIMIT_BYTES_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_INODES_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    SCOPE_FIELD_NUMBER: _ClassVar[int]
+    USED_BYTES_FIELD_NUMBER: _ClassVar[int]
+    USED_INODES_FIELD_NUMBER: _ClassVar[int]
+    limit_bytes: int
+    limit_inodes: int
+    mount: str
+    scope: int
+    used_bytes: int
+    used_inodes: int
+    def __init__(self, mount: _Optional[str] = ..., scope: _Optional[int] = ..., limit_bytes: _Optional[int] = ..., limit_inodes: _Optional[int] = ..., used_bytes: _Optional[int] = ..., used_inodes: _Optional[int] = ...) -> None: ...
+
+class ReadDirPlusResponse(_message.Message):
+    __slots__ = ["entries", "next", "version"]
+    ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    NEXT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    entries: _containers.RepeatedCompositeFieldContainer[EntryInfo]
+    next: bytes
+    version: int
+    def __init__(self, entries: _Optional[_Iterable[_Union[EntryInfo, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ...) -> None: ...
+
+class ReadDirRequest(_message.Message):
+    __slots__ = ["after", "directory", "limit", "mount", "version", "with_content"]
+    AFTER_FIELD_NUMBER: _ClassVar[int]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    WITH_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    after: bytes
+    directory: int
+    limit: int
+    mount: str
+    version: int
+    with_content: bool
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ..., with_content: bool = ...) -> None: ...
+
+class ReadDirResponse(_message.Message):
+    __slots__ = ["items", "next", "version"]
+    ITEMS_FIELD_NUMBER: _ClassVar[int]
+    NEXT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    items: _containers.RepeatedCompositeFieldContainer[NameInfo]
+    next: bytes
+    version: int
+    def __init__(self, items: _Optional[_Iterable[_Union[NameInfo, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ...) -> None: ...
+
+class RegisterMountRequest(_message.Message):
+    __slots__ = ["name"]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    def __init__(self, name: _Optional[str] = ...) -> None: ...
+
+class RemoveDirRequest(_message.Message):
+    __slots__ = ["mount", "name", "parent", "request_id"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    PARENT_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    name: bytes
+    parent: int
+    request_id: RequestId
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., parent: _Optional[int] = ..., name: _Optional[bytes] = ...) -> None: ...
+
+class RemoveSubtreeRequest(_message.Message):
+    __slots__ = ["mount", "name", "parent", "request_id"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    PARENT_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    name: bytes
+    parent: int
+    request_id: RequestId
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., parent: _Optional[int] = ..., name: _Optional[bytes] = ...) -> None: ...
+
+class RemoveXattrRequest(_message.Message):
+    __slots__ = ["inode", "mount", "name", "request_id"]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    inode: int
+    mount: str
+    name: bytes
+    request_id: RequestId
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., name: _Optional[bytes] = ...) -> None: ...
+
+class RenameRequest(_message.Message):
+    __slots__ = ["from_name", "from_parent", "mode", "mount", "request_id", "to_mount", "to_name", "to_parent"]
+    FROM_NAME_FIELD_NUMBER: _ClassVar[int]
+    FROM_PARENT_FIELD_NUMBER: _ClassVar[int]
+    MODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    TO_MOUNT_FIELD_NUMBER: _ClassVar[int]
+    TO_NAME_FIELD_NUMBER: _ClassVar[int]
+    TO_PARENT_FIELD_NUMBER: _ClassVar[int]
+    from_name: bytes
+    from_parent: int
+    mode: RenameMode
+    mount: str
+    request_id: RequestId
+    to_mount: str
+    to_name: bytes
+    to_parent: int
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., from_parent: _Optional[int] = ..., from_name: _Optional[bytes] = ..., to_mount: _Optional[str] = ..., to_parent: _Optional[int] = ..., to_name: _Optional[bytes] = ..., mode: _Optional[_Union[RenameMode, str]] = ...) -> None: ...
+
+class RenewSessionRequest(_message.Message):
+    __slots__ = ["mount", "session"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    SESSION_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    session: int
+    def __init__(self, mount: _Optional[str] = ..., session: _Optional[int] = ...) -> None: ...
+
+class RenewUploadsRequest(_message.Message):
+    __slots__ = ["blobs", "lease_ms", "mount"]
+    BLOBS_FIELD_NUMBER: _ClassVar[int]
+    LEASE_MS_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    blobs: _containers.RepeatedScalarFieldContainer[bytes]
+    lease_ms: int
+    mount: str
+    def __init__(self, mount: _Optional[str] = ..., blobs: _Optional[_Iterable[bytes]] = ..., lease_ms: _Optional[int] = ...) -> None: ...
+
+class RequestId(_message.Message):
+    __slots__ = ["high", "low"]
+    HIGH_FIELD_NUMBER: _ClassVar[int]
+    LOW_FIELD_NUMBER: _ClassVar[int]
+    high: int
+    low: int
+    def __init__(self, high: _Optional[int] = ..., low: _Optional[int] = ...) -> None: ...
+
+class RequireRequest(_message.Message):
+    __slots__ = ["condition", "mount"]
+    CONDITION_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    condition: EntryCondition
+    mount: str
+    def __init__(self, mount: _Optional[str] = ..., condition: _Optional[_Union[EntryCondition, _Mapping]] = ...) -> None: ...
+
+class RestoreSubtreeRequest(_message.Message):
+    __slots__ = ["directory", "from_itself", "missing_files", "mount", "version"]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    FROM_ITSELF_FIELD_NUMBER: _ClassVar[int]
+    MISSING_FILES_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    directory: int
+    from_itself: bool
+    missing_files: MissingFiles
+    mount: str
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., version: _Optional[int] = ..., missing_files: _Optional[_Union[MissingFiles, str]] = ..., from_itself: bool = ...) -> None: ...
+
+class RestoreSubtreeResponse(_message.Message):
+    __slots__ = ["changes", "done", "missing"]
+    CHANGES_FIELD_NUMBER: _ClassVar[int]
+    DONE_FIELD_NUMBER: _ClassVar[int]
+    MISSING_FIELD_NUMBER: _ClassVar[int]
+    changes: int
+    done: bool
+    missing: int
+    def __init__(self, changes: _Optional[int] = ..., done: bool = ..., missing: _Optional[int] = ...) -> None: ...
+
+class RetireMountRequest(_message.Message):
+    __slots__ = ["name"]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    name: str
+    def __init__(self, name: _Optional[str] = ...) -> None: ...
+
+class RetireSnapshotSubtreeRequest(_message.Message):
+    __slots__ = ["mount", "read_version", "root_inode"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    READ_VERSION_FIELD_NUMBER: _ClassVar[int]
+    ROOT_INODE_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    read_version: int
+    root_inode: int
+    def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., read_version: _Optional[int] = ...) -> None: ...
+
+class SessionInfo(_message.Message):
+    __slots__ = ["client", "created_at_ms", "mount", "session", "ttl_ms"]
+    CLIENT_FIELD_NUMBER: _ClassVar[int]
+    CREATED_AT_MS_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    SESSION_FIELD_NUMBER: _ClassVar[int]
+    TTL_MS_FIELD_NUMBER: _ClassVar[int]
+    client: str
+    created_at_ms: int
+    mount: str
+    session: int
+    ttl_ms: int
+    def __init__(self, mount: _Optional[str] = ..., session: _Optional[int] = ..., client: _Optional[str] = ..., created_at_ms: _Optional[int] = ..., ttl_ms: _Optional[int] = ...) -> None: ...
+
+class SetAttrRequest(_message.Message):
+    __slots__ = ["atime_now", "atime_ns", "ctime_ns", "gid", "inode", "mode", "mount", "mtime_now", "mtime_ns", "request_id", "size", "size_at_least", "uid"]
+    ATIME_NOW_FIELD_NUMBER: _ClassVar[int]
+    ATIME_NS_FIELD_NUMBER: _ClassVar[int]
+    CTIME_NS_FIELD_NUMBER: _ClassVar[int]
+    GID_FIELD_NUMBER: _ClassVar[int]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    MODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    MTIME_NOW_FIELD_NUMBER: _ClassVar[int]
+    MTIME_NS_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    SIZE_AT_LEAST_FIELD_NUMBER: _ClassVar[int]
+    SIZE_FIELD_NUMBER: _ClassVar[int]
+    UID_FIELD_NUMBER: _ClassVar[int]
+    atime_now: bool
+    atime_ns: int
+    ctime_ns: int
+    gid: int
+    inode: int
+    mode: int
+    mount: str
+    mtime_now: bool
+    mtime_ns: int
+    request_id: RequestId
+    size: int
+    size_at_least: bool
+    uid: int
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., mode: _Optional[int] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., size: _Optional[int] = ..., atime_ns: _Optional[int] = ..., mtime_ns: _Optional[int] = ..., ctime_ns: _Optional[int] = ..., size_at_least: bool = ..., atime_now: bool = ..., mtime_now: bool = ...) -> None: ...
+
+class SetLockRequest(_message.Message):
+    __slots__ = ["lock", "mount", "wait_ms"]
+    LOCK_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    WAIT_MS_FIELD_NUMBER: _ClassVar[int]
+    lock: LockInfo
+    mount: str
+    wait_ms: int
+    def __init__(self, mount: _Optional[str] = ..., lock: _Optional[_Union[LockInfo, _Mapping]] = ..., wait_ms: _Optional[int] = ...) -> None: ...
+
+class SetLockResponse(_message.Message):
+    __slots__ = ["lock", "outcome"]
+    class Outcome(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    LOCK_FIELD_NUMBER: _ClassVar[int]
+    OUTCOME_DEADLOCK: SetLockResponse.Outcome
+    OUTCOME_FIELD_NUMBER: _ClassVar[int]
+    OUTCOME_GRANTED: SetLockResponse.Outcome
+    OUTCOME_HELD: SetLockResponse.Outcome
+    OUTCOME_UNSPECIFIED: SetLockResponse.Outcome
+    lock: LockInfo
+    outcome: SetLockResponse.Outcome
+    def __init__(self, outcome: _Optional[_Union[SetLockResponse.Outcome, str]] = ..., lock: _Optional[_Union[LockInfo, _Mapping]] = ...) -> None: ...
+
+class SetQuotaRequest(_message.Message):
+    __slots__ = ["limit_bytes", "limit_inodes", "mount", "scope"]
+    LIMIT_BYTES_FIELD_NUMBER: _ClassVar[int]
+    LIMIT_INODES_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    SCOPE_FIELD_NUMBER: _ClassVar[int]
+    limit_bytes: int
+    limit_inodes: int
+    mount: str
+    scope: int
+    def __init__(self, mount: _Optional[str] = ..., scope: _Optional[int] = ..., limit_bytes: _Optional[int] = ..., limit_inodes: _Optional[int] = ...) -> None: ...
+
+class SetXattrRequest(_message.Message):
+    __slots__ = ["inode", "mode", "mount", "name", "request_id", "value"]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    MODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    VALUE_FIELD_NUMBER: _ClassVar[int]
+    inode: int
+    mode: XattrMode
+    mount: str
+    name: bytes
+    request_id: RequestId
+    value: bytes
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., name: _Optional[bytes] = ..., value: _Optional[bytes] = ..., mode: _Optional[_Union[XattrMode, str]] = ...) -> None: ...
+
+class SnapshotDetails(_message.Message):
+    __slots__ = ["created_at_ms", "expires_at_ms", "label", "mount", "read_version", "root_inode"]
+    CREATED_AT_MS_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_AT_MS_FIELD_NUMBER: _ClassVar[int]
+    LABEL_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    READ_VERSION_FIELD_NUMBER: _ClassVar[int]
+    ROOT_INODE_FIELD_NUMBER: _ClassVar[int]
+    created_at_ms: int
+    expires_at_ms: int
+    label: str
+    mount: str
+    read_version: int
+    root_inode: int
+    def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., read_version: _Optional[int] = ..., label: _Optional[str] = ..., created_at_ms: _Optional[int] = ..., expires_at_ms: _Optional[int] = ...) -> None: ...
+
+class SnapshotDiffRequest(_message.Message):
+    __slots__ = ["directory", "from_version", "mount", "to_version"]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    FROM_VERSION_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    TO_VERSION_FIELD_NUMBER: _ClassVar[int]
+    directory: int
+    from_version: int
+    mount: str
+    to_version: int
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., from_version: _Optional[int] = ..., to_version: _Optional[int] = ...) -> None: ...
+
+class SnapshotDiffResponse(_message.Message):
+    __slots__ = ["differences"]
+    DIFFERENCES_FIELD_NUMBER: _ClassVar[int]
+    differences: _containers.RepeatedCompositeFieldContainer[SnapshotDifference]
+    def __init__(self, differences: _Optional[_Iterable[_Union[SnapshotDifference, _Mapping]]] = ...) -> None: ...
+
+class SnapshotDifference(_message.Message):
+    __slots__ = ["after", "before", "changes", "inode", "kind", "path_after", "path_before"]
+    class Change(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    class Kind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+        __slots__ = []
+    AFTER_FIELD_NUMBER: _ClassVar[int]
+    BEFORE_FIELD_NUMBER: _ClassVar[int]
+    CHANGES_FIELD_NUMBER: _ClassVar[int]
+    CHANGE_CONTENT: SnapshotDifference.Change
+    CHANGE_GID: SnapshotDifference.Change
+    CHANGE_MODE: SnapshotDifference.Change
+    CHANGE_MTIME: SnapshotDifference.Change
+    CHANGE_SIZE: SnapshotDifference.Change
+    CHANGE_UID: SnapshotDifference.Change
+    CHANGE_UNSPECIFIED: SnapshotDifference.Change
+    CHANGE_XATTRS: SnapshotDifference.Change
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    KIND_CHANGED: SnapshotDifference.Kind
+    KIND_CREATED: SnapshotDifference.Kind
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    KIND_LINKED: SnapshotDifference.Kind
+    KIND_REMOVED: SnapshotDifference.Kind
+    KIND_RENAMED: SnapshotDifference.Kind
+    KIND_UNSPECIFIED: SnapshotDifference.Kind
+    PATH_AFTER_FIELD_NUMBER: _ClassVar[int]
+    PATH_BEFORE_FIELD_NUMBER: _ClassVar[int]
+    after: InodeInfo
+    before: InodeInfo
+    changes: _containers.RepeatedScalarFieldContainer[SnapshotDifference.Change]
+    inode: int
+    kind: SnapshotDifference.Kind
+    path_after: bytes
+    path_before: bytes
+    def __init__(self, kind: _Optional[_Union[SnapshotDifference.Kind, str]] = ..., inode: _Optional[int] = ..., path_before: _Optional[bytes] = ..., path_after: _Optional[bytes] = ..., before: _Optional[_Union[InodeInfo, _Mapping]] = ..., after: _Optional[_Union[InodeInfo, _Mapping]] = ..., changes: _Optional[_Iterable[_Union[SnapshotDifference.Change, str]]] = ...) -> None: ...
+
+class SnapshotSubtreeRequest(_message.Message):
+    __slots__ = ["label", "mount", "root_inode", "ttl_ms"]
+    LABEL_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    ROOT_INODE_FIELD_NUMBER: _ClassVar[int]
+    TTL_MS_FIELD_NUMBER: _ClassVar[int]
+    label: str
+    mount: str
+    root_inode: int
+    ttl_ms: int
+    def __init__(self, mount: _Optional[str] = ..., root_inode: _Optional[int] = ..., label: _Optional[str] = ..., ttl_ms: _Optional[int] = ...) -> None: ...
+
+class StatRequest(_message.Message):
+    __slots__ = ["mount", "path", "version", "with_content", "with_xattrs"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    PATH_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    WITH_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    WITH_XATTRS_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    path: PathSpec
+    version: int
+    with_content: bool
+    with_xattrs: bool
+    def __init__(self, mount: _Optional[str] = ..., path: _Optional[_Union[PathSpec, _Mapping]] = ..., version: _Optional[int] = ..., with_xattrs: bool = ..., with_content: bool = ...) -> None: ...
+
+class StatResponse(_message.Message):
+    __slots__ = ["content", "entry", "version", "xattrs"]
+    CONTENT_FIELD_NUMBER: _ClassVar[int]
+    ENTRY_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    XATTRS_FIELD_NUMBER: _ClassVar[int]
+    content: Content
+    entry: EntryInfo
+    version: int
+    xattrs: _containers.RepeatedCompositeFieldContainer[Xattr]
+    def __init__(self, entry: _Optional[_Union[EntryInfo, _Mapping]] = ..., version: _Optional[int] = ..., xattrs: _Optional[_Iterable[_Union[Xattr, _Mapping]]] = ..., content: _Optional[_Union[Content, _Mapping]] = ...) -> None: ...
+
+class SymlinkRequest(_message.Message):
+    __slots__ = ["gid", "inherit_group", "mount", "name", "parent", "request_id", "target", "times", "uid"]
+    GID_FIELD_NUMBER: _ClassVar[int]
+    INHERIT_GROUP_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    PARENT_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    TARGET_FIELD_NUMBER: _ClassVar[int]
+    TIMES_FIELD_NUMBER: _ClassVar[int]
+    UID_FIELD_NUMBER: _ClassVar[int]
+    gid: int
+    inherit_group: bool
+    mount: str
+    name: bytes
+    parent: int
+    request_id: RequestId
+    target: bytes
+    times: InodeTimes
+    uid: int
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., parent: _Optional[int] = ..., name: _Optional[bytes] = ..., target: _Optional[bytes] = ..., uid: _Optional[int] = ..., gid: _Optional[int] = ..., times: _Optional[_Union[InodeTimes, _Mapping]] = ..., inherit_group: bool = ...) -> None: ...
+
+class SyncRequest(_message.Message):
+    __slots__ = ["leader", "mount", "version"]
+    LEADER_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    VERSION_FIELD_NUMBER: _ClassVar[int]
+    leader: int
+    mount: str
+    version: int
+    def __init__(self, mount: _Optional[str] = ..., leader: _Optional[int] = ..., version: _Optional[int] = ...) -> None: ...
+
+class SyncResponse(_message.Message):
+    __slots__ = ["leader"]
+    LEADER_FIELD_NUMBER: _ClassVar[int]
+    leader: int
+    def __init__(self, leader: _Optional[int] = ...) -> None: ...
+
+class TransactRequest(_message.Message):
+    __slots__ = ["request_id", "steps"]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    STEPS_FIELD_NUMBER: _ClassVar[int]
+    request_id: RequestId
+    steps: _containers.RepeatedCompositeFieldContainer[TransactStep]
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., steps: _Optional[_Iterable[_Union[TransactStep, _Mapping]]] = ...) -> None: ...
+
+class TransactResponse(_message.Message):
+    __slots__ = ["results"]
+    RESULTS_FIELD_NUMBER: _ClassVar[int]
+    results: _containers.RepeatedCompositeFieldContainer[MutationResponse]
+    def __init__(self, results: _Optional[_Iterable[_Union[MutationResponse, _Mapping]]] = ...) -> None: ...
+
+class TransactStep(_message.Message):
+    __slots__ = ["apply", "close", "create", "get_attr", "link", "lookup", "may_fail", "open", "remove_dir", "remove_subtree", "remove_xattr", "rename", "require", "set_attr", "set_xattr", "stat", "symlink", "unlink", "write_content"]
+    APPLY_FIELD_NUMBER: _ClassVar[int]
+    CLOSE_FIELD_NUMBER: _ClassVar[int]
+    CREATE_FIELD_NUMBER: _ClassVar[int]
+    GET_ATTR_FIELD_NUMBER: _ClassVar[int]
+    LINK_FIELD_NUMBER: _ClassVar[int]
+    LOOKUP_FIELD_NUMBER: _ClassVar[int]
+    MAY_FAIL_FIELD_NUMBER: _ClassVar[int]
+    OPEN_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_DIR_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_SUBTREE_FIELD_NUMBER: _ClassVar[int]
+    REMOVE_XATTR_FIELD_NUMBER: _ClassVar[int]
+    RENAME_FIELD_NUMBER: _ClassVar[int]
+    REQUIRE_FIELD_NUMBER: _ClassVar[int]
+    SET_ATTR_FIELD_NUMBER: _ClassVar[int]
+    SET_XATTR_FIELD_NUMBER: _ClassVar[int]
+    STAT_FIELD_NUMBER: _ClassVar[int]
+    SYMLINK_FIELD_NUMBER: _ClassVar[int]
+    UNLINK_FIELD_NUMBER: _ClassVar[int]
+    WRITE_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    apply: ApplyRequest
+    close: CloseRequest
+    create: CreateRequest
+    get_attr: GetAttrRequest
+    link: LinkRequest
+    lookup: LookupRequest
+    may_fail: bool
+    open: OpenRequest
+    remove_dir: RemoveDirRequest
+    remove_subtree: RemoveSubtreeRequest
+    remove_xattr: RemoveXattrRequest
+    rename: RenameRequest
+    require: RequireRequest
+    set_attr: SetAttrRequest
+    set_xattr: SetXattrRequest
+    stat: StatRequest
+    symlink: SymlinkRequest
+    unlink: UnlinkRequest
+    write_content: WriteContentRequest
+    def __init__(self, create: _Optional[_Union[CreateRequest, _Mapping]] = ..., set_attr: _Optional[_Union[SetAttrRequest, _Mapping]] = ..., link: _Optional[_Union[LinkRequest, _Mapping]] = ..., unlink: _Optional[_Union[UnlinkRequest, _Mapping]] = ..., remove_dir: _Optional[_Union[RemoveDirRequest, _Mapping]] = ..., rename: _Optional[_Union[RenameRequest, _Mapping]] = ..., symlink: _Optional[_Union[SymlinkRequest, _Mapping]] = ..., lookup: _Optional[_Union[LookupRequest, _Mapping]] = ..., get_attr: _Optional[_Union[GetAttrRequest, _Mapping]] = ..., set_xattr: _Optional[_Union[SetXattrRequest, _Mapping]] = ..., remove_xattr: _Optional[_Union[RemoveXattrRequest, _Mapping]] = ..., remove_subtree: _Optional[_Union[RemoveSubtreeRequest, _Mapping]] = ..., open: _Optional[_Union[OpenRequest, _Mapping]] = ..., close: _Optional[_Union[CloseRequest, _Mapping]] = ..., apply: _Optional[_Union[ApplyRequest, _Mapping]] = ..., require: _Optional[_Union[RequireRequest, _Mapping]] = ..., stat: _Optional[_Union[StatRequest, _Mapping]] = ..., write_content: _Optional[_Union[WriteContentRequest, _Mapping]] = ..., may_fail: bool = ...) -> None: ...
+
+class UnlinkRequest(_message.Message):
+    __slots__ = ["mount", "name", "parent", "request_id"]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    PARENT_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    mount: str
+    name: bytes
+    parent: int
+    request_id: RequestId
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., parent: _Optional[int] = ..., name: _Optional[bytes] = ...) -> None: ...
+
+class UploadsResponse(_message.Message):
+    __slots__ = ["blobs", "expires_at_ms"]
+    BLOBS_FIELD_NUMBER: _ClassVar[int]
+    EXPIRES_AT_MS_FIELD_NUMBER: _ClassVar[int]
+    blobs: _containers.RepeatedScalarFieldContainer[bytes]
+    expires_at_ms: int
+    def __init__(self, blobs: _Optional[_Iterable[bytes]] = ..., expires_at_ms: _Optional[int] = ...) -> None: ...
+
+class WatchRequest(_message.Message):
+    __slots__ = ["close", "id", "messages", "open"]
+    CLOSE_FIELD_NUMBER: _ClassVar[int]
+    ID_FIELD_NUMBER: _ClassVar[int]
+    MESSAGES_FIELD_NUMBER: _ClassVar[int]
+    OPEN_FIELD_NUMBER: _ClassVar[int]
+    close: bool
+    id: int
+    messages: int
+    open: WatchSubtreeRequest
+    def __init__(self, id: _Optional[int] = ..., open: _Optional[_Union[WatchSubtreeRequest, _Mapping]] = ..., close: bool = ..., messages: _Optional[int] = ...) -> None: ...
+
+class WatchResponse(_message.Message):
+    __slots__ = ["end", "id", "message"]
+    END_FIELD_NUMBER: _ClassVar[int]
+    ID_FIELD_NUMBER: _ClassVar[int]
+    MESSAGE_FIELD_NUMBER: _ClassVar[int]
+    end: PipelineError
+    id: int
+    message: WatchSubtreeResponse
+    def __init__(self, id: _Optional[int] = ..., message: _Optional[_Union[WatchSubtreeResponse, _Mapping]] = ..., end: _Optional[_Union[PipelineError, _Mapping]] = ...) -> None: ...
+
+class WatchSubtreeRequest(_message.Message):
+    __slots__ = ["cursor", "directory", "mount", "progress_notify", "recursive", "window_events"]
+    CURSOR_FIELD_NUMBER: _ClassVar[int]
+    DIRECTORY_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    PROGRESS_NOTIFY_FIELD_NUMBER: _ClassVar[int]
+    RECURSIVE_FIELD_NUMBER: _ClassVar[int]
+    WINDOW_EVENTS_FIELD_NUMBER: _ClassVar[int]
+    cursor: int
+    directory: int
+    mount: str
+    progress_notify: bool
+    recursive: bool
+    window_events: int
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., cursor: _Optional[int] = ..., window_events: _Optional[int] = ..., recursive: bool = ..., progress_notify: bool = ...) -> None: ...
+
+class WatchSubtreeResponse(_message.Message):
+    __slots__ = ["events", "progress", "ready"]
+    class Progress(_message.Message):
+        __slots__ = ["cursor"]
+        CURSOR_FIELD_NUMBER: _ClassVar[int]
+        cursor: int
+        def __init__(self, cursor: _Optional[int] = ...) -> None: ...
+    class Ready(_message.Message):
+        __slots__ = ["cursor"]
+        CURSOR_FIELD_NUMBER: _ClassVar[int]
+        cursor: int
+        def __init__(self, cursor: _Optional[int] = ...) -> None: ...
+    EVENTS_FIELD_NUMBER: _ClassVar[int]
+    PROGRESS_FIELD_NUMBER: _ClassVar[int]
+    READY_FIELD_NUMBER: _ClassVar[int]
+    events: _containers.RepeatedCompositeFieldContainer[DirectoryEvent]
+    progress: WatchSubtreeResponse.Progress
+    ready: WatchSubtreeResponse.Ready
+    def __init__(self, ready: _Optional[_Union[WatchSubtreeResponse.Ready, _Mapping]] = ..., events: _Optional[_Iterable[_Union[DirectoryEvent, _Mapping]]] = ..., progress: _Optional[_Union[WatchSubtreeResponse.Progress, _Mapping]] = ...) -> None: ...
+
+class WriteContentRequest(_message.Message):
+    __slots__ = ["append", "checksum", "compact", "inode", "mount", "mtime_ns", "punch", "replace", "request_id", "truncate", "write"]
+    APPEND_FIELD_NUMBER: _ClassVar[int]
+    CHECKSUM_FIELD_NUMBER: _ClassVar[int]
+    COMPACT_FIELD_NUMBER: _ClassVar[int]
+    INODE_FIELD_NUMBER: _ClassVar[int]
+    MOUNT_FIELD_NUMBER: _ClassVar[int]
+    MTIME_NS_FIELD_NUMBER: _ClassVar[int]
+    PUNCH_FIELD_NUMBER: _ClassVar[int]
+    REPLACE_FIELD_NUMBER: _ClassVar[int]
+    REQUEST_ID_FIELD_NUMBER: _ClassVar[int]
+    TRUNCATE_FIELD_NUMBER: _ClassVar[int]
+    WRITE_FIELD_NUMBER: _ClassVar[int]
+    append: ExtentList
+    checksum: str
+    compact: Compaction
+    inode: int
+    mount: str
+    mtime_ns: int
+    punch: ByteRange
+    replace: Content
+    request_id: RequestId
+    truncate: int
+    write: ExtentList
+    def __init__(self, request_id: _Optional[_Union[RequestId, _Mapping]] = ..., mount: _Optional[str] = ..., inode: _Optional[int] = ..., replace: _Optional[_Union[Content, _Mapping]] = ..., write: _Optional[_Union[ExtentList, _Mapping]] = ..., append: _Optional[_Union[ExtentList, _Mapping]] = ..., truncate: _Optional[int] = ..., punch: _Optional[_Union[ByteRange, _Mapping]] = ..., compact: _Optional[_Union[Compaction, _Mapping]] = ..., checksum: _Optional[str] = ..., mtime_ns: _Optional[int] = ...) -> None: ...
+
+class Xattr(_message.Message):
+    __slots__ = ["name", "value"]
+    NAME_FIELD_NUMBER: _ClassVar[int]
+    VALUE_FIELD_NUMBER: _ClassVar[int]
+    name: bytes
+    value: bytes
+    def __init__(self, name: _Optional[bytes] = ..., value: _Optional[bytes] = ...) -> None: ...
+
+class InodeType(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class RenameMode(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class ListedDirectories(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class XattrMode(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class ContentKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class AuthorityAction(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []
+
+class MissingFiles(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = []

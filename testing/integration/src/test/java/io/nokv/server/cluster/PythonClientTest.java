@@ -1,0 +1,132 @@
+package io.nokv.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.grpc.Served;
+import io.nokv.proto.fsmeta.v1.FsmetaProto;
+import io.nokv.server.Programs;
+import io.nokv.server.tls.Certificates;
+import io.nokv.testing.Tier;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Python package in {@code clients/python}: installed outside the source tree, it passes its tests against a cluster with users and TLS. */
+@Tag(Tier.INTEGRATION)
+class PythonClientTest {
+    /** Debian installs its packages for this interpreter. */
+    private static final String PYTHON = System.getProperty("nokv.python", "/usr/bin/python3");
+    private static final Path PACKAGE = Path.of(System.getProperty("basedir", "")).toAbsolutePath()
+            .resolve("../../clients/python").normalize();
+    private static final String COMMAND = "CONTROL ";
+
+    @TempDir
+    private Path directory;
+
+    private static void requireModules(String modules) throws InterruptedException {
+        Programs.require("Python with " + modules, PYTHON, "-c", "import importlib.util, sys; sys.exit(not all("
+                + "importlib.util.find_spec(name) for name in sys.argv[1].split()))", modules);
+    }
+
+    private static void run(String... command) throws InterruptedException {
+        Programs.Ended ended = Programs.run(Map.of(), command);
+        assertEquals(0, ended.code(), ended.out());
+    }
+
+    /** Installs a copy, because a build writes into its sources. */
+    private Path install() throws InterruptedException {
+        Path sources = directory.resolve("sources");
+        Path installed = directory.resolve("installed");
+        run("cp", "-R", PACKAGE.toString(), sources.toString());
+        run(PYTHON, "-m", "pip", "install", "--quiet", "--isolated", "--no-index", "--no-deps", "--no-build-isolation",
+                "--no-cache-dir", "--no-compile", "--disable-pip-version-check", "--target", installed.toString(),
+                sources.toString());
+        return installed;
+    }
+
+    @Test
+    void theInstalledPackagePassesItsTests() throws Exception {
+        requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
+        Path password = Files.writeString(directory.resolve("password"), "secret");
+        Path descriptor = Files.write(directory.resolve("descriptor"),
+                FsmetaProto.getDescriptor().toProto().toByteArray());
+        FutureTask<Path> installation = new FutureTask<>(this::install);
+        Thread.ofVirtual().start(installation);
+        try (TestCluster cluster = new TestCluster(directory,
+                config -> config.withTls(Certificates.withAuthority("server", false))
+                        .withAdminPasswordFile(password.toString()));
+                NamespaceUnderTest open = NamespaceUnderTest.open(TestStore.KV::open);
+                Served served = new Served(open.namespace())) {
+            open.namespace().registerMount("default");
+            ProcessBuilder tests = new ProcessBuilder(PYTHON, "-B", "-m", "unittest", "discover", "--verbose",
+                    "--start-directory", PACKAGE.resolve("tests").toString()).directory(directory.toFile())
+                    .redirectErrorStream(true);
+            tests.environment().putAll(Map.of("PYTHONPATH", installation.get().toString(), "NOKV_SERVERS",
+                    cluster.grpcAddresses(), "NOKV_CA_FILE", Certificates.file("ca.crt").toString(), "NOKV_OPEN_SERVER",
+                    "127.0.0.1:" + served.server.port(), "NOKV_DESCRIPTOR", descriptor.toString()));
+            Process process = tests.start();
+            try {
+                String output = converse(process, command -> control(command, cluster, open));
+                assertEquals(0, process.waitFor(), output);
+                assertEquals(2, cluster.running().size(), output);
+            } finally {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                process.destroyForcibly();
+            }
+        }
+    }
+
+    /** Replies to the commands of the tests, and returns the rest of their output. */
+    private static String converse(Process process, UnaryOperator<String> control) throws IOException {
+        StringBuilder output = new StringBuilder();
+        try (BufferedReader lines = process.inputReader(); Writer replies = process.outputWriter()) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                int at = line.indexOf(COMMAND);
+                if (at < 0) {
+                    output.append(line).append('\n');
+                } else {
+                    replies.append(control.apply(line.substring(at + COMMAND.length()))).append('\n').flush();
+                }
+            }
+        }
+        return output.toString();
+    }
+
+    private static String control(String command, TestCluster cluster, NamespaceUnderTest open) {
+        return switch (command) {
+            case "servers" -> {
+                String leader = "127.0.0.1:" + cluster.config(cluster.leader()).grpc().port();
+                yield Stream.concat(Stream.of(leader), Pattern.compile(",").splitAsStream(cluster.grpcAddresses()))
+                        .distinct().collect(Collectors.joining(","));
+            }
+            case "stop the leader" -> cluster.stop(cluster.leader());
+            case "collect" -> {
+                TestStore.KV.collect(open);
+                open.namespace().collectBlobs();
+                yield "done";
+            }
+            default -> throw new IllegalArgumentException("unknown command " + command);
+        };
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    void thePackagePassesAStrictTypeCheck() throws Exception {
+        requireModules("mypy");
+        run(PYTHON, "-m", "mypy", "--config-file", PACKAGE.resolve("pyproject.toml").toString(), "--cache-dir",
+                "/dev/null", PACKAGE.resolve("src").toString());
+    }
+}
