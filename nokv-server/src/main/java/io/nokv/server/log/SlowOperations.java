@@ -7,6 +7,9 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.grpc.SlowCalls;
+import io.nokv.proto.fsmeta.v1.ApplyRequest;
+import io.nokv.proto.fsmeta.v1.ListPathRequest;
+import io.nokv.proto.fsmeta.v1.PathSpec;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -97,18 +100,45 @@ public final class SlowOperations implements AutoCloseable {
 
     /** " of data:/runs/7/weights" */
     private String place(Message request) {
+        if (request instanceof ApplyRequest || request instanceof ListPathRequest) {
+            return placeOfWrapped(request);
+        }
         if (valueOf(request, "mount") instanceof String mount) {
             return " of " + mount + ":" + path(mount, request);
         }
         if (request.getDescriptorForType().findFieldByName("steps") instanceof FieldDescriptor steps
                 && request.getField(steps) instanceof List<?> list && !list.isEmpty()) {
-            Message first = (Message) ((Message) list.getFirst()).getAllFields().values().iterator().next();
+            Message first = chosen((Message) list.getFirst());
             return " of " + Amounts.count(list.size(), "step", "steps") + ", the first" + place(first);
         }
         return "";
     }
 
+    /** Describes a change or listing that is wrapped together with its path. */
+    private String placeOfWrapped(Message request) {
+        Message inner = chosen(request instanceof ApplyRequest apply ? apply.getChange() : request);
+        return valueOf(request, "path") instanceof PathSpec path && !path.equals(PathSpec.getDefaultInstance())
+                && valueOf(inner, "mount") instanceof String mount
+                        ? " of " + mount + ":" + path(mount, path)
+                        : place(inner);
+    }
+
+    /** Returns the message in the oneof of {@code wrapper}, or an empty one if it is unset. */
+    private static Message chosen(Message wrapper) {
+        FieldDescriptor field = wrapper.getOneofFieldDescriptor(wrapper.getDescriptorForType().getOneofs().getFirst());
+        return field == null ? PathSpec.getDefaultInstance() : (Message) wrapper.getField(field);
+    }
+
+    private String path(String mount, PathSpec path) {
+        String start = path.getStart() == 0 ? "" : path(mount, path.getStart());
+        String rest = NameEscapes.escape(path.getPath().toByteArray());
+        return start.isEmpty() || rest.isEmpty() || start.equals("/") ? start + rest : start + "/" + rest;
+    }
+
     private String path(String mount, Message request) {
+        if (valueOf(request, "path") instanceof PathSpec path) {
+            return path(mount, path);
+        }
         if (valueOf(request, "path") instanceof ByteString path) {
             return NameEscapes.escape(path.toByteArray());
         }

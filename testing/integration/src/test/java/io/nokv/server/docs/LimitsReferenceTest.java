@@ -3,6 +3,7 @@ package io.nokv.server.docs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Reason;
@@ -84,6 +85,7 @@ class LimitsReferenceTest {
                 XattrIndex.MOST + ", with names of 1 to " + XattrIndex.MAX_NAME_BYTES + " bytes");
         expected.put("Locks per file", count(NamespaceLimits.MAX_LOCKS));
         expected.put("Steps per Transact call", count(NamespaceLimits.MAX_STEPS));
+        expected.put("Conditions per change", count(Change.MAX_CONDITIONS));
         expected.put("Retention period of old versions", "One hour by default");
         expected.put("Session lifetime without a renewal",
                 "1 second to 24 hours, chosen by the client; 60 seconds by default");

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.proto.fsmeta.v1.CreateRequest;
 import io.nokv.proto.fsmeta.v1.TransactRequest;
 import io.nokv.proto.fsmeta.v1.TransactStep;
@@ -92,6 +95,10 @@ class SlowOperationsTest {
                     2_000_000L, Reason.CONFLICT);
             assertEquals("Transact of 1 step, the first of default:/runs/a\nb took 2 ms and failed: CONFLICT",
                     said.take());
+            Change byPath = Change.unlink("default", EntryPath.below(runs.inode(), "x/y")).allowingFailure();
+            all.calls().listener().took("Transact",
+                    TransactRequest.newBuilder().addSteps(WireRequests.step(byPath)).build(), 2_000_000L, null);
+            assertEquals("Transact of 1 step, the first of default:/runs/x/y took 2 ms", said.take());
             all.statement("SELECT 1", "default", "ada", 999_999, null);
             all.statement("SELECT 2", "default", "ada", 3_000_000, "57014 TIMEOUT");
             assertEquals("a statement of ada on mount default took 3 ms and failed: 57014 TIMEOUT: SELECT 2",
