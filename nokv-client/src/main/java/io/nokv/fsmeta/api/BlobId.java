@@ -14,7 +14,8 @@ public record BlobId(long high, long low) implements Comparable<BlobId> {
     public static BlobId of(byte[] bytes) {
         if (bytes.length != BYTES) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a blob id has " + BYTES + " bytes, not " + bytes.length + "; use an id from BeginUploads");
+                    "a blob id must be " + BYTES + " bytes long, not " + bytes.length
+                            + "; use an id from BeginUploads");
         }
         ByteBuffer in = ByteBuffer.wrap(bytes);
         return new BlobId(in.getLong(), in.getLong());
@@ -23,7 +24,8 @@ public record BlobId(long high, long low) implements Comparable<BlobId> {
     /** Parses the result of {@link #toString}. */
     public static BlobId parse(String text) {
         if (text.length() != 2 * BYTES || !text.chars().allMatch(HexFormat::isHexDigit)) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a blob id has 32 hexadecimal digits, not " + text);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a blob id must be 32 hexadecimal digits, not " + text);
         }
         return of(HexFormat.of().parseHex(text));
     }

@@ -26,7 +26,7 @@ public record Condition(Kind kind, long value, @Nullable EntryPath path, boolean
         }
         if (path != null && isOfDestination) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a condition names either a path or the destination of its change");
+                    "a condition can specify either a path or the destination of its change, not both");
         }
     }
 

@@ -219,7 +219,7 @@ public interface Namespace extends AutoCloseable {
 
     /** Returns the calls for file contents, uploads and the release queue. */
     default Contents contents() {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace has no file contents");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this namespace does not support file contents");
     }
 
     // ---- quotas -----------------------------------------------------------------------------------------------

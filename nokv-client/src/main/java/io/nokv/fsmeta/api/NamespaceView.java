@@ -156,17 +156,17 @@ public interface NamespaceView extends AutoCloseable {
 
     /** See {@link Contents#read}. */
     default ContentPage content(String mount, long inode, long offset, long length, int limit) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this view has no file contents");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this view does not support file contents");
     }
 
     /** Returns the contents of the inodes {@code from} (inclusive) to {@code to} (exclusive; 0: no end). It leaves out files with neither a kind nor a checksum. */
     default Rows<FileContent> scanContents(String mount, long from, long to) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this view has no file contents");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this view does not support file contents");
     }
 
     /** Returns the extents of the same inodes as {@link #scanContents}, by inode and offset. */
     default Rows<FileExtent> scanExtents(String mount, long from, long to) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this view has no file contents");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this view does not support file contents");
     }
 
     /** By directory. */

@@ -97,8 +97,8 @@ final class GuardedContents implements Contents {
     private void requireWholeMount(String mount) {
         if (rights.changeable(mount) != null) {
             throw new NamespaceException(Reason.NOT_PERMITTED,
-                    "the release queue of mount " + mount
-                            + " needs a user without a uid who may change the whole mount");
+                    "access to the release queue of mount " + mount
+                            + " requires a user who has no uid and may change the whole mount");
         }
     }
 }

@@ -70,7 +70,7 @@ final class ContentCheck {
                 MarkerRecord.verify(value, RowKind.RELEASED_BLOB);
                 context.lookUp(ContentKeys.blob(mount, row.blob()), blob -> {
                     if (blob != null) {
-                        finding(0, "blob " + row.blob() + " is in the release queue and can still be referred to");
+                        finding(0, "blob " + row.blob() + " is in the release queue but can still be referenced");
                     }
                 });
             }
@@ -103,10 +103,10 @@ final class ContentCheck {
         if (body == null || !body.hasContent()) {
             finding(inode,
                     body == null
-                            ? "content of an inode that does not exist"
-                            : "it has content and says that it has none");
+                            ? "content is stored for an inode that does not exist"
+                            : "the inode has content, but its flags say that it has none");
         } else if (end > body.size()) {
-            finding(inode, "its content ends at " + end + ", after its size of " + body.size());
+            finding(inode, "the content ends at offset " + end + ", beyond the file size of " + body.size());
         }
     }
 
@@ -115,7 +115,7 @@ final class ContentCheck {
         if (body.hasContent()) {
             context.lookUp(ContentKeys.content(context.mount.number(), inode), row -> {
                 if (row == null) {
-                    context.finding(Finding.Kind.CONTENT, inode, null, "the row of its content is missing");
+                    context.finding(Finding.Kind.CONTENT, inode, null, "the content row of the inode is missing");
                 }
             });
         }
@@ -143,7 +143,7 @@ final class ContentCheck {
         context.lookUp(ContentKeys.blob(mount, blob), row -> {
             if (row == null || BlobRecord.decode(row).references() < count) {
                 finding(inode,
-                        "blob " + blob + " is referred to, but has been released or does not count the reference");
+                        "blob " + blob + " is referenced, but it has been released or its reference count is too low");
             }
         });
     }
@@ -152,7 +152,8 @@ final class ContentCheck {
         if (anchor != Keys.MOUNT_GROUP) {
             context.lookUp(Keys.anchor(mount, anchor), row -> {
                 if (row == null) {
-                    finding(0, "group " + anchor + " has uploads or drops, and the mount does not list it");
+                    finding(0, "inode group " + anchor
+                            + " has pending uploads or content deletions, but the mount does not list it");
                 }
             });
         }
@@ -161,13 +162,14 @@ final class ContentCheck {
     /** Compares the sums of all spans. */
     void compare(Sums sums) {
         if (!sums.get(REFERENCES).equals(Sums.Pair.ZERO)) {
-            finding(0, "the reference counts of the blobs differ from the extents; the extents have "
-                    + sums.get(REFERENCES).first() + " references more in all");
+            finding(0, "the reference counts of the blobs do not match the extents; the extents have "
+                    + sums.get(REFERENCES).first() + " more references in total");
         }
         Sums.Pair rows = sums.get(EXTENT_ROWS);
         if (rows.first() != rows.second()) {
             finding(0,
-                    rows.first() + " extents are stored as rows, and " + rows.second() + " belong to a file or a drop");
+                    rows.first() + " extents are stored as rows, but " + rows.second()
+                            + " belong to a file or a pending deletion");
         }
     }
 

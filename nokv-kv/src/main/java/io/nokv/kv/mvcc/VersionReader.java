@@ -63,7 +63,7 @@ public final class VersionReader {
         byte[] value = engine.get(Family.DEFAULT, VersionedKey.at(userKey, startTs), null);
         if (value == null) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "value of " + Bytes.show(userKey) + " at " + commitTs + " is missing");
+                    "the stored value of key " + Bytes.show(userKey) + " at version " + commitTs + " is missing");
         }
         return value;
     }

@@ -74,7 +74,8 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
             } else if (!net.fits(hello.getClusterId())) {
                 refuse(Refusal.OTHER_CLUSTER, "this store belongs to another cluster");
             } else if (hello.getToStore() != net.store()) {
-                refuse(Refusal.OTHER_STORE, "this is store " + net.store() + ", not " + hello.getToStore());
+                refuse(Refusal.OTHER_STORE,
+                        "the call reached store " + net.store() + ", but was meant for store " + hello.getToStore());
             } else if (hello.getFromStore() == net.store()) {
                 refuse(Refusal.SAME_STORE, "this is store " + net.store());
             } else {

@@ -185,7 +185,7 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
 
         byte[] bytes(int length) throws IOException {
             if (length > left) {
-                throw damaged("a field of " + length + " bytes in the last " + left);
+                throw damaged("a field of " + length + " bytes exceeds the " + left + " remaining bytes");
             }
             byte[] out = in.readNBytes(length);
             if (out.length != length) {

@@ -97,8 +97,10 @@ public final class WholeRows extends SqlBasicVisitor<@Nullable Void> {
         if (resolved.only().rowType().isNullable()) {
             // An outer join supplies rows that are NULL as a whole.
             RelDataTypeField witness = row.getFieldList().stream().filter(field -> !field.getType().isNullable())
-                    .findFirst().orElseThrow(() -> SqlState.NOT_SUPPORTED.failure("the whole row of " + table.getFirst()
-                            + " on the optional side of an outer join needs a column that is never NULL"));
+                    .findFirst()
+                    .orElseThrow(() -> SqlState.NOT_SUPPORTED.failure("cannot use " + table.getFirst()
+                            + " as a whole row on the nullable side of an outer join, because it has no NOT NULL column; "
+                            + "select its columns instead"));
             operands.set(0, new SqlIdentifier(List.of(table.getFirst(), witness.getName()), position));
         }
         for (String column : row.getFieldNames()) {

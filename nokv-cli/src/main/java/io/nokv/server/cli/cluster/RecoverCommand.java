@@ -84,8 +84,9 @@ final class RecoverCommand implements Callable<Integer> {
         long steps = Stream.of(report, newPlan, plan).filter(Objects::nonNull).count();
         if (steps > 1 || (newPlan == null ? keepLater || !reports.isEmpty() : reports.isEmpty())
                 || (allowPartial && steps > 0) || (confirmed && steps > 0 && plan == null)) {
-            throw new CommandFailure(ExitCode.USAGE, "use one of --report FILE, --make-plan FILE REPORT..."
-                    + " [--keep-later-commits], --plan FILE [--yes], or [--yes] [--allow-partial-transactions] alone");
+            throw new CommandFailure(ExitCode.USAGE, "invalid combination of options; "
+                    + "use --report FILE, --make-plan FILE REPORT... [--keep-later-commits], --plan FILE [--yes], or only "
+                    + "[--yes] [--allow-partial-transactions]");
         }
         if (report != null) {
             NodeReport own = onNode(ClusterRecovery::report);

@@ -17,7 +17,7 @@ final class ContentChecks {
             case ContentChange.Replace(Content content) -> content(content);
             case ContentChange.Write(List<Extent> extents) -> someExtents(extents);
             case ContentChange.Append(List<Extent> extents) -> someExtents(extents);
-            case ContentChange.Truncate(long size) -> require(size >= 0, "negative size: " + size);
+            case ContentChange.Truncate(long size) -> require(size >= 0, "the size must not be negative: " + size);
             case ContentChange.Punch(long offset, long length) -> require(isRange(offset, length),
                     "cannot punch " + length + " bytes at offset " + offset + "; " + RANGE_RULE);
             case ContentChange.Compact(List<Extent> expected, List<Extent> replacement) -> {
@@ -28,17 +28,18 @@ final class ContentChecks {
         }
     }
 
-    private static final String RANGE_RULE = "lengths are positive, offsets are not negative, and their sum is below 2^63";
+    private static final String RANGE_RULE = "lengths must be positive, offsets must not be negative, and their sum must be below 2^63";
 
     private static void content(Content content) {
         Content.Kind kind = content.kind();
-        require(content.size() >= 0, "negative size: " + content.size());
+        require(content.size() >= 0, "the size must not be negative: " + content.size());
         require(kind == Content.Kind.EXTENTS || content.extents().isEmpty(),
-                "content of kind " + kind + " has no extents");
+                "content of kind " + kind + " cannot have extents");
         require(kind == Content.Kind.INLINE || content.data().length == 0,
-                "content of kind " + kind + " has no inline data");
+                "content of kind " + kind + " cannot have inline data");
         require((kind == Content.Kind.LOCATION) != content.location().isEmpty(),
-                "content of kind " + kind + (content.location().isEmpty() ? " needs a location" : " has no location"));
+                "content of kind " + kind
+                        + (content.location().isEmpty() ? " needs a location" : " cannot have a location"));
         text("location", content.location(), Content.MAX_LOCATION_BYTES);
         text("checksum", content.checksum(), Content.MAX_CHECKSUM_BYTES);
         requireAtMost(content.data().length, Content.MAX_INLINE_BYTES, "bytes of inline data; upload a blob instead");

@@ -109,7 +109,7 @@ public final class ContentReads {
     static void requireLimit(int limit) {
         if (limit < 1 || limit > Namespace.MAX_PAGE) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "the limit of a page is 1 to " + Namespace.MAX_PAGE + ", not " + limit);
+                    "the page limit must be between 1 and " + Namespace.MAX_PAGE + ", not " + limit);
         }
     }
 

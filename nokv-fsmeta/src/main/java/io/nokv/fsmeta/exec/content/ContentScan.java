@@ -102,7 +102,7 @@ public final class ContentScan extends BatchedRows<StoredContent> {
         for (int i = 0; i < keys.size(); i++) {
             long inode = contents.get(i).inode();
             if (rows.get(i) == null) {
-                throw reads.damaged("inode " + inode + " has content and does not exist");
+                throw reads.damaged("content is stored for inode " + inode + ", which does not exist");
             }
             if (!reads.isHidden(inode, NamespaceReads.decoded(keys.get(i), rows.get(i), InodeRecord::decode), hidden)) {
                 visible.add(contents.get(i));

@@ -117,7 +117,8 @@ final class DropBatch {
     private void subtract(BlobId blob, @Nullable BlobRecord record, Loss loss) {
         if (record == null || record.references() < loss.references) {
             LOG.log(System.Logger.Level.WARNING,
-                    "blob {0} of mount number {1} loses more references than it has and is not released; run nokv fsck",
+                    "cannot release blob {0} of mount number {1}: its reference count would become negative; "
+                            + "run nokv fsck",
                     blob, mount);
         } else if (record.references() > loss.references) {
             // The bound keeps two collectors from each subtracting a part of the last references.

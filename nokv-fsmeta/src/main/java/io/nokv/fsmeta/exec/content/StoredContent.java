@@ -33,7 +33,7 @@ public record StoredContent(View view, long mount, long inode, ContentRecord rec
         byte[] key = ContentKeys.content(reads.mount, inode);
         byte[] row = body.hasContent() ? reads.view.get(key) : null;
         if (row == null && body.hasContent()) {
-            throw reads.damaged("inode " + inode + " lacks the row of its content");
+            throw reads.damaged("the content row of inode " + inode + " is missing");
         }
         return of(reads, inode, key, row);
     }

@@ -43,7 +43,7 @@ public final class UploadLeases {
     public Uploads begin(String name, long near, int count, long leaseMillis) {
         requireCount(count);
         if (near < 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "`near` is an inode or 0, not " + near);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "`near` must be an inode number or 0, not " + near);
         }
         long group = Math.max(Inodes.group(near), Inodes.ROOT_GROUP);
         long end = leaseEnd(leaseMillis);
@@ -156,8 +156,8 @@ public final class UploadLeases {
     private long leaseEnd(long leaseMillis) {
         long lease = leaseMillis == 0 ? Uploads.DEFAULT_LEASE_MILLIS : leaseMillis;
         if (lease < Uploads.MIN_LEASE_MILLIS || lease > Uploads.MAX_LEASE_MILLIS) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the lease of an upload lasts "
-                    + Uploads.MIN_LEASE_MILLIS + " to " + Uploads.MAX_LEASE_MILLIS + " ms, not " + leaseMillis);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the lease of an upload must be between "
+                    + Uploads.MIN_LEASE_MILLIS + " and " + Uploads.MAX_LEASE_MILLIS + " ms, not " + leaseMillis);
         }
         return ports.clock().wallMillis() + lease;
     }
@@ -165,7 +165,8 @@ public final class UploadLeases {
     private static void requireCount(int count) {
         if (count < 1 || count > Uploads.MAX_BLOBS) {
             throw new NamespaceException(count == 0 ? Reason.INVALID_ARGUMENT : Reason.TOO_LARGE,
-                    "a call takes 1 to " + Uploads.MAX_BLOBS + " uploads, not " + Integer.toUnsignedString(count));
+                    "the number of uploads in a call must be between 1 and " + Uploads.MAX_BLOBS + ", not "
+                            + Integer.toUnsignedString(count));
         }
     }
 }

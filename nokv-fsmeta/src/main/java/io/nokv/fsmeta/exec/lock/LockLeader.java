@@ -65,7 +65,7 @@ final class LockLeader implements LockService {
     private Term requireTerm() {
         Term current = currentTerm();
         if (current == null) {
-            throw new NokvException(FailureCode.OVERLOADED, "this node does not keep the row locks");
+            throw new NokvException(FailureCode.OVERLOADED, "this node is not the leader for row locks");
         }
         return current;
     }

@@ -64,7 +64,7 @@ public final class TransactionLocks {
         List<Lock> added = add(all);
         if (request.mode() != Mode.WRITE && guarded.size() + added.size() > RowLockRequest.MAX_LOCKS) {
             releaseSince(before);
-            throw new NamespaceException(Reason.TOO_LARGE, "a transaction locks at most " + RowLockRequest.MAX_LOCKS
+            throw new NamespaceException(Reason.TOO_LARGE, "a transaction can lock at most " + RowLockRequest.MAX_LOCKS
                     + " rows; add a LIMIT, and commit after each batch");
         }
         if (!all.isEmpty() && (request.mode() != Mode.WRITE || request.policy() == Policy.WAIT)) {
@@ -172,7 +172,7 @@ public final class TransactionLocks {
     private void requireNotLost() {
         if (lost) {
             throw new NamespaceException(Reason.CONFLICT,
-                    "the transaction lost a row lock while this node was out of reach; run it again");
+                    "the transaction lost a row lock while this node was unreachable; run it again");
         }
     }
 

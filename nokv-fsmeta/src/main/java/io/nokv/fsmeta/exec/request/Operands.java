@@ -43,7 +43,8 @@ record Operands(Operand source, @Nullable Operand destination) {
                     throw invalid("the change needs a name or a path");
                 }
             } else if (inode != 0 || name != null) {
-                throw invalid("path " + path + " replaces an inode and a name; leave them unset");
+                throw invalid("the request has both the path " + path
+                        + " and an inode or name; leave the inode and name unset");
             } else if (isName && path.name() == null) {
                 throw invalid("path " + path + " has no name that could be created, moved or removed");
             } else if (isName && path.symlinks() == EntryPath.Symlinks.ALL) {

@@ -36,7 +36,7 @@ final class PathResolver implements PathWalk.Observer {
 
     PathResolver(ChangeSet changes, GuardedSteps guarded, PathHints hints, String mount) {
         if (mount == null) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the request names no mount");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the request must specify a mount");
         }
         Identity identity = CallContext.current().identity();
         this.changes = changes;
