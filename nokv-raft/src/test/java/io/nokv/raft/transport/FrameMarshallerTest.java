@@ -118,7 +118,7 @@ class FrameMarshallerTest {
         byte[] lie = {0x12, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF, 0x07, 1, 2, 3};
         StatusRuntimeException refused = assertThrows(StatusRuntimeException.class,
                 () -> MARSHALLER.parse(new ByteArrayInputStream(lie)));
-        assertEquals("INVALID_ARGUMENT: invalid frame: a field of 2147483647 bytes in the last 3",
+        assertEquals("INVALID_ARGUMENT: invalid frame: a field of 2147483647 bytes exceeds the 3 remaining bytes",
                 refused.getMessage());
     }
 }

@@ -137,6 +137,6 @@ class RolesTest {
                 .withCluster(new ClusterSection(null, null, "127.0.0.1:1", null).as(ClusterSection.GATEWAY));
         NokvException refusal = assertThrows(NokvException.class,
                 () -> ClusterNode.start(directory.resolve("founder"), founder).close());
-        assertTrue(refusal.getMessage().contains("never votes"), refusal::getMessage);
+        assertTrue(refusal.getMessage().contains("a gateway cannot start a new cluster"), refusal::getMessage);
     }
 }
