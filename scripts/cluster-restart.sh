@@ -8,7 +8,8 @@ set -euo pipefail
 cluster() { "${NOKV:-nokv}" cluster "$@" ${ADDR:+--addr "$ADDR"}; }
 is_whole() {
   cluster status --json | jq -e 'all(.state == "leads" or .state == "follows")' >/dev/null &&
-    cluster nodes --json | jq -e 'all(.behind == 0 and (.role | IN("leader", "follower", "gateway", "spare")))' >/dev/null
+    cluster nodes --json | jq -e 'all((.behind // 0) == 0 and (.role | IN("leader", "follower", "gateway", "spare")))' >/dev/null &&
+    cluster regions --json | jq -e 'all(.health == "healthy")' >/dev/null
 }
 leads_nothing() { cluster regions --json | jq -e --argjson id "$1" 'all(.leader != null and .leader != $id)' >/dev/null; }
 await() {
