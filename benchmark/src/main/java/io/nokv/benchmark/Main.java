@@ -14,6 +14,7 @@ import io.nokv.benchmark.sql.ImportBenchmark;
 import io.nokv.benchmark.sql.LoadBenchmark;
 import io.nokv.benchmark.sql.ReleaseComparison;
 import io.nokv.benchmark.sql.SqlBenchmark;
+import io.nokv.benchmark.sql.TagBenchmark;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -24,7 +25,8 @@ import picocli.CommandLine.Command;
         EngineBenchmark.class, ImportBenchmark.class, JmhBenchmark.class, LoadBenchmark.class,
         RaftBenchmark.class,
         ReleaseComparison.class, ScaleBenchmark.class, SqlBenchmark.class,
-        Start.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
+        Start.class,
+        TagBenchmark.class}, description = "Benchmarks against peers, side by side in one run on this machine.", synopsisSubcommandLabel = "BENCHMARK")
 public final class Main {
     private Main() {}
 

@@ -7,7 +7,7 @@ import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.kv.client.CommitAnswer;
-import io.nokv.kv.client.RowScan;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.RealVfs;
@@ -68,7 +68,7 @@ public final class DeletedRowsMeasurement {
         for (int page = 0; page < PAGES; page++) {
             long start = THREADS.getCurrentThreadCpuTime();
             int found = 0;
-            try (RowScan scan = kv.readerAtReadVersion(kv.readVersion()).scan(key(0), null, false)) {
+            try (RowReader.Rows scan = kv.readerAtReadVersion(kv.readVersion()).scan(key(0), null, false)) {
                 while (found < 10 && scan.next()) {
                     found++;
                 }

@@ -8,8 +8,7 @@ import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.CommitAnswer;
-import io.nokv.kv.client.RowScan;
-import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.RealVfs;
@@ -89,7 +88,7 @@ public final class ReadMeasurement {
         long bytes = THREADS.getCurrentThreadAllocatedBytes();
         while (System.nanoTime() - wall < seconds * 1e9) {
             Timestamp version = kv.readVersion();
-            SnapshotReader reader = kv.readerAtReadVersion(version);
+            RowReader reader = kv.readerAtReadVersion(version);
             for (int i = 0; i < 64; i++) {
                 random = random * 6364136223846793005L + 1442695040888963407L;
                 int row = (int) Math.unsignedMultiplyHigh(random, rows);
@@ -119,7 +118,7 @@ public final class ReadMeasurement {
             for (int i = 0; i < 100; i++) {
                 keys.add(key(first + i * 10));
             }
-            for (SnapshotReader row : List.of(kv.readerAtReadVersion(kv.readVersion()))) {
+            for (RowReader row : List.of(kv.readerAtReadVersion(kv.readVersion()))) {
                 found += row.multiGet(keys).stream().filter(r -> r != null).count();
             }
             done += keys.size();
@@ -137,7 +136,7 @@ public final class ReadMeasurement {
             random = random * 6364136223846793005L + 1442695040888963407L;
             int first = (int) Math.unsignedMultiplyHigh(random, rows) / 1000 * 1000;
             int left = length;
-            try (RowScan scan = kv.readerAtReadVersion(kv.readVersion()).scan(key(first), null, false)) {
+            try (RowReader.Rows scan = kv.readerAtReadVersion(kv.readVersion()).scan(key(first), null, false)) {
                 while (left-- > 0 && scan.next()) {
                     done += scan.key().length + scan.value().length > 0 ? 1 : 0;
                 }

@@ -10,10 +10,19 @@ package io.nokv.kv;
  * @param lockTtlMillis how long a home region works on a commit before it gives up and releases the locks
  * @param latchStripes how finely writers of different keys are kept apart; a power of two
  * @param deadRunRows so many deleted rows in a row are remembered by the scan that passes them, so that the next need not; at least 1
+ * @param bufferedWrites a client's transaction with more writes moves them to a temporary file and commits in stages; at least 1
  */
 public record KvOptions(long retentionMillis, long safePointIntervalMillis, long timestampWindowMillis,
-        long lockTtlMillis, int latchStripes, int deadRunRows) {
+        long lockTtlMillis, int latchStripes, int deadRunRows, int bufferedWrites) {
     private static final long LONGEST_TTL_MILLIS = 3_600_000;
+
+    private static final int BUFFERED_WRITES = 50_000;
+
+    public KvOptions(long retentionMillis, long safePointIntervalMillis, long timestampWindowMillis, long lockTtlMillis,
+            int latchStripes, int deadRunRows) {
+        this(retentionMillis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis, latchStripes, deadRunRows,
+                BUFFERED_WRITES);
+    }
 
     public static KvOptions defaults() {
         return new KvOptions(3_600_000, 60_000, 3_000, 3_000, 1024, 64);
@@ -24,33 +33,49 @@ public record KvOptions(long retentionMillis, long safePointIntervalMillis, long
         return Math.max(retentionMillis, LONGEST_TTL_MILLIS);
     }
 
+    /** Returns the most keys in a segment. It scales with {@link #bufferedWrites}, so that small tests have many segments. */
+    public int segmentKeys() {
+        return Math.clamp(bufferedWrites / 64, 2, 256);
+    }
+
+    /** Returns how long a large transaction of a cluster keeps its keys locked without a heartbeat. */
+    public long stagingLeaseMillis() {
+        return 4 * lockTtlMillis;
+    }
+
+    public KvOptions withBufferedWrites(int writes) {
+        return new KvOptions(retentionMillis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis,
+                latchStripes, deadRunRows, writes);
+    }
+
     public KvOptions withRetentionMillis(long millis) {
         return new KvOptions(millis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis, latchStripes,
-                deadRunRows);
+                deadRunRows, bufferedWrites);
     }
 
     public KvOptions withSafePointIntervalMillis(long millis) {
-        return new KvOptions(retentionMillis, millis, timestampWindowMillis, lockTtlMillis, latchStripes, deadRunRows);
+        return new KvOptions(retentionMillis, millis, timestampWindowMillis, lockTtlMillis, latchStripes, deadRunRows,
+                bufferedWrites);
     }
 
     public KvOptions withTimestampWindowMillis(long millis) {
         return new KvOptions(retentionMillis, safePointIntervalMillis, millis, lockTtlMillis, latchStripes,
-                deadRunRows);
+                deadRunRows, bufferedWrites);
     }
 
     public KvOptions withLockTtlMillis(long millis) {
         return new KvOptions(retentionMillis, safePointIntervalMillis, timestampWindowMillis, millis, latchStripes,
-                deadRunRows);
+                deadRunRows, bufferedWrites);
     }
 
     public KvOptions withLatchStripes(int stripes) {
         return new KvOptions(retentionMillis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis, stripes,
-                deadRunRows);
+                deadRunRows, bufferedWrites);
     }
 
     public KvOptions withDeadRunRows(int rows) {
         return new KvOptions(retentionMillis, safePointIntervalMillis, timestampWindowMillis, lockTtlMillis,
                 latchStripes,
-                rows);
+                rows, bufferedWrites);
     }
 }

@@ -11,6 +11,7 @@ import io.nokv.control.time.Topics;
 import io.nokv.kv.client.BackgroundWork;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.Committer;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.gc.GarbageSweeper;
 import io.nokv.kv.gc.Lifetimes;
@@ -59,6 +60,8 @@ public final class LocalKv implements TransactionalStore {
     private final GarbageSweeper sweeper;
     private final BackgroundWork background;
     private final Committer committer;
+    private final LocalStaging large;
+    private final Staging staging;
     private volatile Scheduler.Timer safePointTimer;
     private volatile boolean closed;
 
@@ -83,9 +86,11 @@ public final class LocalKv implements TransactionalStore {
         this.sweeper = new GarbageSweeper(engine, safePoint, this::sweepLater);
         this.store = new KvStore(engine, engine, dead, safePoint::ofRows, lifetimes::now);
         this.background = new BackgroundWork(scheduler);
-        this.committer = new Committer(engine, store, dead, new LatchTable(scheduler, options.latchStripes()),
-                sequencer,
-                oracle, safePoint);
+        LatchTable latches = new LatchTable(scheduler, options.latchStripes());
+        this.large = new LocalStaging(engine, store, dead, latches, sequencer, safePoint, options, ports);
+        this.committer = new Committer(engine, store, dead, latches, sequencer, oracle, safePoint, large);
+        this.staging = new Staging(options, ports,
+                readTs -> large.begin(oracle.next(), readTs, writes -> commit(writes, null)));
         this.filtering = filter.start(KeyRange.ALL, safePoint, sweeper, true);
     }
 
@@ -99,6 +104,7 @@ public final class LocalKv implements TransactionalStore {
         try {
             LocalKv kv = new LocalKv(engine, filter, options, ports);
             kv.scheduleSafePoint();
+            kv.large.resolveLater();
             return kv;
         } catch (RuntimeException | Error e) {
             engine.close();
@@ -127,6 +133,7 @@ public final class LocalKv implements TransactionalStore {
             if (closed) {
                 return;
             }
+            large.resolveLater();
             background.run("safe-point-move", () -> {
                 try {
                     advanceSafePoint();
@@ -197,9 +204,13 @@ public final class LocalKv implements TransactionalStore {
 
     /** Reads at {@code version}, which {@link #orderedVersion} gave. */
     @Override
-    public SnapshotReader readerAtOrderedVersion(Timestamp version) {
+    public RowReader readerAtOrderedVersion(Timestamp version) {
         requireOpen();
-        return new SnapshotReader(store, version);
+        return reader(version);
+    }
+
+    private RowReader reader(Timestamp version) {
+        return large.staged().over(new SnapshotReader(store, version), KeyRange.ALL);
     }
 
     /**
@@ -208,12 +219,12 @@ public final class LocalKv implements TransactionalStore {
      * @throws NokvException VERSION_TOO_OLD below the safe point, INVALID_ARGUMENT ahead of the clock
      */
     @Override
-    public SnapshotReader readerAt(Timestamp version) {
+    public RowReader readerAt(Timestamp version) {
         requireOpen();
         safePoint.check(version);
         requireNotAhead(version);
         sequencer.awaitReadable(version);
-        return new SnapshotReader(store, version);
+        return reader(version);
     }
 
     private void requireNotAhead(Timestamp version) {
@@ -225,9 +236,9 @@ public final class LocalKv implements TransactionalStore {
 
     /** Reads at {@code version}, which {@link #readVersion} gave. */
     @Override
-    public SnapshotReader readerAtReadVersion(Timestamp version) {
+    public RowReader readerAtReadVersion(Timestamp version) {
         requireOpen();
-        return new SnapshotReader(store, version);
+        return reader(version);
     }
 
     /**
@@ -250,6 +261,16 @@ public final class LocalKv implements TransactionalStore {
     public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
         requireOpen();
         return committer.commit(writes, ordered);
+    }
+
+    @Override
+    public Staging staging() {
+        return staging;
+    }
+
+    /** Returns the number of unresolved segments of large transactions. */
+    public int segments() {
+        return large.staged().segments();
     }
 
     @Override
@@ -289,7 +310,9 @@ public final class LocalKv implements TransactionalStore {
      */
     public Timestamp advanceSafePoint() {
         requireOpen();
-        return safePoint.advance(oldestWanted());
+        // In this order: a transaction whose segments are missed here commits above the wanted version.
+        Timestamp wanted = oldestWanted();
+        return safePoint.advance(Timestamp.min(wanted, large.staged().oldest()));
     }
 
     @Override
@@ -313,13 +336,14 @@ public final class LocalKv implements TransactionalStore {
         return changes.read(after, last);
     }
 
-    /** As {@link KvStore#changedKeys}. Waits for commits under way. */
+    /** As {@link KvStore#changedKeys}; null while a large commit in the range is unresolved. Waits for commits in flight. */
     @Override
     public KeyCursor changedKeys(byte[] from, byte[] to, Timestamp after, Timestamp last) {
         requireOpen();
         requireNotAhead(last);
         sequencer.awaitReadable(last);
-        return store.changedKeys(new KeyRange(from, to), after, last);
+        KeyRange range = new KeyRange(from, to);
+        return large.staged().isVisible(range, last) ? null : store.changedKeys(range, after, last);
     }
 
     /** Moves the safe point and removes all history below it now. Rewrites everything; for tests and maintenance. */
@@ -336,6 +360,7 @@ public final class LocalKv implements TransactionalStore {
 
     /** Waits until nothing runs that outlives the call it was started by. */
     public void awaitBackground() {
+        large.awaitIdle();
         background.awaitIdle();
     }
 
@@ -365,6 +390,7 @@ public final class LocalKv implements TransactionalStore {
             timer.cancel();
         }
         try {
+            large.close();
             background.awaitIdle();
             oracle.close();
         } catch (NokvException e) {

@@ -11,6 +11,7 @@ import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** What the layers above need of a store that may change, wherever its rows are. Thread-safe. Calls after {@link #close} are CLOSED. */
 public interface TransactionalStore extends AutoCloseable {
@@ -46,6 +47,11 @@ public interface TransactionalStore extends AutoCloseable {
      *     nobody
      */
     CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered);
+
+    /** Returns null if every transaction must fit into one {@link WriteSet}. */
+    default @Nullable Staging staging() {
+        return null;
+    }
 
     /** The marks of the topics that commits announce. */
     ChangeMarks marks();

@@ -8,7 +8,7 @@ import io.nokv.base.system.SystemEntropy;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.CommitAnswer;
-import io.nokv.kv.client.RowScan;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.RealVfs;
@@ -114,7 +114,7 @@ public final class CommitThroughput {
             for (boolean reverse : new boolean[]{false, true}) {
                 long start = System.nanoTime();
                 long rows = 0;
-                try (RowScan scan = kv.readerAtReadVersion(kv.readVersion()).scan(new byte[0], null, reverse)) {
+                try (RowReader.Rows scan = kv.readerAtReadVersion(kv.readVersion()).scan(new byte[0], null, reverse)) {
                     while (scan.next()) {
                         rows += scan.value().length > 0 ? 1 : 0;
                     }

@@ -17,7 +17,7 @@ import io.nokv.base.vfs.Vfs;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.kv.client.CommitAnswer;
-import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.store.WriteSet;
 import io.nokv.lsm.EngineOptions;
@@ -99,7 +99,7 @@ class DurabilityTest {
         world.commit(put("a", "old"));
         disk.hold();
         Promise<CommitAnswer> commit = startCommit(put("a", "new"));
-        SnapshotReader before = world.latest();
+        RowReader before = world.latest();
         assertEquals("old", get(before, "a"), "reading waits for no disk");
         assertFalse(commit.isDone());
         disk.release();
@@ -123,7 +123,7 @@ class DurabilityTest {
         assertEquals("old", world.get("a"));
         Timestamp present = world.kv.orderedVersion();
         assertFalse(present.isBefore(version));
-        SnapshotReader reader = world.kv.readerAtOrderedVersion(present);
+        RowReader reader = world.kv.readerAtOrderedVersion(present);
         assertEquals(List.of("a=new", "b=old"), World.rows(reader, false));
         // A change of what is not durable yet: it follows in the log.
         Promise<Timestamp> next = world.scheduler().promise();

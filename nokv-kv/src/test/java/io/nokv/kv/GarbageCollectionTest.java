@@ -11,8 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
-import io.nokv.kv.client.RowScan;
-import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.lsm.Cursor;
@@ -100,7 +99,7 @@ class GarbageCollectionTest {
     @Test
     void aReaderThatTheSafePointPassesIsRefusedNotAnswered() {
         world.commit(put("a", "1"));
-        SnapshotReader reader = world.latest();
+        RowReader reader = world.latest();
         world.commit(put("a", "2"));
         collect();
         assertEquals(FailureCode.VERSION_TOO_OLD,
@@ -113,7 +112,7 @@ class GarbageCollectionTest {
     @Test
     void aScanThatLosesALongValueToTheSafePointSaysSo() {
         world.commit(put("a", "x".repeat(3_000)), put("b", "y".repeat(3_000)));
-        try (RowScan scan = world.latest().scan(key("a"), null, false)) {
+        try (RowReader.Rows scan = world.latest().scan(key("a"), null, false)) {
             assertTrue(scan.next());
             world.commit(put("a", "2"), put("b", "2"));
             collect();
@@ -152,7 +151,7 @@ class GarbageCollectionTest {
             world.commit(mutation);
             world.pass(random.nextInt(20));
             if (random.nextInt(8) == 0) {
-                SnapshotReader reader = world.latest();
+                RowReader reader = world.latest();
                 history.put(reader.at(), rows(reader, false));
                 if (random.nextInt(4) == 0) {
                     holds.add(world.kv.hold(reader.at(), "hold " + i));

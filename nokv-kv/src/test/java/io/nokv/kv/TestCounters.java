@@ -1,7 +1,7 @@
 package io.nokv.kv;
 
 import io.nokv.base.codec.CounterRecord;
-import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.percolator.Mutation;
 import java.util.List;
 
@@ -17,7 +17,7 @@ final class TestCounters {
         return new Mutation.Add(World.key(key), List.of(CounterRecord.Delta.add(0, operand)), false);
     }
 
-    static long value(SnapshotReader reader, String key) {
+    static long value(RowReader reader, String key) {
         return CounterRecord.decode(reader.get(World.key(key)).value()).slot(0);
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.CommitAnswer;
-import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.testing.Tier;
@@ -40,7 +40,7 @@ class WorkloadTest {
         return "account%02d".formatted(number);
     }
 
-    private static int balance(SnapshotReader reader, int number) {
+    private static int balance(RowReader reader, int number) {
         return Integer.parseInt(World.get(reader, account(number)));
     }
 
@@ -74,7 +74,7 @@ class WorkloadTest {
             Future<?> reader = pool.submit(() -> {
                 boolean reverse = false;
                 do {
-                    SnapshotReader at = world.latest();
+                    RowReader at = world.latest();
                     assertEquals(TOTAL, sum(World.rows(at, reverse)), replay);
                     versions.add(at.at());
                     reverse = !reverse;
@@ -102,7 +102,7 @@ class WorkloadTest {
     private static boolean move(World world, Random random) {
         int from = random.nextInt(ACCOUNTS);
         int to = (from + 1 + random.nextInt(ACCOUNTS - 1)) % ACCOUNTS;
-        SnapshotReader reader = world.latest();
+        RowReader reader = world.latest();
         List<Mutation> mutations = new ArrayList<>(
                 List.of(World.put(account(from), Integer.toString(balance(reader, from) - 1)),
                         World.put(account(to), Integer.toString(balance(reader, to) + 1))));
@@ -125,7 +125,7 @@ class WorkloadTest {
                 Random random = new Random(seed * 17 + t);
                 flows.add(pool.submit(() -> {
                     for (int i = 0; i < 40; i++) {
-                        SnapshotReader reader = world.latest();
+                        RowReader reader = world.latest();
                         // a -> b -> c -> d becomes a -> c -> b -> d.
                         int a = random.nextInt(ACCOUNTS);
                         int b = balance(reader, a);
@@ -149,7 +149,7 @@ class WorkloadTest {
         world.close();
     }
 
-    private static int lengthOfRing(SnapshotReader reader) {
+    private static int lengthOfRing(RowReader reader) {
         int at = 0;
         int steps = 0;
         do {
@@ -175,7 +175,7 @@ class WorkloadTest {
                                 null) instanceof CommitAnswer.Committed) {
                             committed.incrementAndGet();
                         }
-                        SnapshotReader reader = world.latest();
+                        RowReader reader = world.latest();
                         assertEquals(0, TestCounters.value(reader, account(0))
                                 + TestCounters.value(reader, account(11)), replay);
                     }

@@ -9,8 +9,7 @@ import io.nokv.base.system.ThreadScheduler;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.CommitAnswer;
-import io.nokv.kv.client.RowScan;
-import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.store.StoredRow;
 import io.nokv.lsm.EngineOptions;
@@ -127,11 +126,11 @@ public final class World implements AutoCloseable {
         return commitTs;
     }
 
-    public SnapshotReader latest() {
+    public RowReader latest() {
         return kv.readerAtReadVersion(kv.readVersion());
     }
 
-    public static String get(SnapshotReader reader, String key) {
+    public static String get(RowReader reader, String key) {
         StoredRow row = reader.get(key(key));
         return row == null ? null : text(row.value());
     }
@@ -140,9 +139,9 @@ public final class World implements AutoCloseable {
         return get(latest(), key);
     }
 
-    public static List<String> rows(SnapshotReader reader, boolean reverse) {
+    public static List<String> rows(RowReader reader, boolean reverse) {
         List<String> rows = new ArrayList<>();
-        try (RowScan scan = reader.scan(new byte[0], null, reverse)) {
+        try (RowReader.Rows scan = reader.scan(new byte[0], null, reverse)) {
             while (scan.next()) {
                 rows.add(text(scan.key()) + "=" + text(scan.value()));
             }

@@ -45,6 +45,17 @@ public interface NamespaceTxn extends NamespaceView {
         throw new NamespaceException(Reason.UNSUPPORTED, "this transaction cannot change its version");
     }
 
+    /** Invalidates a mark and all later ones, and keeps the changes. A long transaction saves memory by this. */
+    default void release(int mark) {}
+
+    /**
+     * Does the long part of a large transaction's commit, so that it can be cancelled. Only {@link #commit} or {@link #close} may follow. Without this
+     * call, {@link #commit} does the same. Throws CONFLICT as {@link #commit} does.
+     *
+     * @param tick runs regularly; what it throws ends the transaction without a commit
+     */
+    default void prepare(Runnable tick) {}
+
     /** Makes everything durable, or throws CONFLICT (retryable with a new transaction) and nothing happened. */
     long commit();
 

@@ -3,12 +3,14 @@ package io.nokv.fsmeta.access;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RowLockRequest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -127,7 +129,23 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     }
 
     @Override
+    public void release(int mark) {
+        all.release(mark);
+    }
+
+    @Override
+    public void prepare(Runnable tick) {
+        try {
+            all.prepare(tick);
+        } catch (NamespaceException e) {
+            throw StepRights.shown(rights, changed, e);
+        }
+    }
+
+    @Override
     public long commit() {
+        // The rights are checked after the long part of the commit.
+        prepare(() -> {});
         requireRights();
         try {
             return all.commit();
@@ -144,13 +162,20 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
         }
         if (!steps.inside().isEmpty()) {
             try (NamespaceView now = latest.get()) {
-                steps.inside().forEach((mount, inodes) -> requireStillInside(now, mount, inodes));
+                steps.inside().forEach((mount, inodes) -> {
+                    long[] sorted = inodes.toSortedArray();
+                    for (int from = 0; from < sorted.length; from += Namespace.MAX_PAGE) {
+                        requireStillInside(now, mount,
+                                Arrays.stream(sorted, from, Math.min(sorted.length, from + Namespace.MAX_PAGE)).boxed()
+                                        .toList());
+                    }
+                });
             }
         }
     }
 
     /** What was moved away meanwhile is not his to change any more, and who tries again is told so. */
-    private void requireStillInside(NamespaceView now, String mount, Set<Long> inodes) {
+    private void requireStillInside(NamespaceView now, String mount, List<Long> inodes) {
         Set<Long> directories = rights.requireWrite(mount);
         if (directories == null) {
             return;

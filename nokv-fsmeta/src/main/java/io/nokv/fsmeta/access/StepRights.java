@@ -19,13 +19,13 @@ import io.nokv.fsmeta.api.PathGuard;
 import io.nokv.fsmeta.api.Query;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StepGuard;
+import io.nokv.fsmeta.exec.support.InodeSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -41,7 +41,7 @@ final class StepRights implements StepGuard {
     /** The parts that the user may see and change, by mount. */
     private final Map<String, SubtreeView> seen = new TreeMap<>();
     private final Map<String, SubtreeView> changeable = new TreeMap<>();
-    private final Map<String, Set<Long>> inside = new TreeMap<>();
+    private final Map<String, InodeSet> inside = new TreeMap<>();
 
     StepRights(Rights rights) {
         this.rights = rights;
@@ -166,7 +166,7 @@ final class StepRights implements StepGuard {
             requireRead(view, mount, inode);
             throw rights.readOnly(directories.isEmpty() ? "mount " + mount : "inode " + inode + " of mount " + mount);
         }
-        inside.computeIfAbsent(mount, _ -> new TreeSet<>()).add(inode);
+        inside.computeIfAbsent(mount, _ -> new InodeSet()).add(inode);
     }
 
     private @Nullable SubtreeView seen(NamespaceView view, String mount) {
@@ -188,7 +188,7 @@ final class StepRights implements StepGuard {
     }
 
     /** Returns, by mount, the inodes that passed a check because the user may change only a part of the mount. */
-    Map<String, Set<Long>> inside() {
+    Map<String, InodeSet> inside() {
         return inside;
     }
 

@@ -18,6 +18,7 @@ import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -29,6 +30,18 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     private final ChangeSet changes;
     private final RowLocks rowLocks;
     private final List<Mark> marks = new ArrayList<>();
+    private final List<ChangeSet.Mark> savepoints = new AbstractList<>() {
+        @Override
+        public ChangeSet.Mark get(int index) {
+            return marks.get(index).changes;
+        }
+
+        @Override
+        public int size() {
+            return marks.size();
+        }
+    };
+    private boolean prepared;
     /** Null until the first lock request. */
     private TransactionLocks locks;
     private long commitVersion;
@@ -51,7 +64,10 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
 
     @Override
     public MutationResult apply(Mutation mutation) {
-        return call(() -> changes.applyOfClient(mutation, false));
+        return call(() -> {
+            changes.limitMemory(savepoints);
+            return changes.applyOfClient(mutation, false);
+        });
     }
 
     @Override
@@ -133,14 +149,34 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     }
 
     @Override
+    public void release(int mark) {
+        if (mark >= 0 && mark < marks.size()) {
+            marks.subList(mark, marks.size()).clear();
+        }
+    }
+
+    @Override
+    public void prepare(Runnable tick) {
+        CommitOutcome failure = call(() -> {
+            if (!prepared && locks != null && !txn.isReadOnly()) {
+                locks.prepareCommit();
+            }
+            prepared = true;
+            return changes.stage(tick);
+        });
+        if (failure != null) {
+            close();
+            throw Attempts.conflict(failure, 1);
+        }
+    }
+
+    @Override
     public long commit() {
         return call(() -> {
             try {
+                prepare(() -> {});
                 if (!txn.isReadOnly()) {
                     beforeWrite.run();
-                    if (locks != null) {
-                        locks.prepareCommit();
-                    }
                 }
                 CommitOutcome outcome = changes.commit();
                 if (outcome instanceof CommitOutcome.Committed committed) {

@@ -2,8 +2,10 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.Spillable;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.View;
+import io.nokv.kv.Staging;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.gc.SafePoint;
@@ -12,13 +14,19 @@ import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.WriteSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** A transaction that can be committed. Holds the safe point until it ends. Not thread-safe. */
-final class KvTxn extends BufferedTxn {
+final class KvTxn extends BufferedTxn implements Spillable {
+    /** The pages of the temporary file that stay in memory, for each write that the buffer may hold. */
+    private static final int CACHE_BYTES_PER_WRITE = 160;
+
     private final TransactionalStore kv;
     private SafePoint.Hold hold;
     private Annotation annotation;
     private Consumer<Timestamp> ordered;
+    /** Null until the spilled writes are being staged. */
+    private @Nullable LargeCommit large;
 
     KvTxn(TransactionalStore kv, View view, SafePoint.Hold hold) {
         super(view);
@@ -50,9 +58,55 @@ final class KvTxn extends BufferedTxn {
     }
 
     @Override
+    public @Nullable Spillable spillable() {
+        return kv.staging() == null ? null : this;
+    }
+
+    @Override
+    public boolean isFull() {
+        return buffer.isFull(kv.staging().options().bufferedWrites());
+    }
+
+    @Override
+    public void spill(int oldestMark) {
+        requireOpen();
+        Staging staging = kv.staging();
+        buffer.spill(oldestMark, () -> new SpilledChanges(new TransactionSpace(staging.ports()),
+                (long) staging.options().bufferedWrites() * CACHE_BYTES_PER_WRITE));
+    }
+
+    @Override
+    public @Nullable CommitOutcome stage(Runnable tick) {
+        requireOpen();
+        if (!buffer.isSpilled() || large != null) {
+            return null;
+        }
+        boolean staged = false;
+        try {
+            large = new LargeCommit(kv.staging(), new Timestamp(version()));
+            CommitAnswer failure = large.stage(buffer.stage(), tick);
+            staged = failure == null;
+            return staged ? null : outcome(failure);
+        } finally {
+            if (!staged) {
+                close();
+            }
+        }
+    }
+
+    @Override
+    public long changeRetentionMillis() {
+        return kv.staging().options().longestPromiseMillis();
+    }
+
+    @Override
     public CommitOutcome commit() {
         requireOpen();
         try {
+            CommitOutcome unstaged = stage(() -> {});
+            if (unstaged != null) {
+                return unstaged;
+            }
             if (buffer.size() == 0) {
                 return new CommitOutcome.Committed(version());
             }
@@ -60,8 +114,8 @@ final class KvTxn extends BufferedTxn {
             if (hopeless != null) {
                 return new CommitOutcome.Missing(hopeless);
             }
-            return outcome(kv.commit(new WriteSet(new Timestamp(version()), buffer.toMutations(), annotation, topics()),
-                    ordered));
+            WriteSet writes = new WriteSet(new Timestamp(version()), buffer.toMutations(), annotation, topics());
+            return outcome(large == null ? kv.commit(writes, ordered) : large.commit(writes));
         } finally {
             close();
         }
@@ -85,6 +139,10 @@ final class KvTxn extends BufferedTxn {
 
     @Override
     public void close() {
+        if (large != null) {
+            large.close();
+            large = null;
+        }
         hold.close();
         super.close();
     }

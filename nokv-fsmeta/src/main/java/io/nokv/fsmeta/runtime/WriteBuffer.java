@@ -2,20 +2,25 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.CounterRecord;
+import io.nokv.base.error.Invariant;
 import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.percolator.Mutation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** What a transaction means to do, one {@link Change} a key, undoable to any earlier point. Not thread-safe. */
 final class WriteBuffer {
     static final int MAX_KEY_BYTES = 4 << 10;
     static final int MAX_VALUE_BYTES = 1 << 20;
+    private static final int USUAL_WRITE_BYTES = 160;
 
     /**
      * What is to be done to one key.
@@ -86,11 +91,20 @@ final class WriteBuffer {
         }
     }
 
-    private record Undo(byte[] key, Change before) {}
+    record Undo(byte[] key, Change before) {}
 
     private final TreeMap<byte[], Change> changes = new TreeMap<>(Bytes.ORDER);
     private final List<Undo> undo = new ArrayList<>();
     private long changeCount;
+    /** Null unless writes were spilled. A change in memory replaces the spilled one of its key. */
+    private @Nullable SpilledChanges spilled;
+    /** The number of writes before those in {@link #undo}. */
+    private int spilledWrites;
+    /** The number of keys, in memory or spilled. */
+    private int size;
+    /** The bytes written since the last spill, including those that were overwritten or rolled back. */
+    private long writtenBytes;
+    private boolean staged;
 
     private void change(byte[] key, UnaryOperator<Change> change) {
         if (key.length == 0 || key.length > MAX_KEY_BYTES) {
@@ -99,13 +113,17 @@ final class WriteBuffer {
         }
         byte[] own = key.clone();
         changeCount++;
-        changes.compute(own, (_, before) -> {
+        changes.compute(own, (_, inMemory) -> {
+            Change before = inMemory == null && spilled != null ? spilled.get(own) : inMemory;
+            Invariant.check(!staged || before == inMemory, "a staged key is not written again");
             Change after = change.apply(before == null ? Change.NOTHING : before);
             if (after.value != null && after.value.length > MAX_VALUE_BYTES) {
                 throw NokvException.invalid("value of " + after.value.length + " bytes for key " + Bytes.show(key)
                         + " exceeds the limit of " + MAX_VALUE_BYTES + " bytes");
             }
             undo.add(new Undo(own, before));
+            size += before == null ? 1 : 0;
+            writtenBytes += own.length + (after.value == null ? 0 : after.value.length);
             return after;
         });
     }
@@ -168,17 +186,60 @@ final class WriteBuffer {
 
     /** The change of a key, or null. */
     Change get(byte[] key) {
-        return changes.isEmpty() ? null : changes.get(key);
+        Change own = changes.isEmpty() ? null : changes.get(key);
+        return own == null && spilled != null ? spilled.get(key) : own;
     }
 
     /** The nearest change at or above {@code key}, above it when not {@code inclusive}; or null. */
     Map.Entry<byte[], Change> up(byte[] key, boolean inclusive) {
-        return changes.isEmpty() ? null : inclusive ? changes.ceilingEntry(key) : changes.higherEntry(key);
+        Map.Entry<byte[], Change> own = changes.isEmpty()
+                ? null
+                : inclusive ? changes.ceilingEntry(key) : changes.higherEntry(key);
+        return spilled == null ? own : nearer(own, spilled.up(key, inclusive), 1);
     }
 
     /** The nearest change below {@code key} (null: the end); or null. */
     Map.Entry<byte[], Change> down(byte[] key) {
-        return changes.isEmpty() ? null : key == null ? changes.lastEntry() : changes.lowerEntry(key);
+        Map.Entry<byte[], Change> own = changes.isEmpty()
+                ? null
+                : key == null ? changes.lastEntry() : changes.lowerEntry(key);
+        return spilled == null ? own : nearer(own, spilled.down(key), -1);
+    }
+
+    private static Map.Entry<byte[], Change> nearer(Map.Entry<byte[], Change> own, Map.Entry<byte[], Change> older,
+            int direction) {
+        return older == null || own != null && direction * Bytes.ORDER.compare(own.getKey(), older.getKey()) <= 0
+                ? own
+                : older;
+    }
+
+    /** Returns whether memory holds more than about {@code maxWrites} writes. The limit is lower after the first spill. */
+    boolean isFull(int maxWrites) {
+        long limit = spilled == null ? maxWrites : Math.ceilDiv(maxWrites, 8);
+        return undo.size() >= limit || writtenBytes >= limit * USUAL_WRITE_BYTES;
+    }
+
+    /** Moves the changes to temporary files, with the undo records from {@code oldestMark} on. */
+    void spill(int oldestMark, Supplier<SpilledChanges> files) {
+        spilled = spilled == null ? files.get() : spilled;
+        int dropped = Math.clamp((long) oldestMark - spilledWrites, 0, undo.size());
+        spilled.add(changes, undo.subList(dropped, undo.size()), spilledWrites + dropped);
+        spilledWrites = mark();
+        changes.clear();
+        undo.clear();
+        writtenBytes = 0;
+    }
+
+    boolean isSpilled() {
+        return spilled != null;
+    }
+
+    /** Spills all changes and returns them. Afterwards {@link #toMutations} has only later changes, which must be of other keys. */
+    SpilledChanges stage() {
+        SpilledChanges all = Objects.requireNonNull(spilled);
+        spill(Integer.MAX_VALUE, () -> all);
+        staged = true;
+        return all;
     }
 
     /** A key whose delta can find nothing, or null. */
@@ -191,7 +252,7 @@ final class WriteBuffer {
         return null;
     }
 
-    /** By key. */
+    /** Returns the changes in memory, by key. */
     List<Mutation> toMutations() {
         List<Mutation> mutations = new ArrayList<>(changes.size());
         changes.forEach((key, change) -> mutations.add(change.toMutation(key)));
@@ -199,7 +260,7 @@ final class WriteBuffer {
     }
 
     int size() {
-        return changes.size();
+        return size;
     }
 
     /** Grows whenever something here becomes different. */
@@ -208,22 +269,35 @@ final class WriteBuffer {
     }
 
     int mark() {
-        return undo.size();
+        return Math.addExact(spilledWrites, undo.size());
     }
 
     /** INVALID_ARGUMENT for a mark that was not given, or was rolled back before. */
     void rollbackTo(int mark) {
-        if (mark < 0 || mark > undo.size()) {
-            throw NokvException.invalid("no mark " + mark + " in a transaction of " + undo.size() + " writes");
+        if (mark < 0 || mark > mark()) {
+            throw NokvException.invalid("no mark " + mark + " in a transaction of " + mark() + " writes");
         }
-        while (undo.size() > mark) {
+        Invariant.check(!staged, "a staged transaction is not rolled back to a mark");
+        if (mark == 0 && spilled != null) {
+            clear();
+            return;
+        }
+        while (!undo.isEmpty() && mark() > mark) {
             changeCount++;
             Undo last = undo.removeLast();
             if (last.before == null) {
                 changes.remove(last.key);
+                size--;
             } else {
                 changes.put(last.key, last.before);
             }
+        }
+        if (spilled != null && mark < spilledWrites) {
+            // What is left in memory equals the spilled changes, and would hide their rollback.
+            changes.clear();
+            changeCount++;
+            size -= spilled.undo(mark, spilledWrites);
+            spilledWrites = mark;
         }
     }
 
@@ -234,7 +308,7 @@ final class WriteBuffer {
     /** Keys that were changed since, each once. */
     List<byte[]> changedSince(int mark) {
         TreeSet<byte[]> keys = new TreeSet<>(Bytes.ORDER);
-        undo.subList(mark, undo.size()).forEach(change -> keys.add(change.key));
+        undo.subList(mark - spilledWrites, undo.size()).forEach(change -> keys.add(change.key));
         return List.copyOf(keys);
     }
 
@@ -243,5 +317,13 @@ final class WriteBuffer {
         changeCount++;
         changes.clear();
         undo.clear();
+        size = 0;
+        spilledWrites = 0;
+        writtenBytes = 0;
+        SpilledChanges files = spilled;
+        spilled = null;
+        if (files != null) {
+            files.close();
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.txn;
 import io.nokv.base.codec.CounterRecord;
 import java.util.List;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One transaction: reads at its version plus its own writes, and buffered writes that {@link #commit} applies all or
@@ -10,6 +11,9 @@ import java.util.function.LongConsumer;
  * after {@code delete} is a put that keeps the conflict check).
  */
 public interface Txn extends View, AutoCloseable {
+    /** The limit on the temporary files of a {@linkplain #spillable large} transaction. */
+    long MAX_SPILLED_BYTES = 4L << 30;
+
     /** The value that this transaction itself put at the key; null when it put none or deleted it. Never asks the store. */
     byte[] written(byte[] key);
 
@@ -71,7 +75,12 @@ public interface Txn extends View, AutoCloseable {
     /** Invalidates all marks, so that the memory for rolling back can be freed. */
     default void releaseMarks() {}
 
-    /** The keys that were written since {@code mark}, each once. */
+    /** Returns null if all writes must stay in memory. */
+    default @Nullable Spillable spillable() {
+        return null;
+    }
+
+    /** The keys that were written since {@code mark}, each once. Nothing may have been spilled since. */
     List<byte[]> writtenSince(int mark);
 
     /**

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.TxnRunner.CommitObserver;
+import io.nokv.fsmeta.txn.View;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +34,7 @@ public final class ChangeFeed implements CommitObserver {
     /** So much is read from the store at a time, so that a subscription that is closed meanwhile notices. */
     private static final int COMMITS_PER_PART = 4_096;
     private static final int EVENTS_PER_PART = 1_024;
+    private static final int PAGES_PER_PART = 8;
 
     record Watched(long mount, long directory) {}
 
@@ -102,12 +103,17 @@ public final class ChangeFeed implements CommitObserver {
             if (closed || mayBeKnown && version <= newest) {
                 return;
             }
-            Commit commit = new Commit(version, annotation);
-            newest = version;
-            eventsTotal += commit.events();
-            keep(commit);
-            if (!subscriptions.isEmpty()) {
-                deliver(commit, toWake);
+            PagedEvents paged = PagedEvents.of(annotation);
+            if (paged != null) {
+                pass(version, paged, toWake);
+            } else {
+                Commit commit = new Commit(version, annotation);
+                newest = version;
+                eventsTotal += commit.events();
+                keep(commit);
+                if (!subscriptions.isEmpty()) {
+                    deliver(commit, toWake);
+                }
             }
             arrived = arrived();
         } finally {
@@ -115,6 +121,19 @@ public final class ChangeFeed implements CommitObserver {
         }
         toWake.forEach(Subscription::wake);
         arrived.forEach(arrival -> arrival.complete(null));
+    }
+
+    /** Leaves a large commit in the store. Each watcher that it may concern reads it from there at its own pace, and joins again. */
+    private void pass(long version, PagedEvents paged, Set<Subscription> toWake) {
+        for (Subscription watcher : joined()) {
+            if (watcher.isOpen() && watcher.position() < version && paged.mayConcern(watcher.watched)) {
+                watcher.leave(newest);
+                remove(watcher);
+                toWake.add(watcher);
+            }
+        }
+        eventsTotal += paged.count();
+        restartAt(version);
     }
 
     private List<Promise<Void>> arrived() {
@@ -321,8 +340,7 @@ public final class ChangeFeed implements CommitObserver {
 
     /** Reads a part of what the store keeps, up to where memory begins. */
     private void readOn(Subscription subscription) {
-        Part part = read(guarded(subscription::position),
-                annotation -> FeedEvents.concern(annotation, subscription.watched));
+        Part part = read(guarded(subscription::position), subscription.watched);
         guarded(() -> {
             part.commits.forEach(commit -> replay(commit, subscription));
             subscription.reached(part.reached);
@@ -338,8 +356,8 @@ public final class ChangeFeed implements CommitObserver {
      */
     record Part(List<Commit> commits, long reached, boolean last) {}
 
-    /** Those that {@code wanted} takes, from the store. Waits. */
-    private Part read(long position, Predicate<byte[]> wanted) {
+    /** Reads the next commits that may concern a directory, or all for null, from the store. Waits. */
+    private Part read(long position, @Nullable Watched wanted) {
         long last = guarded(() -> forgotten);
         List<Commit> found = new ArrayList<>();
         int events = 0;
@@ -350,9 +368,13 @@ public final class ChangeFeed implements CommitObserver {
                 if ((i >= COMMITS_PER_PART || events >= EVENTS_PER_PART) && changes.version() != reached) {
                     return new Part(found, reached, false);
                 }
-                reached = changes.version();
                 byte[] annotation = changes.annotation();
-                if (wanted.test(annotation)) {
+                PagedEvents paged = PagedEvents.of(annotation);
+                if (paged != null && (wanted == null || paged.mayConcern(wanted))) {
+                    return readPages(paged, changes.version(), reached, found);
+                }
+                reached = changes.version();
+                if (paged == null && (wanted == null || FeedEvents.concern(annotation, wanted))) {
                     Commit commit = new Commit(reached, annotation);
                     found.add(commit);
                     events += commit.events();
@@ -369,6 +391,18 @@ public final class ChangeFeed implements CommitObserver {
         return new Part(found, last, false);
     }
 
+    /** Adds the next pages of a large commit to {@code found}. */
+    private Part readPages(PagedEvents paged, long version, long position, List<Commit> found) {
+        View view = store.latest();
+        long reached = position;
+        for (int i = 0; i < PAGES_PER_PART && reached < version; i++) {
+            Commit page = paged.pageAfter(reached, version, view);
+            found.add(page);
+            reached = page.after() + page.events();
+        }
+        return new Part(found, reached, false);
+    }
+
     // ---- subtrees ---------------------------------------------------------------------------------------------
 
     /** As {@link #subscribe}, for a directory and all below. */
@@ -378,7 +412,7 @@ public final class ChangeFeed implements CommitObserver {
                 new Watched(mount, directory), ancestry, from);
         try {
             if (from < guarded(() -> forgotten)) {
-                read(from, _ -> true);
+                read(from, null);
             }
             return subscription;
         } catch (RuntimeException | Error e) {
@@ -400,7 +434,7 @@ public final class ChangeFeed implements CommitObserver {
             long reached = some.isEmpty() ? Math.max(position, newest) : some.getLast().version();
             return new Part(some, reached, reached >= newest);
         });
-        return part != null ? part : read(position, _ -> true);
+        return part != null ? part : read(position, null);
     }
 
     /** Whether there is a commit above {@code position}, or the feed is closed. */
@@ -455,12 +489,16 @@ public final class ChangeFeed implements CommitObserver {
         lock.lock();
         try {
             subscriptionClosed();
-            List<Subscription> watchers = subscriptions.get(subscription.watched);
-            if (watchers != null && watchers.remove(subscription) && watchers.isEmpty()) {
-                subscriptions.remove(subscription.watched);
-            }
+            remove(subscription);
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void remove(Subscription subscription) {
+        List<Subscription> watchers = subscriptions.get(subscription.watched);
+        if (watchers != null && watchers.remove(subscription) && watchers.isEmpty()) {
+            subscriptions.remove(subscription.watched);
         }
     }
 

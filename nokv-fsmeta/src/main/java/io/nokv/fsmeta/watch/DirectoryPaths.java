@@ -11,6 +11,7 @@ final class DirectoryPaths {
 
     private final Ancestry ancestry;
     private final Map<Long, long[]> paths = new HashMap<>();
+    private long pagedVersion;
 
     DirectoryPaths(Ancestry ancestry) {
         this.ancestry = ancestry;
@@ -30,10 +31,15 @@ final class DirectoryPaths {
 
     /** The directory and its ancestors after the commit; before it, when the commit removed the directory. */
     long[] of(long directory, Commit commit) {
+        if (commit.isPage() && commit.version() != pagedVersion) {
+            // A later page may move a directory.
+            pagedVersion = commit.version();
+            clear();
+        }
         long[] path = paths.get(directory);
         if (path == null) {
             path = ancestry.pathUp(directory, commit.version());
-            path = path.length > 0 ? path : ancestry.pathUp(directory, commit.version() - commit.events());
+            path = path.length > 0 ? path : ancestry.pathUp(directory, commit.before());
             paths.put(directory, path);
         }
         return path;

@@ -107,9 +107,9 @@ public final class FeedEvents {
         return false;
     }
 
-    /** Whether one of the events is of a mount whose number {@code mounts} takes; a commit without events may be of any. */
+    /** Whether one of the events is of a mount whose number {@code mounts} takes; a commit without events or with pages may be of any. */
     public static boolean concern(byte[] annotation, LongPredicate mounts) {
-        List<FeedEvent> events = decode(annotation);
+        List<FeedEvent> events = PagedEvents.of(annotation) == null ? decode(annotation) : List.of();
         return events.isEmpty() || events.stream().anyMatch(event -> mounts.test(event.mount()));
     }
 

@@ -37,7 +37,7 @@ final class RemovedTree {
         Map<Long, RemovedTree> trees = new HashMap<>();
         Set<ChangeFeed.Watched> holders = new HashSet<>();
         Set<ChangeFeed.Watched> changed = new HashSet<>();
-        long cursor = commit.version() - events.size();
+        long cursor = commit.after();
         for (FeedEvent event : events) {
             cursor++;
             ChangeFeed.Watched directory = new ChangeFeed.Watched(event.mount(), event.directory());
@@ -54,7 +54,7 @@ final class RemovedTree {
     }
 
     /** Each removed tree gets a new directory directly below a root of the trash. */
-    private static boolean createsHolder(FeedEvent event) {
+    static boolean createsHolder(FeedEvent event) {
         return event.kind() == WatchEvent.Kind.CREATED && Inodes.isTrash(event.directory());
     }
 
@@ -68,7 +68,7 @@ final class RemovedTree {
     WatchEvent eventFor(ChangeFeed.Watched watched, Ancestry ancestry) {
         long directory = watched.directory();
         if (!mayConcern(watched) || !ancestry.isBelow(directory, move.inode(), commit.version(), below)
-                || ancestry.isBelow(move.otherDirectory(), Inodes.TRASH, commit.version() - commit.events(),
+                || ancestry.isBelow(move.otherDirectory(), Inodes.TRASH, commit.before(),
                         new HashMap<>())) {
             return null;
         }

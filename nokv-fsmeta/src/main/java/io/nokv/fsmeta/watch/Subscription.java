@@ -89,6 +89,12 @@ public final class Subscription implements Namespace.Watch {
         joined = true;
     }
 
+    /** Makes a joined subscription read the commits above {@code version} from the store. Call it under the feed's lock. */
+    void leave(long version) {
+        reached(Math.max(position, version));
+        joined = false;
+    }
+
     /** Under the feed's lock: whether it still takes events. */
     boolean isOpen() {
         return ended == null;

@@ -169,7 +169,7 @@ final class SubtreeSubscription implements Namespace.Watch {
         List<FeedEvent> events = FeedEvents.decode(commit.annotation());
         events.forEach(paths::pass);
         Map<Long, RemovedTree> removed = RemovedTree.of(commit, events);
-        long at = commit.version() - events.size();
+        long at = commit.after();
         for (FeedEvent event : events) {
             if (++at > position && event.mount() == watched.mount() && (all || isBelow(event.directory(), commit))) {
                 unread.add(event.at(at, commit.version()));

@@ -4,7 +4,6 @@ import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.ROOT;
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.refusal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -13,7 +12,6 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceLimits;
-import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Quota;
@@ -111,22 +109,5 @@ class FullTransactionsTest {
         }
         watch.close();
         assertEquals(creates().stream().map(step -> ((Mutation.Create) step).name()).toList(), seen);
-    }
-
-    @Test
-    void oneChangeTooManyIsRefusedAndTheTransactionStays() {
-        int made = 0;
-        try (NamespaceTxn txn = fs.namespace().begin()) {
-            Reason refused = null;
-            while (refused == null) {
-                int next = made;
-                refused = refusal(() -> txn.apply(create(next)));
-                made += refused == null ? 1 : 0;
-            }
-            assertEquals(Reason.TOO_LARGE, refused);
-            txn.commit();
-        }
-        assertTrue(made > 49_990 && made <= 50_000, made + " files");
-        assertEquals(made + 1L, fs.namespace().quota(MOUNT, ROOT).usedInodes());
     }
 }

@@ -81,7 +81,10 @@ class RandomOperationsTest {
     @EnumSource(TestStore.class)
     void theNamespaceDoesWhatAPlainFileSystemDoes(TestStore store) throws Exception {
         Replay.run(getClass(), "theNamespaceDoesWhatAPlainFileSystemDoes", entropy -> {
-            try (NamespaceUnderTest fs = store.namespace()) {
+            // About half of the transactions spill and commit in stages.
+            try (NamespaceUnderTest fs = store == TestStore.KV
+                    ? NamespaceUnderTest.open(ports -> TestStore.openStaging(ports, 3))
+                    : store.namespace()) {
                 new Run(store, fs, entropy).operations(store == TestStore.KV
                         ? Tier.size(OPERATIONS / 10, OPERATIONS / 2)
                         : Tier.size(OPERATIONS / 20, OPERATIONS / 5));

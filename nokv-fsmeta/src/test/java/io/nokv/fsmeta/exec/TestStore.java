@@ -57,6 +57,13 @@ public enum TestStore {
 
     public abstract TxnRunner open(Ports ports);
 
+    /** Opens a store like {@link #KV}, in which a client's transaction is large as soon as it has {@code bufferedWrites} writes. */
+    public static KvTxnRunner openStaging(Ports ports, int bufferedWrites) {
+        return KvTxnRunner.open("data", EngineOptions.defaults(),
+                KvOptions.defaults().withBufferedWrites(bufferedWrites),
+                new Ports(ports.clock(), ports.entropy(), ports.scheduler(), new MemVfs()));
+    }
+
     /** Moves the safe point as far as it may go, by moving the clock if need be. */
     public abstract void collect(NamespaceUnderTest fs);
 

@@ -48,12 +48,14 @@ class AgainstReferenceTest {
     private KvTxnRunner store;
     private int step;
 
-    private record Pair(Txn real, Txn model, List<int[]> marks) {}
+    /** @param spills whether the real transaction moves its writes to disk, and so commits in stages */
+    private record Pair(Txn real, Txn model, List<int[]> marks, boolean spills) {}
 
     private record Views(View real, View model) {}
 
     private KvTxnRunner open() {
-        return KvTxnRunner.open("data", EngineOptions.defaults().withMemtableBytes(1 << 16), KvOptions.defaults(),
+        return KvTxnRunner.open("data", EngineOptions.defaults().withMemtableBytes(1 << 16),
+                KvOptions.defaults().withBufferedWrites(1),
                 new Ports(clock, entropy, scheduler, disk.machine()));
     }
 
@@ -70,7 +72,7 @@ class AgainstReferenceTest {
         for (step = 0; step < STEPS; step++) {
             int roll = random.nextInt(100);
             if (roll < 12 && running.size() < 4) {
-                running.add(new Pair(store.begin(), reference.begin(), new ArrayList<>()));
+                running.add(new Pair(store.begin(), reference.begin(), new ArrayList<>(), random.nextInt(3) == 0));
             } else if (roll < 20 && !running.isEmpty()) {
                 if (end(running.remove(random.nextInt(running.size())))) {
                     committed++;
@@ -146,6 +148,9 @@ class AgainstReferenceTest {
                 }
             }
             default -> read(pair.real, pair.model);
+        }
+        if (pair.spills && random.nextInt(3) == 0) {
+            pair.real.spillable().spill(1);
         }
         assertEquals(pair.model.size(), pair.real.size(), where());
     }
@@ -223,7 +228,8 @@ class AgainstReferenceTest {
         }
         CommitOutcome model = pair.model.commit();
         CommitOutcome real = pair.real.commit();
-        if (!(model instanceof CommitOutcome.Conflict || real instanceof CommitOutcome.Missing)) {
+        // Stages find the reasons for a failure in another order.
+        if (!(pair.spills || model instanceof CommitOutcome.Conflict || real instanceof CommitOutcome.Missing)) {
             assertEquals(model.getClass(), real.getClass(), where());
         }
         assertEquals(model instanceof CommitOutcome.Committed, real instanceof CommitOutcome.Committed,

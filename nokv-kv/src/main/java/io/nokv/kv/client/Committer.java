@@ -7,6 +7,7 @@ import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.mvcc.WriteObserver;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.percolator.OnePhaseCommit;
+import io.nokv.kv.percolator.Prewrite;
 import io.nokv.kv.store.ChangeLog;
 import io.nokv.kv.store.CommitSequencer;
 import io.nokv.kv.store.CommitSlot;
@@ -22,10 +23,19 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Commits the transactions of a single server, in one phase. Thread-safe. */
 public final class Committer {
     private static final int ADD_STRIPES = 4_096;
+
+    /** The segments of large transactions, which lock their keys. */
+    public interface Segments {
+        Prewrite.Outcome.@Nullable Locked lockOn(List<Mutation> mutations);
+
+        /** Waits until the key may be written. Returns false if that takes too long. */
+        boolean await(Prewrite.Outcome.Locked locked);
+    }
 
     private final Engine engine;
     private final KvStore store;
@@ -35,6 +45,7 @@ public final class Committer {
     private final TimestampOracle oracle;
     private final SafePoint safePoint;
     private final ChangeMarks marks;
+    private final Segments segments;
     /** The latest ticket; what an answer without writes may rest on. */
     private volatile WriteTicket newest;
     /** By the hash of a key: the number of the last commit that added to it. Used only in the sequencer's turn. */
@@ -44,7 +55,8 @@ public final class Committer {
 
     public Committer(Engine engine, KvStore store, WriteObserver observer, LatchTable latches,
             CommitSequencer sequencer,
-            TimestampOracle oracle, SafePoint safePoint) {
+            TimestampOracle oracle, SafePoint safePoint, Segments segments) {
+        this.segments = segments;
         this.engine = engine;
         this.store = store;
         this.observer = observer;
@@ -68,13 +80,22 @@ public final class Committer {
      */
     public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
         safePoint.ofRows().check(writes.readTs(), writes.keys());
-        Placement placement = new Placement(writes, oracle.next());
+        while (true) {
+            Placement placement = new Placement(writes, oracle.next());
+            CommitAnswer answer = attempt(placement, ordered);
+            if (placement.locked == null || !segments.await(placement.locked)) {
+                return answer;
+            }
+        }
+    }
+
+    private CommitAnswer attempt(Placement placement, Consumer<Timestamp> ordered) {
         CommitSlot slot = null;
         WriteTicket seen;
         LatchTable.Held held = latches.acquire(Mutation.keysOf(placement.others));
         try {
             if (placement.judge()) {
-                slot = sequencer.place(writes.annotation(), placement);
+                slot = sequencer.place(placement.writes.annotation(), placement);
             }
             seen = newest;
         } finally {
@@ -111,6 +132,7 @@ public final class Committer {
         private OnePhaseCommit.Outcome.Ready ready;
         /** The answer if nothing is written. */
         private CommitAnswer unwritten;
+        private Prewrite.Outcome.@Nullable Locked locked;
 
         Placement(WriteSet writes, Timestamp startTs) {
             this.writes = writes;
@@ -134,10 +156,15 @@ public final class Committer {
         /** Returns whether there may be something to write. */
         boolean judge() {
             judgedAt = placements;
+            if (isLocked(others)) {
+                return false;
+            }
             ready = evaluate(others);
             if (ready == null) {
                 // Names the first key that is refused.
-                evaluate(writes.mutations());
+                if (!isLocked(adds)) {
+                    evaluate(writes.mutations());
+                }
                 return false;
             }
             return !isOutdated(marks.outdated(writes.topics())) && !(ready.isEmpty() && adds.isEmpty());
@@ -155,6 +182,14 @@ public final class Committer {
             return added == null ? null : added.seal(commitTs, ready.seal(commitTs));
         }
 
+        private boolean isLocked(List<Mutation> mutations) {
+            locked = segments.lockOn(mutations);
+            if (locked != null) {
+                unwritten = new CommitAnswer.Busy(locked.key());
+            }
+            return locked != null;
+        }
+
         private boolean isOutdated(OptionalLong topic) {
             if (topic.isPresent()) {
                 unwritten = new CommitAnswer.Outdated(topic.getAsLong());
@@ -164,7 +199,7 @@ public final class Committer {
 
         @Override
         public WriteTicket apply(Timestamp commitTs) {
-            WriteBatch batch = seal(commitTs);
+            WriteBatch batch = isLocked(adds) ? null : seal(commitTs);
             if (batch == null || isOutdated(marks.admit(writes.topics(), commitTs))) {
                 return null;
             }

@@ -1,6 +1,7 @@
 package io.nokv.kv.client;
 
 import io.nokv.control.time.Timestamp;
+import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.store.KvStore;
 import io.nokv.kv.store.StoredRow;
 import io.nokv.raft.region.KeyRange;
@@ -25,6 +26,11 @@ public final class SnapshotReader implements RowReader {
     @Override
     public StoredRow get(byte[] key) {
         return store.get(key, at);
+    }
+
+    /** Returns the row that a version of {@code key} stands for, or null. */
+    public StoredRow rowOf(byte[] key, WriteRecord version) {
+        return store.rowOf(key, version, at);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.ChangeMarks;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.TimestampClient;
+import io.nokv.kv.Staging;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
@@ -41,6 +42,7 @@ public final class ClusterKv implements TransactionalStore {
     private final RegionReads reads;
     private final ReplicaCatchUp replicas;
     private final CommitClient commits;
+    private final Staging staging;
     private final MergedChangeLog log;
     private final SafePoint safePoint;
     private final Supplier<Timestamp> retention;
@@ -53,7 +55,7 @@ public final class ClusterKv implements TransactionalStore {
     private volatile boolean closed;
 
     ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, ReplicaCatchUp replicas,
-            CommitClient commits,
+            CommitClient commits, Staging staging,
             MergedChangeLog log, SafePoint safePoint, Supplier<Timestamp> retention, Claims claims,
             Supplier<ClusterExport> exports) {
         this.regions = regions;
@@ -61,6 +63,7 @@ public final class ClusterKv implements TransactionalStore {
         this.reads = reads;
         this.replicas = replicas;
         this.commits = commits;
+        this.staging = staging;
         this.log = log;
         this.safePoint = safePoint;
         this.retention = retention;
@@ -181,6 +184,11 @@ public final class ClusterKv implements TransactionalStore {
     public CommitAnswer commit(WriteSet writes, @Nullable Consumer<Timestamp> ordered) {
         requireOpen();
         return commits.commit(writes);
+    }
+
+    @Override
+    public Staging staging() {
+        return staging;
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.nokv.control.route.Route;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.RowReader;
-import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.raft.region.KeyRange;
 import java.util.List;
@@ -82,7 +81,7 @@ final class ClusterScan implements RowReader.Rows {
     private KeyRange open(Route route, KeyRange range, Patience patience) {
         RegionReads.Page last = route.equals(unfinished) ? page : null;
         unfinished = null;
-        SnapshotReader local = last == null ? reads.localReader(route, range, at) : reads.replicaAfter(route, last, at);
+        RowReader local = last == null ? reads.localReader(route, range, at) : reads.replicaAfter(route, last, at);
         if (local != null) {
             ReadMeter.current().read(route.region().id(), 0, false);
             part = local.scan(range.from(), range.to(), reverse);
@@ -97,9 +96,9 @@ final class ClusterScan implements RowReader.Rows {
         }
         // A replica that did not keep up is not waited for again.
         triesReplica &= last == null;
-        unfinished = triesReplica ? route : null;
+        unfinished = triesReplica && next.isComplete() ? route : null;
         page = next;
-        pageBytes = last == null && triesReplica ? pageBytes : Math.min(MAX_PAGE_BYTES, 4 * pageBytes);
+        pageBytes = last == null && unfinished != null ? pageBytes : Math.min(MAX_PAGE_BYTES, 4 * pageBytes);
         byte[] key = next.rows().getLast().key();
         return reverse ? new KeyRange(key, range.to()) : new KeyRange(range.from(), Bytes.successor(key));
     }

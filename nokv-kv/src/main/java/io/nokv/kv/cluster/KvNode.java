@@ -2,6 +2,7 @@ package io.nokv.kv.cluster;
 
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Clock;
+import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Ports;
 import io.nokv.control.route.Route;
 import io.nokv.control.route.RouteCache;
@@ -90,6 +91,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     private final TimestampClient timestamps;
     private final Replicas replicas;
     private final LockResolver resolver;
+    private final ClusterStaging staging;
     private final GarbageCollection garbage;
     private final Upgrade upgrade;
     private final Leaderships leaderships;
@@ -123,14 +125,17 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         this.upgrade = new Upgrade(regions);
         RegionExports exports = new RegionExports(regions, resolver);
         MergedChangeLog log = new MergedChangeLog(regions, stores, rpc);
+        CommitClient commits = new CommitClient(regions, timestamps,
+                new HomeCommits(regions, resolver, counters, options), resolver);
+        this.staging = new ClusterStaging(regions, timestamps, commits, resolver, options);
         this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, catchUp, counters),
-                catchUp,
-                new CommitClient(regions, timestamps, new HomeCommits(regions, resolver, counters, options), resolver),
+                catchUp, commits, staging.staging(),
                 log,
                 garbage.holds(), garbage::retained, new Claims(regions, rpc, host, counters),
                 () -> ClusterExport.open(regions, exports, garbage, timestamps));
         this.leaderships = new Leaderships(new RegionContext(engine, filter, options, ports, timestamps,
-                new LatchTable(ports.scheduler(), options.latchStripes()), activity, log::logged), this::lead);
+                new LatchTable(ports.scheduler(), options.latchStripes()), activity, log::logged, staging,
+                new FairMutex(ports.scheduler())), this::lead);
     }
 
     /** Begins to work. {@code opened} has had this for its observer; it is null on a node without replicas. */
@@ -145,6 +150,11 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         repeat("topics", 0, POLL_NANOS, () -> timestamps.poll(regions.patience(REPORT_NANOS)));
         repeat("holds", 0, Math.min(REPORT_NANOS, collectNanos), () -> garbage.report(regions.patience(REPORT_NANOS)));
         repeat("lock-sweep", SWEEP_NANOS, SWEEP_NANOS, this::sweepLocks);
+        repeat("segment-leases", SWEEP_NANOS, SWEEP_NANOS,
+                () -> withSegments().flatMap(region -> region.staged().running().stream()).distinct().toList()
+                        .forEach(staging::abortIfAbandoned));
+        repeat("segments", SWEEP_NANOS, SWEEP_NANOS,
+                () -> withSegments().toList().forEach(region -> attempt("segments", region::resolveSegments)));
         repeat("idle-regions", IDLE_NANOS, IDLE_NANOS,
                 () -> activity.markIdle(() -> timestamps.now(regions.patience(REPORT_NANOS))));
         repeat("safe-point", collectNanos, collectNanos, garbage::advance);
@@ -187,6 +197,10 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
             question.run();
             return true;
         });
+    }
+
+    private Stream<LedRegion> withSegments() {
+        return activity.active().stream().filter(region -> !region.staged().isEmpty());
     }
 
     private List<Route> ownRoutes(byte[] key) {

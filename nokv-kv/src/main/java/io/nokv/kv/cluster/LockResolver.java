@@ -91,6 +91,9 @@ final class LockResolver {
      */
     boolean await(LedRegion region, byte[] key, LockRecord lock, Timestamp age, Patience patience) {
         counters.lockConflicts.increment();
+        if (lock.isOfSegment()) {
+            return awaitSegment(region, key, lock.startTs(), age.equals(Timestamp.ZERO), patience);
+        }
         while (!clear(region, lock, Timestamp.ZERO, patience)) {
             if (!age.isBefore(lock.age()) || patience.isOver()) {
                 return false;
@@ -98,6 +101,18 @@ final class LockResolver {
             if (awaitUnlock(region, key, lock, patience)) {
                 return true;
             }
+        }
+        return !patience.isOver();
+    }
+
+    /** A large transaction waits for ordinary locks, so a writer that holds any must yield to it. */
+    private static boolean awaitSegment(LedRegion region, byte[] key, Timestamp startTs, boolean mayWait,
+            Patience patience) {
+        while (!region.staged().release(key, startTs)) {
+            if (!mayWait || patience.isOver()) {
+                return false;
+            }
+            patience.pause();
         }
         return !patience.isOver();
     }

@@ -6,7 +6,7 @@ import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Call;
 import io.nokv.control.rpc.Codec;
 import io.nokv.control.time.Timestamp;
-import io.nokv.kv.client.RowScan;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.cluster.RegionReads.KeyedRow;
 import io.nokv.kv.layout.VersionedKey;
@@ -58,7 +58,7 @@ public final class RangeBatches {
                 (region, request) -> read(request, range -> reads.leaderReader(region, range, request.at)));
     }
 
-    private static Response read(Request request, Function<KeyRange, SnapshotReader> readers) {
+    private static Response read(Request request, Function<KeyRange, RowReader> readers) {
         List<List<KeyedRow>> found = new ArrayList<>();
         long bytes = 0;
         for (KeyRange range : request.ranges) {
@@ -67,7 +67,7 @@ public final class RangeBatches {
             }
             List<KeyedRow> rows = new ArrayList<>();
             found.add(rows);
-            try (RowScan scan = readers.apply(range).scan(range.from(), range.to(), false)) {
+            try (RowReader.Rows scan = readers.apply(range).scan(range.from(), range.to(), false)) {
                 while (scan.next()) {
                     if (bytes >= request.maxBytes) {
                         return new Response(found, true);

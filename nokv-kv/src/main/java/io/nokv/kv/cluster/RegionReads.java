@@ -11,7 +11,7 @@ import io.nokv.control.rpc.Call;
 import io.nokv.control.rpc.Codec;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.Timestamp;
-import io.nokv.kv.client.RowScan;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.leader.LedRegion;
@@ -47,8 +47,8 @@ final class RegionReads {
         }
     }
 
-    /** @param position a replica that has applied its index has the scanned range up to the scan's version */
-    record Page(List<KeyedRow> rows, boolean more, Position position) {}
+    /** @param isComplete whether a replica that has applied the index of {@code position} has the scanned range up to the scan's version */
+    record Page(List<KeyedRow> rows, boolean more, boolean isComplete, Position position) {}
 
     private record Changed(KeyRange range, Timestamp after, Timestamp last) {}
 
@@ -67,8 +67,8 @@ final class RegionReads {
             in.u8() != 0)),
             new Codec<>((out, page) -> {
                 KEYED_ROWS.write(out, page.rows);
-                Wire.POSITION.write(out.u8(page.more ? 1 : 0), page.position);
-            }, in -> new Page(KEYED_ROWS.read(in), in.u8() != 0, Wire.POSITION.read(in))));
+                Wire.POSITION.write(out.u8(page.more ? 1 : 0).u8(page.isComplete ? 1 : 0), page.position);
+            }, in -> new Page(KEYED_ROWS.read(in), in.u8() != 0, in.u8() != 0, Wire.POSITION.read(in))));
     private static final Call<Changed, List<byte[]>> CHANGED = new Call<>(22, "changed keys",
             new Codec<>((out, asked) -> {
                 Wire.RANGE.write(out, asked.range);
@@ -124,13 +124,16 @@ final class RegionReads {
     }
 
     private Page serve(LedRegion region, Scan request) {
-        SnapshotReader reader = region.complete(request.range, request.at, resolver.forReader(region, request.at));
+        LedRegion.LockHandler locks = resolver.forReader(region, request.at);
+        RowReader reader = request.maxBytes == 0
+                ? region.complete(request.range, request.at, locks)
+                : region.reader(request.range, request.at, locks);
         Position position = region.position();
         List<KeyedRow> page = new ArrayList<>();
         boolean more = true;
         if (request.maxBytes > 0) {
             region.countRead(List.of(request.range.from()));
-            try (RowScan rows = reader.scan(request.range.from(), request.range.to(), request.reverse)) {
+            try (RowReader.Rows rows = reader.scan(request.range.from(), request.range.to(), request.reverse)) {
                 long bytes = 0;
                 for (more = rows.next(); more && bytes < request.maxBytes; more = rows.next()) {
                     KeyedRow row = new KeyedRow(rows.key(), new StoredRow(rows.value(), rows.commitTs()));
@@ -142,7 +145,7 @@ final class RegionReads {
         if (more && request.hasReplica) {
             replicas.tellCommit(region.region().id());
         }
-        return new Page(page, more, position);
+        return new Page(page, more, reader instanceof SnapshotReader, position);
     }
 
     private List<byte[]> serve(LedRegion region, Changed request) {
@@ -203,7 +206,7 @@ final class RegionReads {
 
     /** Returns a reader of this node's rows for {@code range}, or null if the leader must be asked. */
     @Nullable
-    SnapshotReader localReader(Route route, KeyRange range, Timestamp at) {
+    RowReader localReader(Route route, KeyRange range, Timestamp at) {
         SnapshotReader replica = resolvedReader(route, at);
         if (replica != null || !regions.router().isLocal(route)) {
             return replica;
@@ -212,9 +215,9 @@ final class RegionReads {
     }
 
     /** Returns a reader for {@code range} of a region that this node leads. Waits for the commits up to {@code at}. */
-    SnapshotReader leaderReader(LedRegion region, KeyRange range, Timestamp at) {
+    RowReader leaderReader(LedRegion region, KeyRange range, Timestamp at) {
         region.countRead(List.of(range.from()));
-        return region.complete(range, at, resolver.forReader(region, at));
+        return region.reader(range, at, resolver.forReader(region, at));
     }
 
     /** Has the leader read the first rows of {@code range}. */

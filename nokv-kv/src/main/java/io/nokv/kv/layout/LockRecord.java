@@ -30,6 +30,15 @@ public record LockRecord(WriteRecord.Kind kind, byte[] primary, Timestamp startT
     private static final int FORMAT = 1;
     private static final WriteRecord.Kind[] KINDS = WriteRecord.Kind.values();
 
+    /** Returns the lock that a writer meets at a key of a {@link SegmentRecord}. It is never stored. */
+    public static LockRecord ofSegment(Timestamp startTs) {
+        return new LockRecord(WriteRecord.Kind.LOCK, Bytes.EMPTY, startTs, startTs, 0, 0, Timestamp.ZERO, false, null);
+    }
+
+    public boolean isOfSegment() {
+        return primary.length == 0;
+    }
+
     /** Whether a commit changes the row. The lock of a check only keeps writers away. */
     public boolean changesRow() {
         return kind != WriteRecord.Kind.LOCK;

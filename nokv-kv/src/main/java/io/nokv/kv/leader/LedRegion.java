@@ -6,6 +6,7 @@ import io.nokv.base.port.Scheduler;
 import io.nokv.control.route.Router;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.BackgroundWork;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.gc.GarbageSweeper;
 import io.nokv.kv.gc.SafePoint;
@@ -16,6 +17,7 @@ import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.mvcc.DeadRows;
 import io.nokv.kv.mvcc.KeyCursor;
 import io.nokv.kv.replica.ReplicatedEngine;
+import io.nokv.kv.staged.StagedWrites;
 import io.nokv.kv.store.ChangeLog;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.KvStore;
@@ -24,6 +26,7 @@ import io.nokv.kv.store.StoredRow;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -129,6 +132,10 @@ public final class LedRegion implements AutoCloseable {
         return locks;
     }
 
+    public StagedWrites staged() {
+        return writes.staged();
+    }
+
     public ChangeLog changeLog() {
         return changes;
     }
@@ -157,7 +164,8 @@ public final class LedRegion implements AutoCloseable {
     /** Returns whether the region has no lock, no queued commit and no write in flight. */
     boolean isAtRest() {
         // In this order: a commit leaves the queue, and a lock the index, only after its write was submitted.
-        return queue.isEmpty() && locks.within(keys).isEmpty() && engine.visibleSequence() == engine.durableSequence();
+        return queue.isEmpty() && locks.within(keys).isEmpty() && staged().isEmpty()
+                && engine.visibleSequence() == engine.durableSequence();
     }
 
     /** Returns how many read requests this leadership has served. */
@@ -194,16 +202,35 @@ public final class LedRegion implements AutoCloseable {
         Set<Timestamp> passed = new HashSet<>(0);
         Timestamp newest = Timestamp.ZERO;
         for (byte[] key : wanted) {
-            LockRecord lock = locks.get(key);
-            while (lock != null && blocks(lock, at, passed, handler)) {
-                lock = locks.get(key);
-            }
-            WriteRecord record = store.versionAt(key, at);
+            awaitLock(key, at, passed, handler);
+            WriteRecord record = staged().isEmpty() ? null : staged().versionAt(key, at);
+            record = record == null ? store.versionAt(key, at) : record;
             newest = record == null ? newest : Timestamp.max(newest, record.commitTs());
             rows.add(store.rowOf(key, record, at));
         }
         queue.awaitDurable(newest);
         return rows;
+    }
+
+    /** Returns the newest version up to {@code at} of keys that are never staged, deletions included; {@link Timestamp#ZERO} where there is none. */
+    public List<Timestamp> newestVersions(List<byte[]> wanted, Timestamp at, LockHandler handler) {
+        beginRead(at);
+        List<Timestamp> versions = new ArrayList<>(wanted.size());
+        for (byte[] key : wanted) {
+            awaitLock(key, at, new HashSet<>(0), handler);
+            WriteRecord record = store.versionAt(key, at);
+            versions.add(record == null ? Timestamp.ZERO : record.commitTs());
+        }
+        engine.requireRows(term);
+        queue.awaitDurable(Collections.max(versions));
+        return versions;
+    }
+
+    private void awaitLock(byte[] key, Timestamp at, Set<Timestamp> passed, LockHandler handler) {
+        LockRecord lock = locks.get(key);
+        while (lock != null && blocks(lock, at, passed, handler)) {
+            lock = locks.get(key);
+        }
     }
 
     /** Returns whether the key must be looked at again. */
@@ -216,14 +243,41 @@ public final class LedRegion implements AutoCloseable {
 
     /** Waits until the applied rows of {@code range} have everything up to {@code at}, and returns the reader of these rows. */
     public SnapshotReader complete(KeyRange range, Timestamp at, LockHandler handler) {
+        SnapshotReader stored = stored(range, at, handler);
+        if (staged().isVisible(range, at)) {
+            resolveAlone(() -> staged().resolveVisible(range, at));
+        }
+        return stored;
+    }
+
+    /**
+     * Returns a reader of {@code range} without waiting for the resolution of segments. If it is a {@link SnapshotReader}, the applied rows are
+     * {@linkplain #complete complete}.
+     */
+    public RowReader reader(KeyRange range, Timestamp at, LockHandler handler) {
+        return staged().over(stored(range, at, handler), range);
+    }
+
+    /** Resolves the segments of the decided transactions. Waits. */
+    public void resolveSegments() {
+        resolveAlone(() -> staged().resolveDecided(() -> !closed));
+    }
+
+    private void resolveAlone(Runnable work) {
+        node.resolving().acquire();
+        try {
+            work.run();
+        } finally {
+            node.resolving().release();
+        }
+    }
+
+    private SnapshotReader stored(KeyRange range, Timestamp at, LockHandler handler) {
         beginRead(at);
         Set<Timestamp> passed = new HashSet<>(0);
         // A lock that is written from now on belongs to a commit above this version.
         for (Map.Entry<byte[], LockRecord> entry : locks.within(range).entrySet()) {
-            LockRecord lock = locks.get(entry.getKey());
-            while (lock != null && blocks(lock, at, passed, handler)) {
-                lock = locks.get(entry.getKey());
-            }
+            awaitLock(entry.getKey(), at, passed, handler);
         }
         queue.awaitDurable(at);
         writes.awaitResolutions();
@@ -259,13 +313,14 @@ public final class LedRegion implements AutoCloseable {
     public Position position() {
         // In this order: a lock that is missed here is gone, or belongs to a later commit.
         Timestamp resolved = Timestamp.min(Timestamp.min(leased, queue.settled()), locks.oldest());
+        resolved = Timestamp.min(resolved, staged().invisibleUpTo());
         return new Position(writes.resolutionsAreDurable() ? resolved : Timestamp.ZERO, engine.durableIndex());
     }
 
     /** Returns the start of the oldest transaction whose lock the next leader could find; {@link Timestamp#MAX} if there is none. */
     public Timestamp oldestLock() {
         requireLease();
-        Timestamp oldest = locks.oldest();
+        Timestamp oldest = Timestamp.min(locks.oldest(), staged().oldest());
         writes.awaitResolutions();
         return oldest;
     }

@@ -4,6 +4,7 @@ import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.replica.RegionFences;
 import io.nokv.kv.replica.RegionLayout;
 import io.nokv.kv.replica.ReplicatedEngine;
+import io.nokv.kv.staged.StagedWrites;
 import io.nokv.lsm.Durability;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
@@ -35,6 +36,10 @@ final class RegionSplit {
             cleared.deleteRange(Family.DEFAULT, child.own().from(), child.own().to());
             child.setFence(written, FenceKey.REGION_END, child.range().to());
             fences.forEach((fence, value) -> child.setFence(written, fence, value));
+        }
+        WriteBatch segments = StagedWrites.cut(writes, parent.range(), boundaries);
+        if (!segments.isEmpty()) {
+            writes.submit(segments);
         }
         writes.submit(cleared);
         writes.write(written, Durability.FSYNC);

@@ -14,6 +14,9 @@ import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.percolator.OnePhaseCommit;
 import io.nokv.kv.percolator.Prewrite;
 import io.nokv.kv.percolator.ResolveLock;
+import io.nokv.kv.replica.ReplicatedEngine;
+import io.nokv.kv.staged.SegmentHost;
+import io.nokv.kv.staged.StagedWrites;
 import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.ChangeLog;
 import io.nokv.kv.store.KvStore;
@@ -43,6 +46,7 @@ public final class RegionWrites {
     private final Engine engine;
     private final KvStore store;
     private final LockIndex locks;
+    private final StagedWrites staged;
     private final CommitQueue queue;
     private final SafePoint safePoint;
     private final Runnable lease;
@@ -55,7 +59,7 @@ public final class RegionWrites {
     private final KeySample sample = new KeySample();
     private volatile CommitWriter writer;
 
-    RegionWrites(RegionContext node, Engine engine, KvStore store, LockIndex locks, CommitQueue queue,
+    RegionWrites(RegionContext node, ReplicatedEngine engine, KvStore store, LockIndex locks, CommitQueue queue,
             SafePoint safePoint, Runnable lease, Runnable onWrite) {
         this.node = node;
         this.engine = engine;
@@ -66,6 +70,8 @@ public final class RegionWrites {
         this.lease = lease;
         this.onWrite = onWrite;
         this.writer = (batch, _) -> engine.submit(batch);
+        this.staged = new StagedWrites(engine, engine.applied(), engine.range(), node.options().segmentKeys(),
+                new Host(), node.ports().scheduler());
     }
 
     /** Has {@code by} append all later commits of this home. */
@@ -93,6 +99,49 @@ public final class RegionWrites {
         }
     }
 
+    StagedWrites staged() {
+        return staged;
+    }
+
+    private final class Host implements SegmentHost {
+        @Override
+        public Timestamp now() {
+            return node.decisions().now();
+        }
+
+        @Override
+        public CheckTxnStatus.Outcome outcome(Timestamp startTs, Timestamp at) {
+            return node.decisions().outcome(startTs, at);
+        }
+
+        @Override
+        public void awaitWriters() {
+            node.latches().awaitHolders();
+        }
+
+        @Override
+        public void awaitSequenced(Timestamp commitTs) {
+            queue.awaitPlaced(commitTs);
+        }
+
+        @Override
+        public KeyState latestState() {
+            return RegionWrites.this.latestState();
+        }
+
+        @Override
+        public void requireHistory(Timestamp readTs, List<byte[]> keys) {
+            safePoint.ofRows().check(readTs, keys);
+        }
+
+        @Override
+        public void write(WriteBatch batch) {
+            WriteTicket ticket = engine.submit(batch);
+            onWrite.run();
+            ticket.awaitDurable();
+        }
+    }
+
     private KeyState latestState() {
         return store.latestState(locks::get, Long.MAX_VALUE);
     }
@@ -104,6 +153,10 @@ public final class RegionWrites {
         WriteTicket ticket;
         LatchTable.Held held = node.latches().acquire(keys);
         try {
+            Prewrite.Outcome.Locked locked = staged.lockOn(request.mutations());
+            if (locked != null) {
+                return locked;
+            }
             evaluation = Prewrite.evaluate(request, latestState());
             safePoint.ofRows().check(request.readTs(), keys);
             ticket = append(evaluation.writes(), false);
@@ -183,6 +236,10 @@ public final class RegionWrites {
         }
 
         private Decision decide(List<byte[]> keys, Timestamp commitTs) {
+            Prewrite.Outcome.Locked locked = staged.lockOn(writes.mutations());
+            if (locked != null) {
+                return new Decision.Locked(locked.key(), locked.lock());
+            }
             OnePhaseCommit.Outcome outcome = OnePhaseCommit.evaluate(
                     new OnePhaseCommit.Request(startTs, writes.readTs(), writes.mutations(), primary), latestState());
             // Afterwards: a conflicting version or the rollback record may have been collected meanwhile.

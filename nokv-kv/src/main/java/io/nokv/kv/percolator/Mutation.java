@@ -16,6 +16,15 @@ public sealed interface Mutation {
         return keys;
     }
 
+    /** Returns the size of the key and the value. */
+    default int payloadBytes() {
+        return key().length + switch (this) {
+            case Put put -> put.value.length;
+            case Insert insert -> insert.value.length;
+            case Add _,Delete _,Check _,CheckAbsent _ -> 0;
+        };
+    }
+
     /** Whether a commit leaves a new version of the key. */
     default boolean writes() {
         return switch (this) {

@@ -6,6 +6,7 @@ import io.nokv.control.root.RootReader;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.layout.LockRecord;
+import io.nokv.kv.layout.SegmentRecord;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.percolator.ResolveLock;
 import io.nokv.lsm.Cursor;
@@ -112,9 +113,13 @@ public final class NewRegions {
         WriteBatch batch = new WriteBatch();
         try (Cursor locks = copy.cursor(Family.LOCK, Range.ALL, null)) {
             for (locks.seekToFirst(); locks.isValid(); locks.next()) {
-                ResolveLock.end(VersionedKey.beginningOf(locks.key()), LockRecord.decode(locks.value()), null, batch);
+                if (!SegmentRecord.isHeader(locks.value())) {
+                    ResolveLock.end(VersionedKey.beginningOf(locks.key()), LockRecord.decode(locks.value()), null,
+                            batch);
+                }
             }
         }
+        SegmentRecord.readAll(copy, Range.ALL).forEach(segment -> segment.delete(batch));
         if (!batch.isEmpty()) {
             copy.write(batch, Durability.FSYNC);
         }

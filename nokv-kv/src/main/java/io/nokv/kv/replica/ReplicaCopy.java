@@ -6,6 +6,7 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.PartRecord;
+import io.nokv.kv.layout.SegmentRecord;
 import io.nokv.kv.layout.SharedTxn;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
@@ -157,6 +158,10 @@ public final class ReplicaCopy {
         VersionReader versions = new VersionReader(copy);
         try (Cursor locks = copy.cursor(Family.LOCK, Range.ALL, null)) {
             for (locks.seekToFirst(); locks.isValid(); locks.next()) {
+                if (SegmentRecord.isHeader(locks.value())) {
+                    // The store resolves segments when it opens.
+                    continue;
+                }
                 LockRecord lock = LockRecord.decode(locks.value());
                 WriteRecord primary = versions.ofTransaction(lock.primary(), lock.startTs());
                 ResolveLock.end(VersionedKey.beginningOf(locks.key()), lock,

@@ -41,6 +41,14 @@ public final class LatchTable {
         return new Held(wanted, distinct);
     }
 
+    /** Waits until every latch that is held now has been released. */
+    public void awaitHolders() {
+        for (FairMutex stripe : stripes) {
+            stripe.acquire();
+            stripe.release();
+        }
+    }
+
     /** Latches held by one request. */
     public final class Held implements AutoCloseable {
         private final int[] held;

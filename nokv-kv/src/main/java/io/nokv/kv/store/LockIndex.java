@@ -5,6 +5,7 @@ import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.LockRecord;
+import io.nokv.kv.layout.SegmentRecord;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Engine;
@@ -32,7 +33,9 @@ public final class LockIndex {
         this.scheduler = scheduler;
         try (Cursor cursor = engine.cursor(Family.LOCK, new Range(range.from(), range.to()), null)) {
             for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
-                locks.put(VersionedKey.beginningOf(cursor.key()), LockRecord.decode(cursor.value()));
+                if (!SegmentRecord.isHeader(cursor.value())) {
+                    locks.put(VersionedKey.beginningOf(cursor.key()), LockRecord.decode(cursor.value()));
+                }
             }
         }
     }

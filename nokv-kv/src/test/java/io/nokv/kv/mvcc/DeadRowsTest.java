@@ -10,8 +10,7 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.World;
 import io.nokv.kv.client.CommitAnswer;
-import io.nokv.kv.client.RowScan;
-import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.percolator.Mutation;
@@ -151,14 +150,14 @@ class DeadRowsTest {
         world.close();
     }
 
-    private void check(SnapshotReader reader, TreeMap<String, String> state, Random random) {
+    private void check(RowReader reader, TreeMap<String, String> state, Random random) {
         String from = "k%02d".formatted(random.nextInt(50));
         String to = "k%02d".formatted(50 + random.nextInt(50));
         boolean reverse = random.nextInt(3) == 0;
         List<String> expected = new ArrayList<>();
         state.subMap(from, to).forEach((key, value) -> expected.add(key + "=" + value));
         List<String> found = new ArrayList<>();
-        try (RowScan scan = reader.scan(World.key(from), World.key(to), reverse)) {
+        try (RowReader.Rows scan = reader.scan(World.key(from), World.key(to), reverse)) {
             while (scan.next()) {
                 found.add(World.text(scan.key()) + "=" + World.text(scan.value()));
             }

@@ -5,8 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.KeyValues;
 import io.nokv.kv.World;
-import io.nokv.kv.client.RowScan;
-import io.nokv.kv.client.SnapshotReader;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
@@ -20,11 +19,11 @@ final class TakenRowsTest {
     private static final int ROWS = 1_000;
 
     /** How many rows did not come by a step of their own. */
-    private static int taken(SnapshotReader reader, String prefix) {
+    private static int taken(RowReader reader, String prefix) {
         List<String> rows = new ArrayList<>();
         KeyValues some = new KeyValues(200);
         int taken = 0;
-        try (RowScan scan = reader.scan(World.key(""), null, false)) {
+        try (RowReader.Rows scan = reader.scan(World.key(""), null, false)) {
             while (scan.next()) {
                 rows.add(World.text(scan.key()) + "=" + World.text(scan.value()));
                 if (!World.text(scan.key()).startsWith(prefix)) {
@@ -59,7 +58,7 @@ final class TakenRowsTest {
         try (World world = new World()) {
             commit(world, "first", 1);
             world.kv.engine().flush();
-            SnapshotReader before = world.latest();
+            RowReader before = world.latest();
             assertTrue(taken(before, "d/") > ROWS * 9 / 10);
             commit(world, "second", 7);
             assertTrue(taken(before, "d/") > ROWS / 2);

@@ -1,26 +1,27 @@
 package io.nokv.sql.change;
 
-import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.exec.Cursor;
-import io.nokv.sql.exec.MemoryBudget;
+import io.nokv.sql.exec.Execution;
 import io.nokv.sql.parse.Change;
-import java.util.ArrayList;
-import java.util.Arrays;
+import io.nokv.sql.scratch.ScratchSpace;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.ObjIntConsumer;
 
 /** The rows of a change's query, by column: what is there and what the statement gives. */
 final class ChangeRows {
     private final Map<String, Integer> known = new HashMap<>();
     private final Map<String, Integer> given = new HashMap<>();
-    private final List<Object[]> rows;
+    private final StatementRows rows;
+    private final IntPredicate selected;
+    private final Execution execution;
 
-    /** @param offset the index of the change's first column in each row */
-    ChangeRows(Change change, List<Object[]> rows, int offset) {
+    /**
+     * @param selected which of the rows belong to this change, by number
+     * @param offset the index of the change's first column in each row
+     */
+    ChangeRows(Change change, StatementRows rows, IntPredicate selected, int offset, Execution execution) {
         for (String column : change.known()) {
             known.put(column, offset + known.size());
         }
@@ -28,32 +29,31 @@ final class ChangeRows {
             given.put(column, offset + known.size() + given.size());
         }
         this.rows = rows;
+        this.selected = selected;
+        this.execution = execution;
     }
 
-    /**
-     * Reads all rows before anything changes. Of the rows that a join finds several times, it keeps the first.
-     *
-     * @throws SqlFailure 54000 for more than {@link Changes#MAX_ROWS}, 53200 for more than the memory of a statement
-     */
-    static List<Object[]> read(Change change, Cursor cursor, MemoryBudget budget) {
-        List<Object[]> rows = new ArrayList<>();
-        Set<List<Object>> found = new HashSet<>();
-        for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
-            if (change.joined() && !found.add(Arrays.asList(row).subList(0, change.known().size()))) {
-                continue;
+    /** Passes each row with its number to {@code action}. Fails if the statement is cancelled or times out. */
+    void forEach(ObjIntConsumer<Object[]> action) {
+        for (int number = 0; number < rows.size(); number++) {
+            if (selected.test(number)) {
+                action.accept(get(number), number);
             }
-            if (rows.size() == Changes.MAX_ROWS) {
-                throw SqlState.LIMIT_EXCEEDED.failure("a statement can change at most " + Changes.MAX_ROWS
-                        + " rows; split it with a condition on the key");
-            }
-            budget.charge(MemoryBudget.weight(row));
-            rows.add(row);
         }
-        return rows;
     }
 
-    List<Object[]> rows() {
-        return rows;
+    Object[] get(int number) {
+        execution.tick();
+        return rows.get(number);
+    }
+
+    /** Returns the number of rows of the whole statement. */
+    int size() {
+        return rows.size();
+    }
+
+    ScratchSpace scratch() {
+        return execution.terms().workspace().scratch();
     }
 
     Object known(Object[] row, String column) {

@@ -10,18 +10,13 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.parse.Change;
-import java.util.ArrayList;
+import io.nokv.sql.scratch.RowSet;
 import java.util.Arrays;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.BitSet;
 import java.util.function.ToLongBiFunction;
 
 /** Runs a change: reads what to change, then changes it. */
 public final class Changes {
-    /** Rows that one statement changes at most. */
-    public static final int MAX_ROWS = 10_000;
-
     private Changes() {}
 
     /** Whether the change is a part of transactions; mounts, quotas and sessions change at once and alone. */
@@ -31,9 +26,9 @@ public final class Changes {
 
     /**
      * @param count of the rows that were changed
-     * @param returned empty without a RETURNING
+     * @param returned empty without a RETURNING; the caller closes it
      */
-    public record Done(long count, List<Object[]> returned) {}
+    public record Done(long count, Cursor returned) {}
 
     /**
      * Applies all rows to the transaction, or throws; then the caller undoes what was applied.
@@ -42,44 +37,51 @@ public final class Changes {
      */
     public static Done apply(Change change, Operator query, Operator returning, Execution execution, NamespaceTxn txn,
             Clock clock) {
-        ReturnedRows returned = new ReturnedRows(returning, execution);
-        List<Object[]> all = read(change, query, execution);
-        long count = applyAll(change, all, (part, rows) -> part.table() == NamespaceTable.XATTRS
-                ? new XattrChanges(part, rows, txn, execution.mount(), returned).apply()
-                : new EntryChanges(part, rows, txn, execution.mount(), clock, returned).apply());
-        return new Done(count, returned.finish(all));
+        try (StatementRows all = new StatementRows(execution);
+                ReturnedRows returned = new ReturnedRows(returning, execution)) {
+            read(change, query, execution, all);
+            long count = applyAll(change, all, execution, (part, rows) -> part.table() == NamespaceTable.XATTRS
+                    ? new XattrChanges(part, rows, txn, execution.mount(), returned).apply()
+                    : new EntryChanges(part, rows, txn, execution.mount(), clock, returned).apply());
+            return new Done(count, returned.finish());
+        }
     }
 
     /** For a change that is no part of transactions. */
     public static long applyToRegistry(Change change, Operator query, Execution execution, LocalNamespace namespace) {
-        return applyAll(change, read(change, query, execution),
-                (part, rows) -> new RegistryChanges(part, rows, namespace, execution.mount()).apply());
+        try (StatementRows all = new StatementRows(execution)) {
+            read(change, query, execution, all);
+            return applyAll(change, all, execution,
+                    (part, rows) -> new RegistryChanges(part, rows, namespace, execution.mount()).apply());
+        }
     }
 
     /** Applies the rows, and returns how many were changed. ON CONFLICT DO UPDATE is applied as an INSERT and an UPDATE. */
-    private static long applyAll(Change change, List<Object[]> rows, ToLongBiFunction<Change, ChangeRows> apply) {
+    private static long applyAll(Change change, StatementRows rows, Execution execution,
+            ToLongBiFunction<Change, ChangeRows> apply) {
         Change update = change.conflict() == null ? null : change.conflict().update();
         if (update == null) {
-            return apply.applyAsLong(change, new ChangeRows(change, rows, 0));
+            return apply.applyAsLong(change, new ChangeRows(change, rows, _ -> true, 0, execution));
         }
         int offset = change.given().size();
         int[] key = change.conflict().key().stream().mapToInt(change.given()::indexOf).filter(at -> at >= 0).toArray();
-        Set<List<Object>> affected = new HashSet<>();
-        List<Object[]> inserted = new ArrayList<>();
-        List<Object[]> updated = new ArrayList<>();
-        for (Object[] row : rows) {
-            List<Object> proposed = Arrays.stream(key).mapToObj(at -> row[at]).toList();
-            boolean isNew = row[offset] == null;
-            if (affected.contains(proposed)) {
-                throw affectedTwice();
-            }
-            if (isNew || Boolean.TRUE.equals(row[row.length - 1])) {
-                affected.add(proposed);
-                (isNew ? inserted : updated).add(row);
+        BitSet inserted = new BitSet();
+        BitSet updated = new BitSet();
+        try (RowSet affected = new RowSet(execution.terms().workspace().scratch())) {
+            for (int number = 0; number < rows.size(); number++) {
+                execution.tick();
+                Object[] row = rows.get(number);
+                Object[] proposed = Arrays.stream(key).mapToObj(at -> row[at]).toArray();
+                boolean isNew = row[offset] == null;
+                boolean applies = isNew || Boolean.TRUE.equals(row[row.length - 1]);
+                if (applies ? !affected.add(proposed) : affected.contains(proposed)) {
+                    throw affectedTwice();
+                }
+                (isNew ? inserted : updated).set(number, applies);
             }
         }
-        return apply.applyAsLong(change, new ChangeRows(change, inserted, 0))
-                + apply.applyAsLong(update, new ChangeRows(update, updated, offset));
+        return apply.applyAsLong(change, new ChangeRows(change, rows, inserted::get, 0, execution))
+                + apply.applyAsLong(update, new ChangeRows(update, rows, updated::get, offset, execution));
     }
 
     static SqlFailure affectedTwice() {
@@ -87,9 +89,15 @@ public final class Changes {
                 "ON CONFLICT DO UPDATE cannot affect a row a second time; remove the duplicate keys from the inserted rows");
     }
 
-    private static List<Object[]> read(Change change, Operator query, Execution execution) {
-        try (Cursor cursor = query.open(execution)) {
-            return ChangeRows.read(change, cursor, execution.budget());
+    /** Reads all rows before anything changes. Of the rows that a join finds several times, it keeps the first. */
+    private static void read(Change change, Operator query, Execution execution, StatementRows into) {
+        try (Cursor cursor = query.open(execution);
+                RowSet found = new RowSet(execution.terms().workspace().scratch())) {
+            for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
+                if (!change.joined() || found.add(Arrays.copyOf(row, change.known().size()))) {
+                    into.add(row);
+                }
+            }
         }
     }
 }

@@ -9,19 +9,13 @@ import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
-import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.json.Jsonb;
 import io.nokv.sql.parse.Change;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
+import io.nokv.sql.scratch.RowSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
-import java.util.Set;
 
 /** Changes of names and attributes as mutations of one transaction. */
 final class EntryChanges {
@@ -40,8 +34,8 @@ final class EntryChanges {
     private final ReturnedRows returned;
     private final ParentDirectories parents;
     private final boolean byPath;
-    private long skipped;
-    private final Set<Place> tagged = new HashSet<>();
+    private long count;
+    private final RowSet tagged;
 
     EntryChanges(Change change, ChangeRows rows, NamespaceTxn txn, String defaultMount, Clock clock,
             ReturnedRows returned) {
@@ -51,6 +45,7 @@ final class EntryChanges {
         this.defaultMount = defaultMount;
         this.clock = clock;
         this.returned = returned;
+        this.tagged = new RowSet(rows.scratch());
         this.parents = new ParentDirectories(portions);
         this.byPath = change.table() == NamespaceTable.FILES;
     }
@@ -58,41 +53,43 @@ final class EntryChanges {
     /** Returns the number of changed rows. After a failure the caller rolls back. */
     long apply() {
         if (change.verb() == Change.Verb.DELETE && returned.areWanted()) {
-            rows.rows().forEach(row -> returned.add(byPath
+            rows.forEach((row, _) -> returned.add(byPath
                     ? new Object[]{rows.known(row, "mount"), rows.known(row, "path")}
                     : new Object[]{rows.known(row, "mount"), rows.known(row, "parent"), rows.known(row, "name")}));
         }
-        List<Object[]> ordered = change.verb() == Change.Verb.DELETE
-                ? childrenFirst()
-                : rows.gives("path") ? directoriesFirst() : rows.rows();
-        portions.run(ordered, row -> {
-            switch (change.verb()) {
-                case INSERT -> insert(row);
-                case UPDATE -> update(row);
-                case DELETE -> delete(row);
-            }
-        });
-        return ordered.size() - skipped;
+        if (byPath) {
+            returned.resolvePlacesWith(place -> new Object[]{place[0],
+                    parents.pathOf((String) place[0], (Long) place[1], FileName.ofEscaped((String) place[2]))});
+        }
+        try (tagged) {
+            portions.run(() -> {
+                if (rows.size() > 1 && change.verb() == Change.Verb.DELETE) {
+                    EntryOrder.childrenFirst(rows, this::apply);
+                } else if (rows.size() > 1 && rows.gives("path")) {
+                    EntryOrder.directoriesFirst(rows, change.verb() == Change.Verb.INSERT, this::apply);
+                } else {
+                    rows.forEach(this::apply);
+                }
+            });
+        }
+        return count;
     }
 
-    /** A directory that the statement names must exist before the rows below it would create it as their parent. */
-    private List<Object[]> directoriesFirst() {
-        return rows.rows().stream().sorted(Comparator.comparingInt(row -> {
-            boolean directory = change.verb() == Change.Verb.INSERT
-                    ? FileType.DIRECTORY.name().equalsIgnoreCase((String) rows.given(row, "type"))
-                    : isDirectory(row);
-            return directory ? FileRow.depth((String) rows.required(row, "path")) : Integer.MAX_VALUE;
-        })).toList();
+    private void apply(Object[] row, int number) {
+        count++;
+        switch (change.verb()) {
+            case INSERT -> insert(row, number);
+            case UPDATE -> update(row, number);
+            case DELETE -> delete(row);
+        }
     }
 
     /** Notes the place that a row has after the change. */
-    private void changed(Object[] row, String mount, long parent, FileName name) {
-        returned.addLater(row, () -> byPath
-                ? new Object[]{mount, parents.pathOf(mount, parent, name)}
-                : new Object[]{mount, parent, name.escaped()});
+    private void changed(int number, String mount, long parent, FileName name) {
+        returned.addLater(number, () -> new Object[]{mount, parent, name.escaped()});
     }
 
-    private void insert(Object[] row) {
+    private void insert(Object[] row, int number) {
         String mount = rows.givenMount(row, defaultMount);
         ParentDirectories.Target target = byPath
                 ? parents.create(mount, (String) rows.required(row, "path"),
@@ -114,14 +111,14 @@ final class EntryChanges {
                     ? portions.applyUnlessPresent(mutation)
                     : portions.applyNow(mutation);
             if (result == null) {
-                skipped++;
+                count--;
                 return;
             }
             if (xattrs != null) {
                 XattrObjects.differences(mount, result.entry().inode(), null, (Jsonb) xattrs).forEach(portions::add);
             }
         }
-        changed(row, mount, target.parent(), target.name());
+        changed(number, mount, target.parent(), target.name());
     }
 
     private NewInode newInode(Object[] row) {
@@ -241,17 +238,17 @@ final class EntryChanges {
         }
     }
 
-    private void update(Object[] row) {
+    private void update(Object[] row, int number) {
         String mount = (String) rows.known(row, "mount");
         long inode = rows.knownLong(row, "inode");
         if (change.table() == NamespaceTable.INODES) {
-            returned.addLater(row, () -> new Object[]{mount, inode});
+            returned.addLater(number, () -> new Object[]{mount, inode});
         } else {
-            rename(row, mount);
+            rename(row, number, mount);
         }
         if (rows.givenNotNull(row, "xattrs") instanceof Jsonb xattrs) {
             // Another name of the same inode may have changed them already.
-            if (tagged.add(new Place(mount, inode))) {
+            if (tagged.add(new Object[]{mount, inode})) {
                 XattrObjects.differences(mount, inode, (Jsonb) rows.known(row, "xattrs"), xattrs)
                         .forEach(portions::add);
             }
@@ -270,7 +267,7 @@ final class EntryChanges {
         }
     }
 
-    private void rename(Object[] row, String mount) {
+    private void rename(Object[] row, int number, String mount) {
         long parent = rows.knownLong(row, "parent");
         FileName name = FileName.ofEscaped((String) rows.known(row, "name"));
         Long toParent = rows.givenLong(row, "parent");
@@ -282,12 +279,12 @@ final class EntryChanges {
             target = moved.parent();
             toName = moved.name();
         }
-        changed(row, mount, target, toName);
+        changed(number, mount, target, toName);
         if (target == parent && toName.equals(name)) {
             return;
         }
         portions.add(new Mutation.Rename(mount, parent, name, mount, target, toName, Mutation.RenameMode.NO_REPLACE));
-        if (isDirectory(row)) {
+        if (EntryOrder.isDirectory(rows, row)) {
             parents.forget();
         }
     }
@@ -296,38 +293,8 @@ final class EntryChanges {
         String mount = (String) rows.known(row, "mount");
         long parent = rows.knownLong(row, "parent");
         FileName name = FileName.ofEscaped((String) rows.known(row, "name"));
-        portions.add(isDirectory(row)
+        portions.add(EntryOrder.isDirectory(rows, row)
                 ? new Mutation.RemoveDir(mount, parent, name)
                 : new Mutation.Unlink(mount, parent, name));
-    }
-
-    private boolean isDirectory(Object[] row) {
-        return rows.known(row, "type").equals(FileType.DIRECTORY.name());
-    }
-
-    private record Place(String mount, long inode) {}
-
-    /** A directory goes after everything below it that goes too. */
-    private List<Object[]> childrenFirst() {
-        Map<Place, Object[]> directories = new HashMap<>();
-        for (Object[] row : rows.rows()) {
-            if (isDirectory(row)) {
-                directories.put(new Place((String) rows.known(row, "mount"), rows.knownLong(row, "inode")), row);
-            }
-        }
-        record Deep(Object[] row, int depth) {}
-        List<Deep> deep = new ArrayList<>();
-        for (Object[] row : rows.rows()) {
-            int depth = 0;
-            String mount = (String) rows.known(row, "mount");
-            Object[] above = directories.get(new Place(mount, rows.knownLong(row, "parent")));
-            while (above != null && depth <= directories.size()) {
-                depth++;
-                above = directories.get(new Place(mount, rows.knownLong(above, "parent")));
-            }
-            deep.add(new Deep(row, depth));
-        }
-        deep.sort((a, b) -> Integer.compare(b.depth, a.depth));
-        return deep.stream().map(Deep::row).toList();
     }
 }

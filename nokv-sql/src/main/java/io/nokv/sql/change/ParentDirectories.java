@@ -23,6 +23,8 @@ final class ParentDirectories {
     /** The place of an entry. */
     record Target(long parent, FileName name) {}
 
+    private static final int MAX_CACHED = 32_768;
+
     private final Portions portions;
     private final Map<NamespacePath, Long> known = new HashMap<>();
 
@@ -66,6 +68,9 @@ final class ParentDirectories {
                 throw SqlState.NOT_A_DIRECTORY.failure("not a directory: " + path);
             }
             inode = entry.inode();
+            if (known.size() == MAX_CACHED) {
+                known.clear();
+            }
             known.put(path, inode);
         }
         return inode;

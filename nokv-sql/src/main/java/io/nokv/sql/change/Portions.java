@@ -7,7 +7,6 @@ import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.Reason;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Hands the changes of a statement to its transaction in portions, for their store may be led by another machine. */
 final class Portions {
@@ -59,10 +58,10 @@ final class Portions {
         }
     }
 
-    /** Has {@code change} {@link #add} what is to be done for each of {@code rows}. What it throws comes behind refusals of rows before. */
-    void run(List<Object[]> rows, Consumer<Object[]> change) {
+    /** Runs {@code changes}, which {@linkplain #add adds} mutations, and applies all. The rejection of an earlier mutation precedes its own failure. */
+    void run(Runnable changes) {
         try {
-            rows.forEach(change);
+            changes.run();
         } catch (RuntimeException e) {
             flush();
             throw e;

@@ -19,7 +19,7 @@ final class RegistryChanges {
     private final ChangeRows rows;
     private final LocalNamespace namespace;
     private final String defaultMount;
-    private long skipped;
+    private long count;
 
     RegistryChanges(Change change, ChangeRows rows, LocalNamespace namespace, String defaultMount) {
         this.change = change;
@@ -29,7 +29,8 @@ final class RegistryChanges {
     }
 
     long apply() {
-        for (Object[] row : rows.rows()) {
+        rows.forEach((row, _) -> {
+            count++;
             switch (change.table()) {
                 case MOUNTS -> mount(row);
                 case QUOTAS, OWNER_QUOTAS -> quota(row);
@@ -38,8 +39,8 @@ final class RegistryChanges {
                 case DENTRIES, INODES, ENTRIES, FILES, XATTRS, INDEXES, SNAPSHOTS, OPEN_FILES, LOCKS, SUBTREES ->
                     throw new AssertionError(change.table());
             }
-        }
-        return rows.rows().size() - skipped;
+        });
+        return count;
     }
 
     /** Skips a row whose key exists under ON CONFLICT DO NOTHING, and otherwise fails with 23505. */
@@ -47,7 +48,7 @@ final class RegistryChanges {
         if (!change.skipsConflicts()) {
             throw SqlState.ALREADY_EXISTS.failure(message);
         }
-        skipped++;
+        count--;
     }
 
     private void mount(Object[] row) {

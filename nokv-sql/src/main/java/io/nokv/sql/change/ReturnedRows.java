@@ -2,33 +2,36 @@ package io.nokv.sql.change;
 
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
-import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
-import java.util.ArrayList;
-import java.util.IdentityHashMap;
-import java.util.List;
-import java.util.Objects;
+import io.nokv.sql.scratch.RankedRows;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
-/** What RETURNING gives for the rows of a change: one query by key each. */
-final class ReturnedRows {
-    private final Operator query;
+/** The result of RETURNING for the rows of a change, from one query by key for each. */
+final class ReturnedRows implements AutoCloseable {
+    private final @Nullable Operator query;
     private final Execution execution;
-    private final List<Object[]> rows = new ArrayList<>();
-    private final IdentityHashMap<Object[], Supplier<Object[]>> later = new IdentityHashMap<>();
+    private final StatementRows rows;
+    /** The places of the rows that are returned at the end, by the number of their source row. */
+    private final RankedRows later;
+    private UnaryOperator<Object[]> keyOfPlace = UnaryOperator.identity();
+    private boolean finished;
 
-    /** @param query with the key as its last parameters; null: nothing is returned */
-    ReturnedRows(Operator query, Execution execution) {
+    /** @param query has the key as its last parameters; null if nothing is returned */
+    ReturnedRows(@Nullable Operator query, Execution execution) {
         this.query = query;
         this.execution = execution;
+        this.rows = new StatementRows(execution);
+        this.later = new RankedRows(execution.terms().workspace().scratch());
     }
 
     boolean areWanted() {
         return query != null;
     }
 
-    /** As the row is now. */
-    void add(Object... key) {
+    /** Adds a row as it is now. */
+    void add(Object[] key) {
         if (query == null) {
             return;
         }
@@ -36,24 +39,35 @@ final class ReturnedRows {
         try (Cursor cursor = query.open(execution)) {
             Object[] row = cursor.next();
             if (row != null) {
-                execution.budget().charge(MemoryBudget.weight(row));
                 rows.add(row);
             }
         }
     }
 
-    /** Notes a row that is returned as it is at the end of the statement, with the key that it has then. */
-    void addLater(Object[] source, Supplier<Object[]> key) {
+    /** Notes a row that is returned as it is at the end of the statement. */
+    void addLater(int source, Supplier<Object[]> place) {
         if (query != null) {
-            later.put(source, key);
+            later.put(source, place.get());
         }
     }
 
-    /** Returns the result. The rows of {@link #addLater} have the order of their sources. */
-    List<Object[]> finish(List<Object[]> sources) {
-        if (!later.isEmpty()) {
-            sources.stream().map(later::get).filter(Objects::nonNull).forEach(key -> add(key.get()));
+    /** Sets the function that finds the key of a place at the end of the statement. By default a place is its own key. */
+    void resolvePlacesWith(UnaryOperator<Object[]> function) {
+        keyOfPlace = function;
+    }
+
+    /** Returns the result, which the caller closes. The rows of {@link #addLater} have the order of their sources. */
+    Cursor finish() {
+        later.forEach(place -> add(keyOfPlace.apply(place)));
+        finished = true;
+        return rows.toCursor();
+    }
+
+    @Override
+    public void close() {
+        later.close();
+        if (!finished) {
+            rows.close();
         }
-        return rows;
     }
 }

@@ -43,7 +43,7 @@ public final class TempChanges {
                 }
             }
         }
-        return new Changes.Done(count, returned);
+        return new Changes.Done(count, Cursor.of(returned));
     }
 
     private int[] positions(Change of) {

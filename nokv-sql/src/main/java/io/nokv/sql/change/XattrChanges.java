@@ -28,10 +28,10 @@ final class XattrChanges {
 
     /** Returns the number of changed rows. After a failure the caller rolls back. */
     long apply() {
-        if (change.verb() == Change.Verb.DELETE) {
-            rows.rows().forEach(row -> returned.add(key(row)));
+        if (change.verb() == Change.Verb.DELETE && returned.areWanted()) {
+            rows.forEach((row, _) -> returned.add(key(row)));
         }
-        portions.run(rows.rows(), row -> {
+        portions.run(() -> rows.forEach((row, number) -> {
             Mutation mutation = switch (change.verb()) {
                 case INSERT -> new Mutation.SetXattr(mount(row), inode(row), name(row), value(row), XattrMode.CREATE);
                 case UPDATE -> new Mutation.SetXattr(mount(row), inode(row), name(row), value(row), XattrMode.REPLACE);
@@ -44,9 +44,9 @@ final class XattrChanges {
             }
             count++;
             if (change.verb() != Change.Verb.DELETE) {
-                returned.addLater(row, () -> key(row));
+                returned.addLater(number, () -> key(row));
             }
-        });
+        }));
         return count;
     }
 

@@ -94,7 +94,7 @@ final class SessionChanges {
         for (int attempt = 1;; attempt++) {
             SqlResult result = null;
             try (NamespaceTxn alone = context.namespace.begin()) {
-                result = attempts.run(run, alone, alone.mark(), each -> apply(each, alone));
+                result = attempts.run(run, alone, alone.mark(), each -> apply(each, alone, true));
                 alone.commit();
                 return result;
             } catch (RuntimeException e) {
@@ -112,7 +112,7 @@ final class SessionChanges {
     }
 
     private SqlResult changeInBlock(Run run) {
-        SqlResult result = inBlock(run, this::apply);
+        SqlResult result = inBlock(run, (attempt, txn) -> apply(attempt, txn, false));
         transaction.changed(result.updateCount());
         return result;
     }
@@ -125,16 +125,31 @@ final class SessionChanges {
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             txn.rollbackTo(mark);
             throw e;
+        } finally {
+            txn.release(mark);
         }
     }
 
-    private SqlResult apply(Run run, NamespaceTxn into) {
+    /** @param commits whether the commit follows; its long part is then done here, where it can be cancelled */
+    private SqlResult apply(Run run, NamespaceTxn into, boolean commits) {
         Change change = run.plan().change();
-        return returning(run, into, execution -> Changes.apply(change, WriteLocks.around(change, run.plan().operator()),
-                run.plan().returning(), execution, into, ports.clock()));
+        return returning(run, into, execution -> {
+            Changes.Done done = Changes.apply(change, WriteLocks.around(change, run.plan().operator()),
+                    run.plan().returning(),
+                    execution, into, ports.clock());
+            try {
+                if (commits) {
+                    into.prepare(execution::tickOfWait);
+                }
+                return done;
+            } catch (RuntimeException | Error e) {
+                done.returned().close();
+                throw e;
+            }
+        });
     }
 
-    /** Runs a change. The rows of RETURNING are in memory before the change is committed. */
+    /** Runs a change. The rows of RETURNING are computed before the change is committed. */
     private SqlResult returning(Run run, NamespaceView view, Function<Execution, Changes.Done> change) {
         Execution execution = context.start(run, view);
         SqlResult returned = null;
@@ -143,7 +158,7 @@ final class SessionChanges {
             if (run.plan().returning() == null) {
                 return new UpdateResult(done.count());
             }
-            returned = context.active.result(run, execution, Cursor.of(done.returned()), null);
+            returned = context.active.result(run, execution, done.returned(), null);
             return returned;
         } finally {
             if (returned == null) {

@@ -195,6 +195,8 @@ public final class ListInserter {
             }
             txn.rollbackTo(mark);
             return steps.stream().map(this::apply).toList();
+        } finally {
+            txn.release(mark);
         }
     }
 

@@ -2,6 +2,9 @@ package io.nokv.sql.scratch;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.type.Datum;
@@ -58,6 +61,16 @@ final class RowCodec {
             }
         }
         end(out, start);
+    }
+
+    static byte[] encode(@Nullable Object[] row) {
+        ByteBuf out = new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, 64, Integer.MAX_VALUE);
+        write(row, out);
+        return ByteBufUtil.getBytes(out);
+    }
+
+    static Object[] decode(byte[] encoded) {
+        return read(Unpooled.wrappedBuffer(encoded), null);
     }
 
     /** Leaves room for a length. */

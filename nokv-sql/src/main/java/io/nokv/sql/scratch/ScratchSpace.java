@@ -1,6 +1,8 @@
 package io.nokv.sql.scratch;
 
 import io.nokv.base.port.Ports;
+import io.nokv.base.spill.SpillMap;
+import io.nokv.base.spill.SpillSpace;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.sql.error.SqlState;
@@ -10,7 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * The temporary files of one SQL engine, and the limit on their total size. A file is unlinked as soon as it is open, so it needs no cleanup after a
  * crash and is never part of a backup. Thread-safe.
  */
-public final class ScratchSpace {
+public final class ScratchSpace implements SpillSpace {
+    private static final long MAP_CACHE_BYTES = 4L << 20;
     private static final String DIRECTORY = "tmp";
     /** Temporary files leave this much of the disk to the database. */
     private static final long MIN_FREE_BYTES = 256L << 20;
@@ -30,7 +33,13 @@ public final class ScratchSpace {
         return used.get();
     }
 
-    synchronized VfsFile create() {
+    /** Returns an empty map that overflows into this space; close it. */
+    public SpillMap newMap() {
+        return new SpillMap(this, MAP_CACHE_BYTES);
+    }
+
+    @Override
+    public synchronized VfsFile create() {
         Vfs vfs = ports.vfs();
         vfs.makeDirectories(DIRECTORY);
         // A crash between the next two calls leaves one empty file, which the next call reuses.
@@ -46,7 +55,8 @@ public final class ScratchSpace {
     }
 
     /** Reserves space, or fails with 53400 at the limit and with 53100 if the disk is nearly full. */
-    void take(long bytes) {
+    @Override
+    public void take(long bytes) {
         long total = used.addAndGet(bytes);
         try {
             if (total > limitBytes) {
@@ -66,7 +76,8 @@ public final class ScratchSpace {
         }
     }
 
-    void release(long bytes) {
+    @Override
+    public void release(long bytes) {
         used.addAndGet(-bytes);
     }
 }

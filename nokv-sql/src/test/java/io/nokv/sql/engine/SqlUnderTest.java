@@ -24,7 +24,7 @@ public final class SqlUnderTest implements AutoCloseable {
     public final SqlSession session;
     private long statements;
 
-    private SqlUnderTest(NamespaceUnderTest fs) {
+    SqlUnderTest(NamespaceUnderTest fs) {
         this.fs = fs;
         this.ports = new Ports(fs.ports.clock(), fs.ports.entropy(), fs.ports.scheduler(), new MemVfs());
         this.engine = NokvSqlEngine.open(fs.namespace(), ports);

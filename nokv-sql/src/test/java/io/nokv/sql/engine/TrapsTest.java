@@ -276,14 +276,6 @@ final class TrapsTest {
     }
 
     @Test
-    void aChangeHasAtMostTenThousandRows() {
-        String many = IntStream.range(0, 101).mapToObj(i -> "(" + i + ")").collect(Collectors.joining(", "));
-        assertEquals("54000", sql.state("INSERT INTO dentries (parent, name) SELECT 16777216, a.i || '-' || b.i FROM"
-                + " (VALUES " + many + ") a(i), (VALUES " + many + ") b(i)"));
-        assertEquals(0L, sql.value("SELECT count(*) FROM dentries"));
-    }
-
-    @Test
     void aLimitStopsTheScan() {
         files(2000);
         assertEquals(3, sql.rows("SELECT name FROM entries WHERE mount = 'm' LIMIT 3").size());

@@ -16,30 +16,32 @@ import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.Spillable;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.watch.Announcement;
 import io.nokv.fsmeta.watch.FeedEvent;
-import io.nokv.fsmeta.watch.FeedEvents;
+import io.nokv.fsmeta.watch.PendingEvents;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The changes of one transaction: applies mutations one after the other, each seeing those before. Not thread-safe. */
 public final class ChangeSet {
     private static final Comparator<MountChanges> BY_MOUNT = Comparator.comparingLong(m -> m.mount);
 
     /** A state to go back to. */
-    public record Mark(int txnMark, int events, int usage) {}
+    public record Mark(int txnMark, long events, int usage) {}
 
     public final ChangeSets shared;
     public final Txn txn;
     public final long nowNs;
     public final UsageChanges usage = new UsageChanges();
     private final Map<String, MountChanges> mounts = new LinkedHashMap<>();
-    private final List<Announcement> events = new ArrayList<>();
+    private final PendingEvents events;
     final InodeAllocation numbers;
     private boolean reclaiming;
     private boolean retried;
@@ -50,6 +52,9 @@ public final class ChangeSet {
     /** Null until a path is resolved. */
     private PathDependencies paths;
     private boolean checksPathRows;
+    /** The keys that do not count towards the limit on one transaction, because they can be spilled. */
+    private int spillableKeys;
+    private boolean spilled;
     /** Null for nobody. */
     private LongConsumer whenCommitted;
 
@@ -59,6 +64,7 @@ public final class ChangeSet {
         this.shared = shared;
         this.txn = txn;
         this.numbers = shared.numbers.begin();
+        this.events = new PendingEvents(txn, shared.ports.entropy());
         this.nowNs = shared.ports.clock().wallNanos();
     }
 
@@ -100,12 +106,45 @@ public final class ChangeSet {
     public void requireNotTooLarge() {
         if (isTooLarge()) {
             throw new NamespaceException(Reason.TOO_LARGE,
-                    "a transaction writes at most " + Limits.MAX_TRANSACTION_KEYS + " rows");
+                    "a transaction writes at most " + Limits.MAX_TRANSACTION_KEYS + " rows"
+                            + (txn.spillable() == null ? " in this store; split it into several" : ""));
         }
     }
 
     boolean isTooLarge() {
-        return !trial && txn.size() > Limits.MAX_TRANSACTION_KEYS;
+        return !trial && txn.size() - spillableKeys > Limits.MAX_TRANSACTION_KEYS;
+    }
+
+    /**
+     * Moves writes and events to disk if they are many and the store can commit them from there. A client's transaction calls this between mutations.
+     *
+     * @param savepoints the marks that are still in use, oldest first
+     */
+    public void limitMemory(List<Mark> savepoints) {
+        Spillable spillable = txn.spillable();
+        if (spillable == null) {
+            return;
+        }
+        if (events.endMutation() || spillable.isFull()) {
+            spilled = true;
+            events.writePages(spillable.changeRetentionMillis());
+            spillable.spill(savepoints.stream().mapToInt(Mark::txnMark).filter(mark -> mark > 0).findFirst()
+                    .orElse(Integer.MAX_VALUE));
+            usage.releaseMarksAfter(savepoints.isEmpty() ? 0 : savepoints.getLast().usage);
+        }
+        spillableKeys = txn.size();
+    }
+
+    /** Does the long part of a large commit; see {@link Spillable#stage}. Only {@link #commit} may follow. */
+    public @Nullable CommitOutcome stage(Runnable tick) {
+        events.finishPages();
+        if (spilled && paths != null) {
+            // A row cannot be checked any more once it is staged.
+            paths.prepareCommit(txn, shared.runner, false);
+            paths = null;
+        }
+        Spillable spillable = txn.spillable();
+        return spillable == null ? null : spillable.stage(tick);
     }
 
     /** Stops checking each change against quotas. The caller checks the net growth with {@link QuotaCheck}, or has reserved it. */
@@ -130,7 +169,7 @@ public final class ChangeSet {
 
     /** Frees the events and the rollback state of a trial. */
     public void compactTrial() {
-        events.clear();
+        events.rollbackTo(0);
         usage.releaseMarks();
         txn.releaseMarks();
     }
@@ -202,13 +241,13 @@ public final class ChangeSet {
     }
 
     public Mark mark() {
-        return new Mark(txn.mark(), events.size(), usage.mark());
+        return new Mark(txn.mark(), events.mark(), usage.mark());
     }
 
     public void rollbackTo(Mark mark) {
         whenCommitted = null;
+        events.rollbackTo(mark.events);
         txn.rollbackTo(mark.txnMark);
-        events.subList(mark.events, events.size()).clear();
         usage.rollbackTo(mark.usage);
         mounts.values().forEach(MountChanges::rolledBack);
     }
@@ -308,8 +347,7 @@ public final class ChangeSet {
     /** Commits, with the events for the watchers. */
     public CommitOutcome commit() {
         if (mayBeToldEarly || !events.isEmpty()) {
-            byte[] annotation = FeedEvents.encode(events);
-            txn.annotate(annotation, Math.max(1, FeedEvents.count(annotation)));
+            events.annotate();
         }
         if (paths != null) {
             paths.prepareCommit(txn, shared.runner, !checksPathRows);

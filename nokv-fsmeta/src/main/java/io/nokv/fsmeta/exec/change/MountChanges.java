@@ -12,6 +12,7 @@ import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundDirectory;
+import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.InodeBody;
@@ -312,6 +313,9 @@ public final class MountChanges {
 
     /** Notes that the store has no entries in {@code directory} at this transaction's version. */
     void emptyInStore(long directory) {
+        if (emptyInStore.size() == Limits.MAX_TRANSACTION_KEYS) {
+            emptyInStore.clear();
+        }
         emptyInStore.add(directory);
     }
 

@@ -69,7 +69,9 @@ final class SetAttrPrimitive {
             }
         }
         effects.write();
-        Entry entry = m.reads.entryOf(s.inode());
+        Entry entry = found.record() instanceof InodeRecord.Located
+                ? m.reads.entryOf(s.inode(), found)
+                : m.reads.entryOf(s.inode());
         return new MutationResult(0, entry, null, false);
     }
 

@@ -10,7 +10,6 @@ import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.read.NamespaceReads.Found;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundInode;
 import io.nokv.fsmeta.exec.read.PosixAcl;
 import io.nokv.fsmeta.record.DentryRecord;
@@ -18,6 +17,7 @@ import io.nokv.fsmeta.record.InodeBody;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.XattrRecord;
+import java.util.List;
 
 /**
  * SetXattr and RemoveXattr. The inode's own attributes say whether it has any, so that removing one without costs nothing more; that they are
@@ -73,7 +73,8 @@ public final class XattrPrimitive {
     private static MutationResult put(MountChanges m, Mutation.SetXattr s) {
         FoundInode found = require(m, s.inode());
         byte[] key = Keys.xattr(m.mount, s.inode(), s.name());
-        byte[] before = m.txn.get(key);
+        InodeBody body = body(m, found);
+        byte[] before = body.hasXattrs() ? m.txn.get(key) : null;
         boolean exists = before != null;
         if (exists && s.mode() == Mutation.XattrMode.CREATE) {
             throw new NamespaceException(Reason.ALREADY_EXISTS,
@@ -82,16 +83,16 @@ public final class XattrPrimitive {
         if (!exists && s.mode() == Mutation.XattrMode.REPLACE) {
             throw m.reads.noXattr(s.inode(), s.name());
         }
-        checkRoom(m, s);
+        checkRoom(m, s, body.hasXattrs() ? m.reads.storedXattrs(s.inode()) : List.of());
         m.txn.put(key, new XattrRecord(s.value()).encode());
         IndexEntries.changed(m, s.inode(), s.name(), exists ? value(key, before) : null, s.value());
-        return changed(m, s.inode(), s.name(), found, true);
+        return changed(m, s.inode(), s.name(), found, body, true);
     }
 
-    private static void checkRoom(MountChanges m, Mutation.SetXattr s) {
+    private static void checkRoom(MountChanges m, Mutation.SetXattr s, List<Xattr> stored) {
         int count = 1;
         long bytes = s.name().length() + s.value().length;
-        for (Xattr other : m.reads.storedXattrs(s.inode())) {
+        for (Xattr other : stored) {
             if (!other.name().equals(s.name())) {
                 count++;
                 bytes += other.name().length() + other.value().length;
@@ -130,10 +131,21 @@ public final class XattrPrimitive {
 
     /** @param has whether the inode has extended attributes now */
     private static MutationResult changed(MountChanges m, long inode, XattrName name, FoundInode found, boolean has) {
+        return changed(m, inode, name, found, body(m, found), has);
+    }
+
+    private static InodeBody body(MountChanges m, FoundInode found) {
+        return switch (found.record()) {
+            case InodeRecord.Located at ->
+                ((DentryRecord.Embedded) m.reads.requireDentry(at.parent(), at.name()).record()).body();
+            case InodeRecord.Whole whole -> whole.body();
+        };
+    }
+
+    private static MutationResult changed(MountChanges m, long inode, XattrName name, FoundInode found, InodeBody body,
+            boolean has) {
         boolean directory = switch (found.record()) {
             case InodeRecord.Located at -> {
-                Found dentry = m.reads.requireDentry(at.parent(), at.name());
-                InodeBody body = ((DentryRecord.Embedded) dentry.record()).body();
                 m.txn.put(Keys.dentry(m.mount, at.parent(), at.name()),
                         new DentryRecord.Embedded(inode, touched(m, body, has)).encode(at.parent()));
                 m.event(WatchEvent.Kind.CHANGED, at.parent(), at.name(), inode);
@@ -156,7 +168,9 @@ public final class XattrPrimitive {
             new Effects(m).status(inode).write();
             m.event(WatchEvent.Kind.CHANGED, inode, null, inode);
         }
-        return new MutationResult(0, m.reads.entryOf(inode), null, false);
+        return new MutationResult(0,
+                found.record() instanceof InodeRecord.Located ? m.reads.entryOf(inode, found) : m.reads.entryOf(inode),
+                null, false);
     }
 
     private static InodeBody touched(MountChanges m, InodeBody body, boolean has) {

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.mount;
 
+import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
@@ -39,6 +40,7 @@ final class ClaimedAllocation implements InodeAllocation {
 
     @Override
     public long directory(long mount) {
+        limitRanges();
         lastGroup = numbers.spread(mount).take(lastGroup);
         // No other transaction can create in this directory yet.
         Range all = new Range();
@@ -50,6 +52,7 @@ final class ClaimedAllocation implements InodeAllocation {
 
     @Override
     public void expect(long mount, List<Expected> expected) {
+        limitRanges();
         List<Expected> lacking = expected.stream().filter(one -> {
             Range range = ranges.get(new Directory(mount, one.directory()));
             return Inodes.seq(one.seen().nextInode()) != 0 && (range == null || range.next >= range.end);
@@ -70,6 +73,7 @@ final class ClaimedAllocation implements InodeAllocation {
 
     @Override
     public long file(long mount, long directory, DirectoryState seen) {
+        limitRanges();
         Range range = ranges.computeIfAbsent(new Directory(mount, directory), _ -> new Range());
         long floor = seen.nextInode();
         while (range.next >= range.end) {
@@ -85,6 +89,13 @@ final class ClaimedAllocation implements InodeAllocation {
             range.end = Math.min(range.next + count, floor);
         }
         return range.next++;
+    }
+
+    /** Gives up the unused numbers of a transaction with very many directories. */
+    private void limitRanges() {
+        if (ranges.size() >= Limits.MAX_TRANSACTION_KEYS) {
+            ranges.clear();
+        }
     }
 
     @Override

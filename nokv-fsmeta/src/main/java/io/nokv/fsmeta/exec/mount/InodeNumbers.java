@@ -11,7 +11,6 @@ import io.nokv.fsmeta.record.GroupFenceRecord;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.TxnRunner;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -172,11 +171,13 @@ public final class InodeNumbers {
     }
 
     private void forgetOldest() {
-        Iterator<Map.Entry<DirectoryKey, Counter>> oldest = counters.entrySet().iterator();
-        while (counters.size() >= options.trackedDirectories() && oldest.hasNext()) {
-            if (oldest.next().getValue().underWay == 0) {
-                oldest.remove();
+        // A large transaction can hold most counters, so only a few are examined.
+        for (int left = 16; left > 0 && counters.size() >= options.trackedDirectories(); left--) {
+            Map.Entry<DirectoryKey, Counter> oldest = counters.pollFirstEntry();
+            if (oldest.getValue().underWay == 0) {
                 forgotten++;
+            } else {
+                counters.put(oldest.getKey(), oldest.getValue());
             }
         }
     }

@@ -2,7 +2,9 @@ package io.nokv.fsmeta.exec.mount;
 
 import io.nokv.fsmeta.record.DirectoryState;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The numbers of a transaction on a single server, which come from the counters in its memory. */
 final class LocalAllocation implements InodeAllocation {
@@ -10,6 +12,7 @@ final class LocalAllocation implements InodeAllocation {
 
     private final InodeNumbers numbers;
     private final List<Numbered> numbered = new ArrayList<>();
+    private int compactAt = 1_024;
     private boolean mayAnswerEarly;
 
     LocalAllocation(InodeNumbers numbers) {
@@ -29,7 +32,23 @@ final class LocalAllocation implements InodeAllocation {
     public long file(long mount, long directory, DirectoryState seen) {
         long inode = numbers.forFile(mount, directory, seen);
         numbered.add(new Numbered(mount, directory, inode));
+        if (numbered.size() == compactAt) {
+            compact();
+        }
         return inode;
+    }
+
+    /** Keeps only the last number of each directory, which is enough to hold its counter. */
+    private void compact() {
+        Map<List<Long>, Numbered> last = new LinkedHashMap<>();
+        for (Numbered n : numbered) {
+            if (last.put(List.of(n.mount, n.directory), n) != null) {
+                numbers.release(n.mount, n.directory, 0);
+            }
+        }
+        numbered.clear();
+        numbered.addAll(last.values());
+        compactAt = Math.max(compactAt, 2 * numbered.size());
     }
 
     @Override

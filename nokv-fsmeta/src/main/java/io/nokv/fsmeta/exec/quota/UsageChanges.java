@@ -9,10 +9,12 @@ import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.record.UsageCounter;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -153,6 +155,15 @@ public final class UsageChanges {
     /** Invalidates all marks. */
     public void releaseMarks() {
         undo.clear();
+    }
+
+    /** Invalidates the marks after {@code mark}. */
+    public void releaseMarksAfter(int mark) {
+        Set<Scope> seen = new HashSet<>();
+        List<Undo> later = undo.subList(mark, undo.size());
+        List<Undo> firsts = later.stream().filter(record -> seen.add(record.scope)).toList();
+        later.clear();
+        undo.addAll(firsts);
     }
 
     public boolean isChanged(long mount) {

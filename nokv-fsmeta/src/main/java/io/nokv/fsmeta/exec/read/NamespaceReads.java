@@ -298,6 +298,11 @@ public class NamespaceReads {
         if (found == null) {
             throw noInode(inode);
         }
+        return entryOf(inode, found);
+    }
+
+    /** Works like {@link #entryOf(long)}, for a caller that has read the inode's row. Of a located inode only the place is used. */
+    public Entry entryOf(long inode, FoundInode found) {
         return switch (found.record) {
             case InodeRecord.Located at -> {
                 Found dentry = dentry(at.parent(), at.name());

@@ -14,6 +14,7 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.watch.FeedEvents;
+import io.nokv.fsmeta.watch.PagedEvents;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -80,11 +81,14 @@ public final class TouchedInodes {
         }
     }
 
-    /** Takes what watchers were told of; false when that is not kept for so long. */
+    /** Takes what watchers were told of; false when that is not kept for so long, or includes a large commit. */
     private boolean readLog(TxnRunner runner) {
         try (TxnRunner.Changes changes = runner.changes(earlier.version(), later.version())) {
             while (changes.next()) {
                 progress.accept(0);
+                if (PagedEvents.of(changes.annotation()) != null) {
+                    return false;
+                }
                 FeedEvents.inodes(changes.annotation(), before.reads.mount, this::add);
             }
             return true;

@@ -11,10 +11,10 @@ import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
+import io.nokv.fsmeta.txn.Txn;
 import io.nokv.kv.KvOptions;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.sql.avatica.MetaOptions;
-import io.nokv.sql.change.Changes;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.http.EndpointOptions;
 import io.nokv.sql.parse.syntax.StatementParser;
@@ -54,7 +54,7 @@ class LimitsReferenceTest {
         EndpointOptions endpoint = EndpointOptions.defaults();
         Map<String, String> expected = new TreeMap<>();
         expected.put("Statement text", mib(StatementParser.MAX_BYTES) + " of UTF-8");
-        expected.put("Rows changed per statement", count(Changes.MAX_ROWS));
+        expected.put("Writes per transaction", (Txn.MAX_SPILLED_BYTES >> 30) + " GiB of temporary files");
         expected.put("Memory per statement for sorting, grouping and joining", mib(MemoryBudget.DEFAULT_BYTES));
         expected.put("Request size", "jdbc.maxRequestBytes, " + mib(endpoint.maxRequestBytes()) + " by default");
         expected.put("Connections per server",

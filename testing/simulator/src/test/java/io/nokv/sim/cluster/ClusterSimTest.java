@@ -42,7 +42,8 @@ class ClusterSimTest {
 
     @Test
     void transactionsSurviveFaults() {
-        assertHappened(run(Scenario.KEYS, "transactionsSurviveFaults", Tier.size(2, 20)), "Commit Committed", "Read",
+        assertHappened(run(Scenario.KEYS, "transactionsSurviveFaults", Tier.size(2, 20)), "Commit Committed",
+                "Staged Committed", "Read",
                 "Backup",
                 "Splits");
     }

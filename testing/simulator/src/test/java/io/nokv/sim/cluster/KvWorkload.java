@@ -19,6 +19,7 @@ import io.nokv.kv.cluster.ClusterKv;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.mvcc.KeyCursor;
 import io.nokv.kv.percolator.Mutation;
+import io.nokv.kv.staged.StagedCommit;
 import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.StoredRow;
@@ -26,8 +27,10 @@ import io.nokv.kv.store.WriteSet;
 import io.nokv.sim.world.SimEntropy;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -219,7 +222,7 @@ final class KvWorkload implements Workload {
         SafePoint.Hold hold = kv.hold(version, "transaction");
         KvHistory.Transaction transaction = history.begin(id, marker, writes);
         try (hold) {
-            CommitAnswer answer = kv.commit(writes, null);
+            CommitAnswer answer = random.chance(0.25) ? commitInStages(kv, writes) : kv.commit(writes, null);
             count("Commit " + answer.getClass().getSimpleName());
             if (answer instanceof CommitAnswer.Committed(Timestamp commitTs)) {
                 history.acknowledge(transaction, commitTs);
@@ -231,6 +234,30 @@ final class KvWorkload implements Workload {
         } catch (NokvException e) {
             transaction.failure = e.code() == FailureCode.UNKNOWN_OUTCOME ? null : e.toString();
             throw e;
+        }
+    }
+
+    /** Commits as a large transaction does. Most mutations are staged, over several calls and passes. */
+    private CommitAnswer commitInStages(ClusterKv kv, WriteSet writes) {
+        Map<Integer, List<Mutation>> passes = new TreeMap<>();
+        writes.mutations().stream().sorted(Comparator.comparing(Mutation::key, Bytes.ORDER)).forEach(mutation -> passes
+                .computeIfAbsent(random.chance(0.7) ? 0 : 1 + random.nextInt(2), _ -> new ArrayList<>()).add(mutation));
+        List<Mutation> rest = Objects.requireNonNullElse(passes.remove(2), List.of());
+        try (StagedCommit commit = kv.staging().begin().apply(writes.readTs())) {
+            for (Map.Entry<Integer, List<Mutation>> pass : passes.entrySet()) {
+                int cut = random.nextInt(pass.getValue().size());
+                // The last call repeats some mutations, as after a lost response.
+                for (List<Mutation> part : List.of(pass.getValue().subList(cut / 2, cut), pass.getValue())) {
+                    CommitAnswer failure = part.isEmpty() ? null : commit.stage(pass.getKey(), part);
+                    if (failure != null) {
+                        return failure;
+                    }
+                }
+            }
+            CommitAnswer answer = commit
+                    .commit(new WriteSet(writes.readTs(), rest, writes.annotation(), writes.topics()));
+            count("Staged " + answer.getClass().getSimpleName());
+            return answer;
         }
     }
 
@@ -343,7 +370,7 @@ final class KvWorkload implements Workload {
         }
         if (random.chance(0.2)) {
             List<String> keys = new ArrayList<>();
-            try (KeyCursor changed = kv.changedKeys(Bytes.EMPTY, null, after, last)) {
+            try (KeyCursor changed = kv.changedKeys(bytes(group(0)), null, after, last)) {
                 for (byte[] key = changed.next(); key != null; key = changed.next()) {
                     keys.add(text(key));
                 }

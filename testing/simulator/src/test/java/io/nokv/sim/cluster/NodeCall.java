@@ -5,7 +5,8 @@ import java.util.stream.Stream;
 /** The kinds of calls between nodes, by the first byte of their requests. */
 enum NodeCall {
     LOCATE(1), TIMESTAMPS(2), STATUS(16), RESOLVE(17), COMMIT(18), PREWRITE(19), GET(20), SCAN(21), CHANGED_KEYS(22),
-    CHANGES(23), NEWS(24), CLAIM(25), REPORT_HOLDS(26), OLDEST_LOCK(27), READ_RANGES(41), CATCH_UP(48),
+    CHANGES(23), NEWS(24), CLAIM(25), REPORT_HOLDS(26), OLDEST_LOCK(27), STAGE(31), DECISION(32), READ_RANGES(41),
+    CATCH_UP(48),
     EXPORT_VERSIONS(57), OTHER(-1);
 
     private static final NodeCall[] ALL = values();

@@ -315,7 +315,9 @@ final class SimulatedCluster {
 
     /** Returns the number of locks in the regions that are open. */
     int locks() {
-        return leaders().stream().mapToInt(leader -> leader.region.locks().within(leader.region.keys()).size()).sum();
+        return leaders().stream().mapToInt(
+                leader -> leader.region.locks().within(leader.region.keys()).size() + leader.region.staged().segments())
+                .sum();
     }
 
     /** Tries once to make {@code prefix} the start of a region. Returns whether that is known to have happened. */

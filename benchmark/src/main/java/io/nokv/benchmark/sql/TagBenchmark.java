@@ -1,0 +1,168 @@
+package io.nokv.benchmark.sql;
+
+import io.nokv.benchmark.postgres.PostgresServer;
+import io.nokv.benchmark.raft.Scratch;
+import io.nokv.server.cli.Main;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.postgresql.PGConnection;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Tags many files in one statement, in NoKV and in PostgreSQL, and measures what other clients notice. Both get the same SQL from the same driver. */
+@Command(name = "tag", mixinStandardHelpOptions = true, sortOptions = false, description = "One statement that tags every file, beside PostgreSQL, with the latency of other clients before and during it.")
+public final class TagBenchmark implements Callable<Integer> {
+    private static final int FILES_PER_DIRECTORY = 1_000;
+    /** Supports the three lookups that NoKV has: by path, by number and by directory. */
+    private static final String SCHEMA = """
+            CREATE TABLE files (path text COLLATE "C" PRIMARY KEY, inode bigint GENERATED ALWAYS AS IDENTITY UNIQUE,
+                type text NOT NULL DEFAULT 'FILE', size bigint, ctime timestamptz DEFAULT now(), xattrs jsonb NOT NULL DEFAULT '{}');
+            CREATE INDEX ON files (left(path, -strpos(reverse(path), '/')));
+            CREATE TABLE xattrs (inode bigint REFERENCES files (inode) ON DELETE CASCADE, name text COLLATE "C", text text,
+                PRIMARY KEY (inode, name))""";
+    /** The embedded server's launcher would turn syncing off. */
+    private static final Map<String, String> SETTINGS = Stream
+            .of(PostgresFiles.SETTINGS, Map.of("fsync", "on", "synchronous_commit", "on"))
+            .flatMap(settings -> settings.entrySet().stream())
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    private static final String DATA = " WHERE path LIKE '/data/%' AND type = 'FILE'";
+
+    private record Tagging(String name, String sql) {}
+
+    private static final List<Tagging> TAGGINGS = List.of(
+            new Tagging("INSERT INTO xattrs",
+                    "INSERT INTO xattrs (inode, name, text) SELECT inode, 'user.split', 'train' FROM files" + DATA),
+            new Tagging("UPDATE files", "UPDATE files SET xattrs = xattrs || '{\"user.label\": \"cat\"}'" + DATA));
+
+    @Option(names = "--files", defaultValue = "1000000", description = "In directories of 1,000 files (default: ${DEFAULT-VALUE}).")
+    private int files;
+
+    @Option(names = "--heap", description = "The heap limit of the NoKV server (default: ${DEFAULT-VALUE}).")
+    private String heap = "512m";
+
+    @Option(names = "--systems", split = ",", description = "Of nokv and postgresql (default: both).")
+    private List<String> systems = List.of("nokv", "postgresql");
+
+    @Option(names = "--seconds", defaultValue = "10", description = "How long other clients are measured before each statement, and after it (default: ${DEFAULT-VALUE}).")
+    private int seconds;
+
+    @Option(names = "--dir", description = "Holds the databases; emptied first and removed at the end (default: ${DEFAULT-VALUE}).")
+    private Path directory = Path.of("benchmark/target/tag");
+
+    @Override
+    public Integer call() throws IOException, SQLException, InterruptedException {
+        System.out.println(
+                "| system | statement | seconds | CPU seconds | lookup p99 before, during, after (ms) | create p99 before, during, after (ms) |");
+        System.out.println("|---|---|---|---|---|---|");
+        try (Scratch _ = new Scratch(directory)) {
+            if (systems.contains("nokv")) {
+                measureNokv();
+            }
+            if (systems.contains("postgresql")) {
+                measurePostgres();
+            }
+        }
+        return 0;
+    }
+
+    private void measureNokv() throws IOException, SQLException, InterruptedException {
+        Process server = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx" + heap,
+                "-XX:NewRatio=4", "-XX:+UseParallelGC", "-XX:+UseCompactObjectHeaders", "-XX:+ExitOnOutOfMemoryError",
+                "-Djava.util.logging.config.file=", "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
+                "-cp", System.getProperty("java.class.path"), Main.class.getName(), "server", "--data",
+                directory.resolve("nokv").toString(),
+                "--jdbc-port", "0", "--grpc-port", "0", "--http-port", "0", "--postgres-port", "0")
+                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        try {
+            String address = server.inputReader(StandardCharsets.UTF_8).lines()
+                    .filter(line -> line.startsWith("ready ")).findFirst()
+                    .orElseThrow(() -> new IOException("the server ended before it was ready"))
+                    .replaceAll(".*postgres=(\\S+).*", "$1");
+            String url = "jdbc:postgresql://" + address + "/default?user=benchmark";
+            try (Connection connection = DriverManager.getConnection(url);
+                    Statement statement = connection.createStatement()) {
+                load(statement);
+                measure("NoKV", url, statement, server.toHandle());
+            }
+        } finally {
+            server.destroy();
+            server.waitFor();
+        }
+    }
+
+    private void measurePostgres() throws SQLException {
+        try (PostgresServer server = PostgresServer.start(directory.resolve("postgresql"), SETTINGS);
+                Connection connection = server.connect(Map.of());
+                Statement statement = connection.createStatement()) {
+            statement.execute(SCHEMA);
+            load(statement);
+            statement.execute("VACUUM (FREEZE, ANALYZE)");
+            statement.execute("CHECKPOINT");
+            measure("PostgreSQL", "jdbc:postgresql://127.0.0.1:" + server.port() + "/postgres?user=postgres", statement,
+                    ProcessHandle.of(connection.unwrap(PGConnection.class).getBackendPID()).orElseThrow());
+        }
+    }
+
+    private void load(Statement statement) throws SQLException {
+        statement.execute("INSERT INTO files (path, size) SELECT '/data/shard-' || i / " + FILES_PER_DIRECTORY
+                + " || '/image-' || i || '.jpg', i FROM generate_series(0, " + (files - 1) + ") g(i)");
+    }
+
+    /** @param process does the statement's work: NoKV's whole server, or PostgreSQL's backend without its background processes */
+    private void measure(String system, String url, Statement statement, ProcessHandle process) throws SQLException {
+        try (PacedClient lookups = new PacedClient(url, "SELECT size FROM files WHERE path = ?", number -> {
+            int file = (int) (number * 7_919L % files);
+            return "/data/shard-" + file / FILES_PER_DIRECTORY + "/image-" + file + ".jpg";
+        });
+                PacedClient creates = new PacedClient(url, "INSERT INTO files (path) VALUES (?)",
+                        number -> "/other/file-" + number)) {
+            List<PacedClient> clients = List.of(lookups, creates);
+            for (Tagging tagging : TAGGINGS) {
+                List<List<Double>> p99 = new ArrayList<>();
+                // The first period warms up, and lets the background work of the previous statement end.
+                period(clients);
+                p99.add(period(clients));
+                Duration cpu = cpuTime(process);
+                long start = System.nanoTime();
+                long count = statement.executeLargeUpdate(tagging.sql);
+                double elapsed = (System.nanoTime() - start) / 1e9;
+                p99.add(clients.stream().map(PacedClient::takeP99Millis).toList());
+                p99.add(period(clients));
+                if (count != files) {
+                    throw new IllegalStateException(system + " tagged " + count + " files");
+                }
+                System.out.printf(Locale.ROOT, "| %s | %s | %.1f | %.1f | %s | %s |%n", system, tagging.name, elapsed,
+                        cpuTime(process).minus(cpu).toMillis() / 1e3, column(p99, 0), column(p99, 1));
+            }
+        }
+    }
+
+    private List<Double> period(List<PacedClient> clients) {
+        clients.getFirst().awaitSeconds(seconds);
+        return clients.stream().map(PacedClient::takeP99Millis).toList();
+    }
+
+    private static Duration cpuTime(ProcessHandle process) {
+        return process.info().totalCpuDuration().orElseThrow();
+    }
+
+    private static String column(List<List<Double>> periods, int client) {
+        return periods.stream().map(period -> String.format(Locale.ROOT, "%.1f", period.get(client)))
+                .collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,199 @@
+package io.nokv.base.spill;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.Invariant;
+import io.nokv.base.vfs.VfsFile;
+import io.nokv.base.vfs.VfsIo;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sorted map of byte strings in bounded memory: a B+tree whose leaves are cached pages of a temporary file. Only the first key of each page stays
+ * in memory, about 2 % of the size. A map that fits into its cache creates no file. After a failure it can only be closed. Not thread-safe.
+ */
+public final class SpillMap implements AutoCloseable {
+    static final int PAGE_BYTES = 8 << 10;
+    private static final int MAX_KEY_BYTES = 0xFFFF;
+
+    private final SpillSpace space;
+    private final long cacheBytes;
+    /** By lower bound. Only the first page can be empty. */
+    private final TreeMap<byte[], SpillPage> pages = new TreeMap<>(Bytes.ORDER);
+    /** The cached pages, in the order in which the clock algorithm visits them. */
+    private final ArrayDeque<SpillPage> clock = new ArrayDeque<>();
+    private long cachedBytes;
+    private @Nullable VfsFile file;
+    private long fileBytes;
+
+    public SpillMap(SpillSpace space, long cacheBytes) {
+        this.space = space;
+        this.cacheBytes = cacheBytes;
+        add(new SpillPage(Bytes.EMPTY));
+    }
+
+    private void add(SpillPage page) {
+        pages.put(page.lowerBound, page);
+        cache(page);
+    }
+
+    private void cache(SpillPage page) {
+        page.cached = true;
+        clock.add(page);
+        cachedBytes += page.heapBytes();
+    }
+
+    private SpillPage pageOf(byte[] key) {
+        return use(Objects.requireNonNull(pages.floorEntry(key)).getValue());
+    }
+
+    /** Makes the page's entries available until the next call. */
+    private SpillPage use(SpillPage page) {
+        while (cachedBytes > cacheBytes && !clock.isEmpty()) {
+            evictOne();
+        }
+        if (!page.cached) {
+            byte[] content = new byte[Math.max(page.bytes, PAGE_BYTES)];
+            if (page.bytes > 0) {
+                VfsIo.readFully(Objects.requireNonNull(file), page.fileOffset, ByteBuffer.wrap(content, 0, page.bytes));
+            }
+            page.load(content);
+            cache(page);
+        }
+        page.referenced = true;
+        return page;
+    }
+
+    private void evictOne() {
+        SpillPage page = clock.remove();
+        if (page.referenced) {
+            page.referenced = false;
+            clock.add(page);
+            return;
+        }
+        if (page.dirty && page.bytes > 0) {
+            write(page);
+        }
+        cachedBytes -= page.heapBytes();
+        page.unload();
+        page.cached = false;
+        page.dirty = false;
+    }
+
+    private void write(SpillPage page) {
+        if (page.bytes > page.fileBytes) {
+            int size = Math.max(PAGE_BYTES, page.bytes);
+            space.take(size);
+            page.fileOffset = fileBytes;
+            page.fileBytes = size;
+            fileBytes += size;
+        }
+        file = file == null ? space.create() : file;
+        VfsIo.writeFully(file, page.fileOffset, page.content());
+    }
+
+    public byte @Nullable [] get(byte[] key) {
+        SpillPage page = pageOf(key);
+        int index = page.search(key);
+        return index < 0 ? null : page.value(index);
+    }
+
+    /** Sets the value of {@code key}, and returns whether the key is new. */
+    public boolean put(byte[] key, byte[] value) {
+        Invariant.check(key.length <= MAX_KEY_BYTES, "the length of a spilled key fits into 16 bits", key.length);
+        SpillPage page = pageOf(key);
+        int index = page.search(key);
+        cachedBytes -= page.heapBytes();
+        if (index >= 0) {
+            page.remove(index);
+        }
+        page.insert(index < 0 ? -1 - index : index, key, value);
+        cachedBytes += page.heapBytes();
+        if (page.bytes > PAGE_BYTES && page.count > 1) {
+            add(page.split());
+        }
+        return index < 0;
+    }
+
+    public void remove(byte[] key) {
+        SpillPage page = pageOf(key);
+        int index = page.search(key);
+        if (index >= 0) {
+            page.remove(index);
+        }
+        if (page.count == 0 && page.lowerBound.length > 0) {
+            pages.remove(page.lowerBound);
+        }
+    }
+
+    /** Returns the first entry above {@code key}, or at it if {@code inclusive}; null if there is none. */
+    public Map.@Nullable Entry<byte[], byte[]> next(byte[] key, boolean inclusive) {
+        SpillPage page = pageOf(key);
+        int found = page.search(key);
+        int index = found < 0 ? -1 - found : inclusive ? found : found + 1;
+        if (index < page.count) {
+            return entry(page, index);
+        }
+        Map.Entry<byte[], SpillPage> following = pages.higherEntry(key);
+        return following == null ? null : entry(use(following.getValue()), 0);
+    }
+
+    /** Returns the last entry below {@code key}, or the last of all for a null key; null if there is none. */
+    public Map.@Nullable Entry<byte[], byte[]> previous(byte @Nullable [] key) {
+        Map.Entry<byte[], SpillPage> at = key == null ? pages.lastEntry() : pages.floorEntry(key);
+        for (; at != null; at = pages.lowerEntry(at.getKey())) {
+            SpillPage page = use(at.getValue());
+            int found = key == null ? page.count : page.search(key);
+            int below = found < 0 ? -1 - found : found;
+            if (below > 0) {
+                return entry(page, below - 1);
+            }
+        }
+        return null;
+    }
+
+    private static Map.Entry<byte[], byte[]> entry(SpillPage page, int index) {
+        return Map.entry(page.key(index), page.value(index));
+    }
+
+    /** Returns the entries in key order. The map must not change meanwhile. */
+    public Iterable<Map.Entry<byte[], byte[]>> entries() {
+        return () -> new Iterator<>() {
+            private final Iterator<SpillPage> rest = pages.values().iterator();
+            private SpillPage page = rest.next();
+            private int index;
+
+            @Override
+            public boolean hasNext() {
+                return index < page.count || rest.hasNext();
+            }
+
+            @Override
+            public Map.Entry<byte[], byte[]> next() {
+                if (index == page.count) {
+                    page = rest.next();
+                    index = 0;
+                }
+                return entry(use(page), index++);
+            }
+        };
+    }
+
+    /** Deletes the file. Idempotent. */
+    @Override
+    public void close() {
+        pages.clear();
+        clock.clear();
+        space.release(fileBytes);
+        fileBytes = 0;
+        VfsFile open = file;
+        file = null;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,182 @@
+package io.nokv.fsmeta.runtime;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.codec.CounterRecord;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.spill.SpillMap;
+import io.nokv.base.spill.SpillSpace;
+import io.nokv.fsmeta.runtime.WriteBuffer.Change;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The part of a {@link WriteBuffer} that is in temporary files: the changes by key, and the undo records that savepoints need. Not thread-safe. */
+@SuppressWarnings("EnumOrdinal") // The bytes never outlive the process.
+final class SpilledChanges implements AutoCloseable {
+    private static final int REPLACES = 1;
+    private static final int HAS_VALUE = 2;
+    private static final int MUST_BE_ABSENT = 4;
+    private static final int CHECKED = 8;
+    private static final List<CounterRecord.Change> DELTA_KINDS = List.of(CounterRecord.Change.values());
+
+    private final SpillMap changes;
+    /** By the number of the write: its key, and the change that the key had before. */
+    private final SpillMap undo;
+    /** Null until a file has failed. The maps are then in an unknown state. */
+    private @Nullable NokvException failure;
+
+    SpilledChanges(SpillSpace space, long cacheBytes) {
+        this.changes = new SpillMap(space, cacheBytes);
+        this.undo = new SpillMap(space, cacheBytes / 16);
+    }
+
+    void requireIntact() {
+        if (failure != null) {
+            throw new NokvException(failure.code(), "the transaction must be rolled back: " + failure.getMessage(),
+                    failure);
+        }
+    }
+
+    private NokvException failed(NokvException e) {
+        failure = e;
+        return e;
+    }
+
+    @Nullable
+    Change get(byte[] key) {
+        requireIntact();
+        try {
+            byte[] value = changes.get(key);
+            return value == null ? null : decode(new ByteReader(value));
+        } catch (NokvException e) {
+            throw failed(e);
+        }
+    }
+
+    Map.@Nullable Entry<byte[], Change> up(byte[] key, boolean inclusive) {
+        requireIntact();
+        try {
+            return decode(changes.next(key, inclusive));
+        } catch (NokvException e) {
+            throw failed(e);
+        }
+    }
+
+    Map.@Nullable Entry<byte[], Change> down(byte @Nullable [] key) {
+        requireIntact();
+        try {
+            return decode(changes.previous(key));
+        } catch (NokvException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Adds changes, and the undo records of the writes from the number {@code firstWrite} on. */
+    void add(Map<byte[], Change> more, List<WriteBuffer.Undo> records, int firstWrite) {
+        requireIntact();
+        ByteWriter out = new ByteWriter();
+        try {
+            more.forEach((key, change) -> {
+                out.reset();
+                changes.put(key, encode(change, out).toBytes());
+            });
+            for (int i = 0; i < records.size(); i++) {
+                WriteBuffer.Undo record = records.get(i);
+                out.reset();
+                out.bytes(record.key());
+                undo.put(undoKey(firstWrite + i),
+                        (record.before() == null ? out : encode(record.before(), out)).toBytes());
+            }
+        } catch (NokvException e) {
+            throw failed(e);
+        }
+    }
+
+    /**
+     * Undoes the writes with the numbers from {@code from} to before {@code to}, and returns how many keys have no change any more. A failure is
+     * reported by every later call instead, because callers roll back while they handle another one.
+     */
+    int undo(int from, int to) {
+        int removed = 0;
+        try {
+            for (int write = to - 1; write >= from && failure == null; write--) {
+                ByteReader record = new ByteReader(
+                        Objects.requireNonNull(undo.get(undoKey(write)), "the mark was released"));
+                undo.remove(undoKey(write));
+                byte[] key = record.bytes();
+                if (record.remaining() == 0) {
+                    changes.remove(key);
+                    removed++;
+                } else {
+                    changes.put(key, record.rest());
+                }
+            }
+        } catch (NokvException e) {
+            failure = e;
+        }
+        return removed;
+    }
+
+    private static byte[] undoKey(int write) {
+        return new ByteWriter(Integer.BYTES).u32(write).finish();
+    }
+
+    /** Returns the changes in key order. */
+    Iterator<Map.Entry<byte[], Change>> iterator() {
+        requireIntact();
+        Iterator<Map.Entry<byte[], byte[]>> entries = changes.entries().iterator();
+        return new Iterator<>() {
+            @Override
+            public boolean hasNext() {
+                return entries.hasNext();
+            }
+
+            @Override
+            public Map.Entry<byte[], Change> next() {
+                return Objects.requireNonNull(decode(entries.next()));
+            }
+        };
+    }
+
+    private static ByteWriter encode(Change change, ByteWriter out) {
+        out.u8((change.replaces() ? REPLACES : 0) | (change.value() != null ? HAS_VALUE : 0)
+                | (change.mustBeAbsent() ? MUST_BE_ABSENT : 0) | (change.checked() ? CHECKED : 0));
+        if (change.value() != null) {
+            out.bytes(change.value()).varint(change.ttlMillis());
+        }
+        for (CounterRecord.Delta delta : change.deltas()) {
+            out.varint(delta.slot()).u8(delta.change().ordinal()).signedVarint(delta.operand()).u64(delta.min())
+                    .u64(delta.max());
+        }
+        return out;
+    }
+
+    private static Map.@Nullable Entry<byte[], Change> decode(Map.@Nullable Entry<byte[], byte[]> entry) {
+        return entry == null ? null : Map.entry(entry.getKey(), decode(new ByteReader(entry.getValue())));
+    }
+
+    private static Change decode(ByteReader in) {
+        int flags = in.u8();
+        byte[] value = (flags & HAS_VALUE) != 0 ? in.bytes() : null;
+        long ttlMillis = value == null ? 0 : in.varint();
+        List<CounterRecord.Delta> deltas = new ArrayList<>(0);
+        while (in.remaining() > 0) {
+            deltas.add(new CounterRecord.Delta(in.varint(Integer.MAX_VALUE), DELTA_KINDS.get(in.u8()),
+                    in.signedVarint(), in.u64(), in.u64()));
+        }
+        return new Change((flags & REPLACES) != 0, value, ttlMillis, (flags & MUST_BE_ABSENT) != 0,
+                (flags & CHECKED) != 0,
+                List.copyOf(deltas), deltas.isEmpty() ? null : new WriteBuffer.Beneath());
+    }
+
+    @Override
+    public void close() {
+        try (changes) {
+            undo.close();
+        }
+    }
+}

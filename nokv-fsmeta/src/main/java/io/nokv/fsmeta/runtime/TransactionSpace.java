@@ -1,0 +1,58 @@
+package io.nokv.fsmeta.runtime;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Ports;
+import io.nokv.base.spill.SpillSpace;
+import io.nokv.base.vfs.Vfs;
+import io.nokv.base.vfs.VfsFile;
+import io.nokv.fsmeta.txn.Txn;
+
+/** The temporary files of one transaction. A file is unlinked as soon as it is open, so a crash leaves no data behind. Not thread-safe. */
+final class TransactionSpace implements SpillSpace {
+    private static final String DIRECTORY = "tmp";
+    /** The free space is checked each time the files have grown past a multiple of this. */
+    private static final long CHECK_BYTES = 8L << 20;
+    private static final long MIN_FREE_BYTES = 256L << 20;
+
+    private final Ports ports;
+    private long used;
+
+    TransactionSpace(Ports ports) {
+        this.ports = ports;
+    }
+
+    @Override
+    public VfsFile create() {
+        Vfs vfs = ports.vfs();
+        vfs.makeDirectories(DIRECTORY);
+        String path = DIRECTORY + "/txn-" + Long.toHexString(ports.entropy().nextLong());
+        VfsFile file = vfs.open(path, Vfs.Mode.CREATE_NEW);
+        try {
+            vfs.delete(path);
+        } catch (RuntimeException e) {
+            file.close();
+            throw e;
+        }
+        return file;
+    }
+
+    @Override
+    public void take(long bytes) {
+        if (used + bytes > Txn.MAX_SPILLED_BYTES) {
+            throw new NokvException(FailureCode.TOO_LARGE, "the writes of a transaction exceed the limit of "
+                    + (Txn.MAX_SPILLED_BYTES >> 30) + " GiB; split it into several");
+        }
+        if ((used + bytes) / CHECK_BYTES != used / CHECK_BYTES && ports.vfs().freeBytes() < MIN_FREE_BYTES) {
+            throw new NokvException(FailureCode.NO_SPACE,
+                    "cannot write the temporary file of a large transaction: the disk of the data directory has less than "
+                            + (MIN_FREE_BYTES >> 20) + " MiB free");
+        }
+        used += bytes;
+    }
+
+    @Override
+    public void release(long bytes) {
+        used -= bytes;
+    }
+}

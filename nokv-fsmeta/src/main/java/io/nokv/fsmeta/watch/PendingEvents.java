@@ -1,0 +1,123 @@
+package io.nokv.fsmeta.watch;
+
+import io.nokv.base.port.Entropy;
+import io.nokv.fsmeta.txn.Txn;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+
+/** The events of a transaction before its commit. A large transaction moves them into its own writes as {@link PagedEvents}. Not thread-safe. */
+public final class PendingEvents {
+    /** A page ends with the first mutation that reaches this many events. */
+    private static final int PAGE_EVENTS = 512;
+    private static final int MAX_UNPAGED_EVENTS = 100_000;
+
+    private final Txn txn;
+    private final Entropy entropy;
+    /** The events that follow those in pages. */
+    private final List<Announcement> unpaged = new ArrayList<>();
+    /** The event counts at which a page may end. A {@link RemovedTree} is derived from several events of one mutation. */
+    private final List<Integer> cuts = new ArrayList<>(0);
+    private final BitSet directories = new BitSet(0);
+    private int count;
+    private int paged;
+    private long id;
+    private long ttlMillis;
+    private boolean removesTrees;
+
+    public PendingEvents(Txn txn, Entropy entropy) {
+        this.txn = txn;
+        this.entropy = entropy;
+    }
+
+    public void add(Announcement events) {
+        unpaged.add(events);
+        count = Math.addExact(count, events.count());
+    }
+
+    public boolean isEmpty() {
+        return count == 0;
+    }
+
+    public long mark() {
+        return (long) paged << Integer.SIZE | count;
+    }
+
+    /** Drops the events after a mark. Call it before the transaction is rolled back to the same point, which deletes the later pages. */
+    public void rollbackTo(long mark) {
+        int markPaged = (int) (mark >>> Integer.SIZE);
+        int markCount = (int) mark;
+        if (markPaged < paged) {
+            List<Announcement> restored = new ArrayList<>();
+            while (markPaged + restored.size() < markCount) {
+                restored.addAll(FeedEvents.decode(txn.written(PagedEvents.key(id, markPaged + restored.size()))));
+            }
+            unpaged.clear();
+            unpaged.addAll(restored);
+            paged = markPaged;
+            count = markPaged + restored.size();
+        }
+        while (count > markCount) {
+            count -= unpaged.removeLast().count();
+        }
+        while (!cuts.isEmpty() && cuts.getLast() > count) {
+            cuts.removeLast();
+        }
+    }
+
+    /** Notes that a mutation has ended. Returns whether the events must be written to pages. */
+    public boolean endMutation() {
+        if (count - (cuts.isEmpty() ? paged : cuts.getLast()) >= PAGE_EVENTS) {
+            cuts.add(count);
+        }
+        return count - paged >= MAX_UNPAGED_EVENTS;
+    }
+
+    /** Moves all events into rows of the transaction. Call it between two mutations. */
+    public void writePages(long retentionMillis) {
+        id = ttlMillis == 0 ? entropy.nextLong() : id;
+        ttlMillis = retentionMillis;
+        cuts.add(count);
+        int from = 0;
+        for (int cut : cuts) {
+            int to = from;
+            int end = paged;
+            while (end < cut) {
+                note(unpaged.get(to));
+                end += unpaged.get(to++).count();
+            }
+            if (to > from) {
+                txn.putExpiring(PagedEvents.key(id, paged), FeedEvents.encode(unpaged.subList(from, to)), ttlMillis);
+            }
+            paged = end;
+            from = to;
+        }
+        unpaged.clear();
+        cuts.clear();
+    }
+
+    private void note(Announcement events) {
+        if (events instanceof FeedEvent event) {
+            directories.set(PagedEvents.bit(event.mount(), event.directory()));
+            removesTrees |= RemovedTree.createsHolder(event);
+        } else {
+            FeedEvents.decode(FeedEvents.encode(List.of(events))).forEach(this::note);
+        }
+    }
+
+    /** Writes the last page, if there are pages. No event may follow. */
+    public void finishPages() {
+        if (paged > 0) {
+            writePages(ttlMillis);
+        }
+    }
+
+    /** Sets the annotation of the commit. */
+    public void annotate() {
+        txn.annotate(
+                paged == 0
+                        ? FeedEvents.encode(unpaged)
+                        : new PagedEvents(count, id, removesTrees, directories).encode(),
+                Math.max(1, count));
+    }
+}

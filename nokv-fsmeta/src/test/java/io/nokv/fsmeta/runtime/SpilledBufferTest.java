@@ -1,0 +1,135 @@
+package io.nokv.fsmeta.runtime;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.nokv.base.codec.Bytes;
+import io.nokv.base.codec.CounterRecord;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.port.Entropy;
+import io.nokv.base.port.Ports;
+import io.nokv.base.spill.SpillSpace;
+import io.nokv.base.system.ThreadScheduler;
+import io.nokv.base.vfs.VfsFile;
+import io.nokv.fsmeta.exec.Replay;
+import io.nokv.fsmeta.txn.ManualClock;
+import io.nokv.lsm.vfs.MemVfs;
+import io.nokv.testing.Tier;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** A write buffer that spills to a file of many pages must behave like one that stays in memory. */
+class SpilledBufferTest {
+    private static final int KEYS = 3_000;
+
+    private static byte[] key(int number) {
+        return "key %05d".formatted(number).getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String show(byte[] key, WriteBuffer.@Nullable Change change) {
+        return change == null
+                ? "none"
+                : Bytes.show(key) + List.of(change.replaces(), Arrays.hashCode(change.value()),
+                        change.ttlMillis(), change.mustBeAbsent(), change.checked(), change.deltas());
+    }
+
+    private static String show(Map.@Nullable Entry<byte[], WriteBuffer.Change> entry) {
+        return entry == null ? "none" : show(entry.getKey(), entry.getValue());
+    }
+
+    @Test
+    void readsAndRollbacksAreTheSame() throws Exception {
+        Replay.run(getClass(), "readsAndRollbacksAreTheSame", entropy -> {
+            try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
+                compare(entropy, new TransactionSpace(new Ports(new ManualClock(), entropy, scheduler, new MemVfs())));
+            }
+        });
+    }
+
+    private static void compare(Entropy entropy, TransactionSpace space) {
+        WriteBuffer plain = new WriteBuffer();
+        WriteBuffer spilling = new WriteBuffer();
+        List<Integer> marks = new ArrayList<>();
+        int number = 0;
+        for (int step = 0; step < Tier.size(15_000, 500_000); step++) {
+            // Runs of ascending keys split pages differently.
+            number = entropy.nextInt(20) == 0 ? entropy.nextInt(KEYS) : (number + 1) % KEYS;
+            byte[] key = key(number);
+            byte[] value = new byte[entropy.nextInt(entropy.nextInt(200) == 0 ? 70_000 : 200)];
+            Arrays.fill(value, (byte) step);
+            int kind = entropy.nextInt(4);
+            for (WriteBuffer buffer : List.of(plain, spilling)) {
+                if (number % 10 == 0) {
+                    buffer.add(key, List.of(CounterRecord.Delta.addBounded(kind, -step, -5, 5L * step)));
+                } else if (kind == 0) {
+                    buffer.delete(key);
+                } else if (kind == 1) {
+                    buffer.check(key);
+                } else {
+                    buffer.put(key, value, step % 3);
+                }
+            }
+            int roll = entropy.nextInt(1_000);
+            if (roll < 20) {
+                spilling.spill(marks.isEmpty() ? Integer.MAX_VALUE : marks.getFirst(),
+                        () -> new SpilledChanges(space, 40_000));
+            } else if (roll < 23) {
+                marks.add(plain.mark());
+            } else if (roll < 25 && !marks.isEmpty()) {
+                int mark = marks.removeLast();
+                plain.rollbackTo(mark);
+                spilling.rollbackTo(mark);
+            } else if (roll < 26 && !marks.isEmpty()) {
+                marks.removeFirst();
+            }
+            byte[] other = key(entropy.nextInt(KEYS));
+            assertEquals(List.of(plain.mark(), plain.size()), List.of(spilling.mark(), spilling.size()));
+            assertEquals(show(other, plain.get(other)), show(other, spilling.get(other)));
+            assertEquals(show(plain.up(other, kind < 2)), show(spilling.up(other, kind < 2)));
+            assertEquals(show(plain.down(kind == 0 ? null : other)), show(spilling.down(kind == 0 ? null : other)));
+        }
+        byte[] last = Bytes.EMPTY;
+        for (Iterator<Map.Entry<byte[], WriteBuffer.Change>> all = spilling.stage().iterator(); all.hasNext();) {
+            Map.Entry<byte[], WriteBuffer.Change> next = all.next();
+            assertEquals(show(plain.up(last, false)), show(next));
+            last = next.getKey();
+        }
+        assertNull(plain.up(last, false));
+        spilling.clear();
+    }
+
+    @Test
+    void aFailedSpillLeavesOnlyARollbackOfEverything() {
+        SpillSpace full = new SpillSpace() {
+            @Override
+            public VfsFile create() {
+                throw new AssertionError("there is no space for a file");
+            }
+
+            @Override
+            public void take(long bytes) {
+                throw new NokvException(FailureCode.NO_SPACE, "the disk is full");
+            }
+
+            @Override
+            public void release(long bytes) {}
+        };
+        WriteBuffer buffer = new WriteBuffer();
+        IntStream.range(0, 100).forEach(i -> buffer.put(key(i), new byte[1_000], 0));
+        assertThrows(NokvException.class, () -> buffer.spill(1, () -> new SpilledChanges(full, 10_000)));
+        buffer.rollbackTo(50);
+        assertEquals(FailureCode.NO_SPACE, assertThrows(NokvException.class, buffer::stage).code());
+        buffer.rollbackTo(0);
+        buffer.put(key(1), new byte[1], 0);
+        assertEquals(1, buffer.toMutations().size());
+    }
+}
