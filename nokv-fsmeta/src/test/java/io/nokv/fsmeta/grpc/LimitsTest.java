@@ -116,7 +116,7 @@ class LimitsTest {
                 NamespaceClient client = served.client(pipelined);
                 NamespaceException refusal = assertThrows(NamespaceException.class, () -> client.transact(steps, null));
                 assertEquals(Reason.TOO_LARGE, refusal.reason(), refusal::getMessage);
-                assertTrue(refusal.getMessage().contains("takes 65536"), refusal::getMessage);
+                assertTrue(refusal.getMessage().contains("exceeds the limit of 65536"), refusal::getMessage);
                 client.mount("m");
             }
             assertEquals(2, namespace.calls.size());
