@@ -6,7 +6,7 @@ from nokv.fsmeta.v1 import fsmeta_pb2 as nokv_dot_fsmeta_dot_v1_dot_fsmeta__pb2
 
 
 class FSMetadataStub(object):
-    """The namespace metadata service. Requests of at most 4 MiB; at most 256 calls at a time on one connection.
+    """The namespace metadata service. A request can be at most 4 MiB, and a connection can have at most 256 concurrent calls.
     """
 
     def __init__(self, channel):
@@ -383,19 +383,19 @@ class FSMetadataStub(object):
 
 
 class FSMetadataServicer(object):
-    """The namespace metadata service. Requests of at most 4 MiB; at most 256 calls at a time on one connection.
+    """The namespace metadata service. A request can be at most 4 MiB, and a connection can have at most 256 concurrent calls.
     """
 
     def Create(self, request, context):
-        """Makes an inode of any type with one name. ALREADY_EXISTS, NOT_FOUND and NOT_A_DIRECTORY (parent), QUOTA_EXCEEDED,
-        TOO_MANY_LINKS (subdirectories).
+        """Creates an inode of any type, with one name. Errors: ALREADY_EXISTS, NOT_FOUND and NOT_A_DIRECTORY (parent), QUOTA_EXCEEDED,
+        TOO_MANY_LINKS (too many subdirectories).
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Symlink(self, request, context):
-        """Makes a symbolic link: Create in a shorter form. ALREADY_EXISTS, NOT_FOUND and NOT_A_DIRECTORY (parent),
+        """Creates a symbolic link. It is a shorthand for Create. Errors: ALREADY_EXISTS, NOT_FOUND and NOT_A_DIRECTORY (parent),
         QUOTA_EXCEEDED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
@@ -403,85 +403,87 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def Lookup(self, request, context):
-        """One name of a directory, with attributes. NOT_FOUND, NOT_A_DIRECTORY.
+        """Looks up a name in a directory, and returns the entry with its attributes. Errors: NOT_FOUND, NOT_A_DIRECTORY.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def LookupPath(self, request, context):
-        """Walks a path from the root of the mount. NOT_FOUND, NOT_A_DIRECTORY, TOO_MANY_SYMLINKS (40), PATH_TOO_LONG.
+        """Resolves a path from the root of the mount. Errors: NOT_FOUND, NOT_A_DIRECTORY, TOO_MANY_SYMLINKS (more than 40),
+        PATH_TOO_LONG.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def LookupInode(self, request, context):
-        """One name of an inode, with attributes: of a directory the only one, which tells its parent. NOT_FOUND.
+        """Returns one entry of an inode, with its attributes. A directory has only one entry, so this finds its parent. Errors:
+        NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetAttr(self, request, context):
-        """The attributes of an inode. NOT_FOUND.
+        """Returns the attributes of an inode. Errors: NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SetAttr(self, request, context):
-        """Changes the given attributes of an inode. NOT_FOUND, QUOTA_EXCEEDED.
+        """Changes the given attributes of an inode. Errors: NOT_FOUND, QUOTA_EXCEEDED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetXattr(self, request, context):
-        """The value of an extended attribute. NOT_FOUND, XATTR_NOT_FOUND.
+        """Returns the value of an extended attribute. Errors: NOT_FOUND, XATTR_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListXattrs(self, request, context):
-        """All extended attributes of an inode, with their values. NOT_FOUND.
+        """Returns all extended attributes of an inode, with their values. Errors: NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SetXattr(self, request, context):
-        """Sets an extended attribute. NOT_FOUND, ALREADY_EXISTS, XATTR_NOT_FOUND.
+        """Sets an extended attribute. Errors: NOT_FOUND, ALREADY_EXISTS, XATTR_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RemoveXattr(self, request, context):
-        """Takes an extended attribute away. NOT_FOUND, XATTR_NOT_FOUND.
+        """Removes an extended attribute. Errors: NOT_FOUND, XATTR_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ReadDir(self, request, context):
-        """Consecutive names of a directory. NOT_FOUND, NOT_A_DIRECTORY.
+        """Returns one page of the names in a directory. Errors: NOT_FOUND, NOT_A_DIRECTORY.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ReadDirPlus(self, request, context):
-        """As ReadDir, with attributes. A page has about 1 MiB at most and may therefore be shorter than asked. NOT_FOUND,
-        NOT_A_DIRECTORY.
+        """Works like ReadDir, and also returns attributes. A page is limited to about 1 MiB, so it can have fewer entries than
+        requested. Errors: NOT_FOUND, NOT_A_DIRECTORY.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Link(self, request, context):
-        """A further name for a non-directory. IS_A_DIRECTORY, ALREADY_EXISTS, TOO_MANY_LINKS, NOT_FOUND,
+        """Creates a hard link to an inode that is not a directory. Errors: IS_A_DIRECTORY, ALREADY_EXISTS, TOO_MANY_LINKS, NOT_FOUND,
         NOT_A_DIRECTORY (parent), QUOTA_EXCEEDED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
@@ -489,7 +491,7 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def Unlink(self, request, context):
-        """Removes a name of a non-directory; the inode goes with its last name. NOT_FOUND, IS_A_DIRECTORY,
+        """Removes an entry that is not a directory. The inode is deleted with its last name. Errors: NOT_FOUND, IS_A_DIRECTORY,
         NOT_A_DIRECTORY (parent).
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
@@ -497,77 +499,81 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def Open(self, request, context):
-        """Binds a file to a session: when it loses its last name its inode stays, for GetAttr, SetAttr and the like, until every session
-        that has it open closes it or ends. Open already: nothing happens. SESSION_NOT_FOUND, NOT_FOUND, IS_A_DIRECTORY.
+        """Opens a file in a session. If the file loses its last name, its inode remains available to GetAttr, SetAttr and similar calls
+        until every session that has it open closes it or ends. Opening it again has no effect. Errors: SESSION_NOT_FOUND, NOT_FOUND,
+        IS_A_DIRECTORY.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Close(self, request, context):
-        """Ends what Open began; `inode_removed` says whether the file went with it. SESSION_NOT_FOUND; NOT_FOUND when the session does not
-        have it open.
+        """Closes a file in a session. `inode_removed` reports whether this deleted the inode. Errors: SESSION_NOT_FOUND, NOT_FOUND if
+        the session does not have the file open.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RemoveDir(self, request, context):
-        """Removes an empty directory. NOT_FOUND, NOT_A_DIRECTORY, NOT_EMPTY.
+        """Removes an empty directory. Errors: NOT_FOUND, NOT_A_DIRECTORY, NOT_EMPTY.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RemoveSubtree(self, request, context):
-        """Removes an entry with everything below in one step, into the trash: /.trash, from where Rename brings it back for as
-        long as the server is told. What is removed in the trash is gone. NOT_FOUND, NOT_A_DIRECTORY (parent).
+        """Moves an entry and everything below it to the trash, /.trash, in one step. Rename can move it back until the server's trash
+        retention period ends. Removing an entry that is in the trash deletes it permanently. Errors: NOT_FOUND, NOT_A_DIRECTORY
+        (parent).
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Rename(self, request, context):
-        """Gives an entry another parent or name. NOT_FOUND, ALREADY_EXISTS, INTO_ITSELF, CROSS_MOUNT, NOT_EMPTY,
-        IS_A_DIRECTORY, NOT_A_DIRECTORY, TOO_MANY_LINKS (subdirectories), QUOTA_EXCEEDED.
+        """Moves or renames an entry. Errors: NOT_FOUND, ALREADY_EXISTS, INTO_ITSELF, CROSS_MOUNT, NOT_EMPTY, IS_A_DIRECTORY,
+        NOT_A_DIRECTORY, TOO_MANY_LINKS (too many subdirectories), QUOTA_EXCEEDED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RenameSubtree(self, request, context):
-        """Rename of a directory with everything below: NOT_A_DIRECTORY when the entry is something else. NOT_FOUND,
-        ALREADY_EXISTS, INTO_ITSELF, CROSS_MOUNT, NOT_EMPTY, IS_A_DIRECTORY, TOO_MANY_LINKS, QUOTA_EXCEEDED.
+        """Works like Rename, but fails with NOT_A_DIRECTORY unless the entry is a directory. Other errors: NOT_FOUND, ALREADY_EXISTS,
+        INTO_ITSELF, CROSS_MOUNT, NOT_EMPTY, IS_A_DIRECTORY, TOO_MANY_LINKS, QUOTA_EXCEEDED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Transact(self, request, context):
-        """Several changes and reads, all or none, in order, each seeing those before. A change that `may_fail` has an answer of its own.
+        """Runs several changes and reads atomically and in order. Each step sees the effects of earlier steps. A change marked
+        `may_fail` reports its error in its own result.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Apply(self, request, context):
-        """Applies any one change with paths in place of inodes, or under conditions. The paths are resolved and the conditions are evaluated in
-        its transaction. CONDITION_FAILED, NOT_FOUND, NOT_A_DIRECTORY, TOO_MANY_SYMLINKS, PATH_TOO_LONG, and the reasons of the change.
+        """Applies one change of any kind, with paths instead of inode numbers, or with conditions. Paths are resolved and conditions
+        are evaluated in the change's transaction. Errors: CONDITION_FAILED, NOT_FOUND, NOT_A_DIRECTORY, TOO_MANY_SYMLINKS,
+        PATH_TOO_LONG, and those of the change.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Stat(self, request, context):
-        """Returns the entry of a path with the requested parts, read at one version. NOT_FOUND, NOT_A_DIRECTORY, TOO_MANY_SYMLINKS,
-        PATH_TOO_LONG.
+        """Returns the entry at a path with the requested parts, read at one version. Errors: NOT_FOUND, NOT_A_DIRECTORY,
+        TOO_MANY_SYMLINKS, PATH_TOO_LONG.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListPath(self, request, context):
-        """Runs ReadDir, ReadDirPlus, ListSubtree or Du on the directory of a path, at one version. NOT_FOUND, NOT_A_DIRECTORY,
+        """Runs ReadDir, ReadDirPlus, ListSubtree or Du on the directory at a path, at one version. Errors: NOT_FOUND, NOT_A_DIRECTORY,
         TOO_MANY_SYMLINKS, PATH_TOO_LONG.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
@@ -575,44 +581,44 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def Sync(self, request, context):
-        """Waits until every change of the mount that was answered before is durable, also those of calls with `async_leader`, which
-        this gives. CHANGES_LOST when a crash has undone some of them, MOUNT_NOT_FOUND.
+        """Waits until every acknowledged change of the mount is durable, including asynchronous commits. Returns the `async_leader`
+        value for later calls. Errors: CHANGES_LOST if a crash has undone some of the changes, MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def BatchLookup(self, request, context):
-        """Many names of one directory.
+        """Looks up many names in one directory.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def BatchGetAttr(self, request, context):
-        """Many inodes.
+        """Returns the attributes of many inodes.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def BatchReadDir(self, request, context):
-        """The entries of many directories at one version, with attributes.
+        """Lists many directories at one version, with attributes.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListSubtree(self, request, context):
-        """Files and empty directories below a directory, in the order of their keys across all directories, as S3 lists objects. A
-        page has about 1 MiB at most and may therefore be shorter than asked. NOT_FOUND, NOT_A_DIRECTORY.
+        """Lists the files and empty directories below a directory in key order across all subdirectories, as S3 lists objects. A page
+        is limited to about 1 MiB, so it can have fewer entries than requested. Errors: NOT_FOUND, NOT_A_DIRECTORY.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Du(self, request, context):
-        """What a directory uses with everything below, as du(1) sums it. Costs what the directories are, not the files in them.
+        """Returns the total usage of a directory tree, like du(1). The cost depends on the number of directories, not of files. Errors:
         NOT_FOUND, NOT_A_DIRECTORY.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
@@ -620,22 +626,22 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def GetReadVersion(self, request, context):
-        """A version at which everything acknowledged so far is visible.
+        """Returns a version at which all changes acknowledged so far are visible.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def WriteContent(self, request, context):
-        """Replaces, writes, appends to, truncates or compacts the content of a regular file, together with its size and times. NOT_FOUND,
-        IS_A_DIRECTORY, BLOB_NOT_FOUND, CONTENT_CHANGED, QUOTA_EXCEEDED.
+        """Replaces, writes, appends to, truncates or compacts the content of a regular file, together with its size and times.
+        Errors: NOT_FOUND, IS_A_DIRECTORY, BLOB_NOT_FOUND, CONTENT_CHANGED, QUOTA_EXCEEDED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetContent(self, request, context):
-        """Returns the content of a regular file, with one page of its extents. NOT_FOUND, IS_A_DIRECTORY.
+        """Returns the content of a regular file, with one page of its extents. Errors: NOT_FOUND, IS_A_DIRECTORY.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -649,15 +655,15 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def BeginUploads(self, request, context):
-        """Generates blob ids under a lease. A blob that no file has referred to when its lease ends is released. MOUNT_RETIRED;
-        BLOB_NOT_FOUND for an adopted blob that is in the release queue.
+        """Generates blob ids under a lease. A blob that no file has referred to when its lease ends is released.
+        Errors: MOUNT_RETIRED, BLOB_NOT_FOUND for an adopted blob that is in the release queue.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RenewUploads(self, request, context):
-        """Extends the leases of blobs that no file has referred to yet. BLOB_NOT_FOUND, MOUNT_RETIRED.
+        """Extends the leases of blobs that no file has referred to yet. Errors: BLOB_NOT_FOUND, MOUNT_RETIRED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -685,222 +691,228 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def RegisterMount(self, request, context):
-        """Registers a mount with its root directory; the same again is answered as it stands. INVALID_NAME, MOUNT_RETIRED.
+        """Creates a mount with its root directory. If the mount already exists, returns it unchanged. Errors: INVALID_NAME,
+        MOUNT_RETIRED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RetireMount(self, request, context):
-        """Retires a mount, for good: reads go on, changes are refused. Idempotent. MOUNT_NOT_FOUND.
+        """Makes a mount permanently read-only. The call is idempotent. Errors: MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetMount(self, request, context):
-        """One mount. MOUNT_NOT_FOUND.
+        """Returns one mount. Errors: MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListMounts(self, request, context):
-        """All mounts in name order.
+        """Lists all mounts in name order.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetQuotaUsage(self, request, context):
-        """Limits and exact usage of a scope. NOT_FOUND (also when the scope has no quota; the whole mount always has usage),
-        NOT_A_DIRECTORY, MOUNT_NOT_FOUND.
+        """Returns the limits and the exact usage of a quota scope. Errors: NOT_FOUND (also if the scope has no quota, except for the
+        whole mount, whose usage is always tracked), NOT_A_DIRECTORY, MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SetQuota(self, request, context):
-        """Sets the limits of a scope. NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        """Sets the limits of a quota scope. Errors: NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListQuotas(self, request, context):
-        """All quotas of a mount. MOUNT_NOT_FOUND.
+        """Lists all quotas of a mount. Errors: MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def CreateIndex(self, request, context):
-        """Begins an index over the values of an extended attribute, which is built while changes go on: ListIndexes tells when it is ready.
-        ALREADY_EXISTS, TOO_LARGE (32 indexes), MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        """Creates an index on the values of an extended attribute. It is built in the background without blocking changes; ListIndexes
+        shows when it is ready. Errors: ALREADY_EXISTS, TOO_LARGE (more than 32 indexes), MOUNT_NOT_FOUND, MOUNT_RETIRED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def DropIndex(self, request, context):
-        """Takes an index away. INDEX_NOT_FOUND, MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        """Drops an index. Errors: INDEX_NOT_FOUND, MOUNT_NOT_FOUND, MOUNT_RETIRED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListIndexes(self, request, context):
-        """All indexes of a mount. MOUNT_NOT_FOUND.
+        """Lists all indexes of a mount. Errors: MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def FindByXattr(self, request, context):
-        """The inodes that have an extended attribute with certain values, by an index. INDEX_NOT_FOUND when there is none that is ready.
+        """Uses an index to find the inodes whose extended attribute is in a range of values. Errors: INDEX_NOT_FOUND if the attribute
+        has no index that is ready.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def PurgeMount(self, request, context):
-        """Has all entries of a retired mount removed in the background. Refused for one that is not retired. MOUNT_NOT_FOUND.
+        """Deletes all entries of a retired mount in the background. Fails if the mount is not retired. Errors: MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ChangeAuthority(self, request, context):
-        """Acquires, hands over or releases the sole right to change a subtree. FENCED for whoever has no right to that; NOT_FOUND,
-        NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED; TOO_LARGE above 256 in a mount.
+        """Acquires, hands over or releases the exclusive right to change a subtree. Errors: FENCED if the caller is not entitled to the
+        action, NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED, TOO_LARGE (more than 256 authorities in a mount).
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListAuthorities(self, request, context):
-        """All subtree authorities of a mount. MOUNT_NOT_FOUND.
+        """Lists all subtree authorities of a mount. Errors: MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def CheckUsage(self, request, context):
-        """Counts all files of a mount at the present version, while others change it, and tells where what is kept of its usage says something
-        else; `repair` corrects that. Answers tell how far it is, the last one has what was found. MOUNT_NOT_FOUND, MOUNT_RETIRED, OVERLOADED
-        while another one repairs, CLOSED when the server shuts down.
+        """Recounts all files of a mount at the latest version, without blocking changes, and reports where the recorded usage differs.
+        `repair` corrects the differences. Responses report progress, and the last one has the findings. Errors: MOUNT_NOT_FOUND,
+        MOUNT_RETIRED, OVERLOADED while another repair is running, CLOSED when the server shuts down.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SnapshotSubtree(self, request, context):
-        """Publishes the current version of a subtree: reads at it give the same answers until it is retired. NOT_FOUND,
-        NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED. Not repeated by a retry: sent twice it makes two snapshots.
+        """Creates a snapshot of a subtree: its current version stays readable until the snapshot is retired. The call is not
+        idempotent; sending it twice creates two snapshots. Errors: NOT_FOUND, NOT_A_DIRECTORY, MOUNT_NOT_FOUND, MOUNT_RETIRED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RetireSnapshotSubtree(self, request, context):
-        """Retires a snapshot. SNAPSHOT_NOT_FOUND, MOUNT_NOT_FOUND.
+        """Retires a snapshot. Errors: SNAPSHOT_NOT_FOUND, MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListSnapshots(self, request, context):
-        """All snapshots of a mount. MOUNT_NOT_FOUND.
+        """Lists all snapshots of a mount. Errors: MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def CreateSession(self, request, context):
-        """Begins a session of a mount. It ends, with the files that it has open, when it is not renewed in time by the server's clock; after a
-        restart or a change of leader that time begins anew. MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        """Creates a session in a mount. If it is not renewed within its time to live, by the server's clock, it ends and its files are
+        closed. A restart or a change of leader resets that timer. Errors: MOUNT_NOT_FOUND, MOUNT_RETIRED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RenewSession(self, request, context):
-        """The heartbeat of a session. SESSION_NOT_FOUND when it has ended, MOUNT_NOT_FOUND.
+        """Renews a session. Errors: SESSION_NOT_FOUND if it has ended, MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def DestroySession(self, request, context):
-        """Ends a session, also that of a client that is gone. SESSION_NOT_FOUND, MOUNT_NOT_FOUND, MOUNT_RETIRED.
+        """Ends a session, which can be that of a client that has died. Errors: SESSION_NOT_FOUND, MOUNT_NOT_FOUND, MOUNT_RETIRED.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def ListSessions(self, request, context):
-        """All sessions of a mount. MOUNT_NOT_FOUND.
+        """Lists all sessions of a mount. Errors: MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SetLock(self, request, context):
-        """Gives, changes or takes away an advisory lock of a file that a session has open: fcntl(2) with F_SETLK, or flock(2). That others have one
-        is an answer. SESSION_NOT_FOUND, NOT_FOUND when the session does not have the file open, MOUNT_NOT_FOUND, MOUNT_RETIRED, TOO_LARGE.
+        """Acquires, changes or releases an advisory lock on a file that a session has open, like fcntl(2) with F_SETLK, or flock(2). A
+        conflicting lock is reported in the response, not as an error. Errors: SESSION_NOT_FOUND, NOT_FOUND if the session does not
+        have the file open, MOUNT_NOT_FOUND, MOUNT_RETIRED, TOO_LARGE.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def GetLock(self, request, context):
-        """A lock that keeps another from being given, as F_GETLK. NOT_FOUND, MOUNT_NOT_FOUND.
+        """Returns a lock that conflicts with the given one, like F_GETLK. Errors: NOT_FOUND, MOUNT_NOT_FOUND.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def SnapshotDiff(self, request, context):
-        """What differs below a directory, itself included, between two versions: of snapshots, or any others that can still be read.
-        In the order of inode numbers, as long as it takes. NOT_FOUND and NOT_A_DIRECTORY, also of a directory that was none at one
-        of the versions; MOUNT_NOT_FOUND, VERSION_TOO_OLD, VERSION_IN_FUTURE, CLOSED when the server shuts down.
+        """Streams the differences in a directory tree, including the directory itself, between two readable versions, such as those of
+        snapshots. They are ordered by inode number, and the call has no time limit. Errors: NOT_FOUND and NOT_A_DIRECTORY (also if
+        it was not a directory at one of the versions), MOUNT_NOT_FOUND, VERSION_TOO_OLD, VERSION_IN_FUTURE, CLOSED when the server
+        shuts down.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def RestoreSubtree(self, request, context):
-        """Sets a directory with everything below back to what it was at a version, and writes only what SnapshotDiff tells. What came since
-        goes to the trash, what is in the trash comes back. Answers tell how far it is, the last one what it did. When the call is
-        interrupted, it still runs to its end. NOT_FOUND (also for files whose inodes are gone), NOT_A_DIRECTORY, QUOTA_EXCEEDED,
-        MOUNT_NOT_FOUND, MOUNT_RETIRED, VERSION_TOO_OLD, VERSION_IN_FUTURE, CLOSED when the server shuts down.
+        """Reverts a directory tree to an earlier version, and writes only the differences that SnapshotDiff reports. Entries created
+        since then move to the trash, and removed entries are taken back from it. Responses report progress, and the last one has the
+        result. The restore runs to completion even if the call is interrupted. Errors: NOT_FOUND (also for files whose inodes no
+        longer exist), NOT_A_DIRECTORY, QUOTA_EXCEEDED, MOUNT_NOT_FOUND, MOUNT_RETIRED, VERSION_TOO_OLD, VERSION_IN_FUTURE, CLOSED
+        when the server shuts down.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def CloneSubtree(self, request, context):
-        """Copies a directory with everything below, as it was at a version, to a new name: as new inodes with the same attributes. The copy
-        appears there at once when it is complete. Answers tell how far it is, the last one has its inode. When the call is
-        interrupted, the partial copy is deleted. NOT_FOUND, NOT_A_DIRECTORY, ALREADY_EXISTS, QUOTA_EXCEEDED, MOUNT_NOT_FOUND,
-        MOUNT_RETIRED, VERSION_TOO_OLD, VERSION_IN_FUTURE, CLOSED when the server shuts down.
+        """Copies a directory tree, as it was at a version, to a new name. The copy consists of new inodes with the same attributes, and
+        appears atomically when it is complete. Responses report progress, and the last one has the inode of the copy. If the call is
+        interrupted, the partial copy is deleted. Errors: NOT_FOUND, NOT_A_DIRECTORY, ALREADY_EXISTS, QUOTA_EXCEEDED,
+        MOUNT_NOT_FOUND, MOUNT_RETIRED, VERSION_TOO_OLD, VERSION_IN_FUTURE, CLOSED when the server shuts down.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def WatchSubtree(self, request, context):
-        """The changes of one directory as they commit. The first answer is `ready`; every later one has events. Ends with
-        WATCH_OVERFLOW when the client reads too slowly, WATCH_EXPIRED when the events after `cursor` are gone, CLOSED when
-        the server shuts down, OVERLOADED when it has too many watches; the client resumes with the last cursor it saw.
+        """Streams the changes in a directory as they commit. The first response is `ready`, and later ones carry events. The stream
+        ends with WATCH_OVERFLOW if the client reads too slowly, WATCH_EXPIRED if the events after `cursor` are no longer retained,
+        CLOSED when the server shuts down, or OVERLOADED if the server has too many watches. The client resumes from the last cursor
+        that it received.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Watch(self, request_iterator, context):
-        """Any number of watches on one stream: one call of the connection, however many directories are watched. A watch ends as
-        WatchSubtree does, and the others go on. The stream ends with INVALID_ARGUMENT when an id comes twice, CLOSED when the
+        """Runs any number of watches on one stream, which counts as a single call of the connection. Each watch can end as in
+        WatchSubtree without affecting the others. The stream ends with INVALID_ARGUMENT if an id is used twice, or CLOSED when the
         server shuts down.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
@@ -908,38 +920,39 @@ class FSMetadataServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def CopyDatabase(self, request_iterator, context):
-        """The files of the whole database at one version, for a backup: `nokv backup` knows what to make of them. The first answers
-        list them; then each request names a file, whose bytes follow in order. The version lasts as long as the stream. With
-        users, administrators alone. NOT_PERMITTED, OVERLOADED when others copy at the same time, UNSUPPORTED for a database in memory,
-        CLOSED when the server shuts down.
+        """Streams the files of the whole database at one version, for `nokv backup`. The first responses list the files. Each request
+        then names a file, and its bytes follow in order. The version is held until the stream ends. If the database has users, only
+        administrators can call it. Errors: NOT_PERMITTED, OVERLOADED if too many copies are running, UNSUPPORTED for an in-memory
+        database, CLOSED when the server shuts down.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def CopyCluster(self, request_iterator, context):
-        """The rows of all regions of a cluster at one version, for `nokv backup`. The first response describes the version; then each
-        request names pages of rows, which follow. The version is held until the stream ends. With users, only for administrators.
-        NOT_PERMITTED, OVERLOADED when a region has no leader for a minute, UNSUPPORTED for a single server, VERSION_TOO_OLD when
-        this node was cut off and lost its hold, CLOSED when the server shuts down.
+        """Streams the rows of all regions of a cluster at one version, for `nokv backup`. The first response describes the version.
+        Each request then names pages of rows, which follow. The version is held until the stream ends. If the database has users,
+        only administrators can call it. Errors: NOT_PERMITTED, OVERLOADED if a region has no leader for a minute, UNSUPPORTED for a
+        single server, VERSION_TOO_OLD if this node was disconnected and lost its hold on the version, CLOSED when the server shuts
+        down.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def CheckDatabase(self, request, context):
-        """Checks the consistency of all mounts at one version, as `nokv fsck --addr` does. The last response has the totals. With
-        users, only for administrators. NOT_PERMITTED, OVERLOADED, CLOSED when the server shuts down.
+        """Checks the consistency of all mounts at one version, as `nokv fsck --addr` does. The last response has the totals. If the
+        database has users, only administrators can call it. Errors: NOT_PERMITTED, OVERLOADED, CLOSED when the server shuts down.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
     def Pipeline(self, request_iterator, context):
-        """Any number of the calls above on one stream, correlated by id, answered as they finish (not in the order sent).
-        Calls in flight on one stream run concurrently; one that must see the effect of another is sent after its answer.
-        The server stops reading while 1,024 calls are unanswered. When the server ends the stream with reason CLOSED or
-        TOO_LARGE, the calls without an answer were not started.
+        """Carries any number of the calls above on one stream. Replies are matched to calls by id, and are sent in order of completion.
+        Calls in flight run concurrently, so a call that must see the effect of another must be sent after that call's reply. The
+        server stops reading while 1,024 calls are unanswered. If it ends the stream with CLOSED or TOO_LARGE, the calls without a
+        reply were not started.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -1321,7 +1334,7 @@ def add_FSMetadataServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class FSMetadata(object):
-    """The namespace metadata service. Requests of at most 4 MiB; at most 256 calls at a time on one connection.
+    """The namespace metadata service. A request can be at most 4 MiB, and a connection can have at most 256 concurrent calls.
     """
 
     @staticmethod
