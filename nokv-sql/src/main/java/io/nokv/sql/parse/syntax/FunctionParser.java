@@ -17,6 +17,7 @@ import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.SqlSelectKeyword;
 import org.apache.calcite.sql.SqlSyntax;
+import org.apache.calcite.sql.fun.SqlCase;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 
@@ -134,12 +135,26 @@ final class FunctionParser {
             in.expect("WHERE");
             SqlNode condition = expressions.condition();
             in.expect(")");
-            call = SqlStdOperatorTable.FILTER.createCall(in.span(start), call, condition);
+            call = in.is("OVER")
+                    ? filteredWindowAggregate(call, condition)
+                    : SqlStdOperatorTable.FILTER.createCall(in.span(start), call, condition);
         }
         if (in.acceptUnlisted("OVER")) {
             SqlNode window = in.isName(0) ? in.identifier() : windows.window();
             call = SqlStdOperatorTable.OVER.createCall(in.span(start), call, window);
         }
+        return call;
+    }
+
+    /** Replaces the argument by NULL in the rows that fail {@code condition}. The planner has no filters for window functions. */
+    private SqlNode filteredWindowAggregate(SqlNode function, SqlNode condition) {
+        SqlParserPos pos = function.getParserPosition();
+        if (!(function instanceof SqlCall call) || call.operandCount() != 1
+                || !UNORDERED.contains(call.getOperator().getName().toLowerCase(Locale.ROOT))) {
+            throw in.unsupported("FILTER with this window function", pos);
+        }
+        SqlNode value = ColumnName.isStar(call.operand(0)) ? SqlLiteral.createExactNumeric("1", pos) : call.operand(0);
+        call.setOperand(0, SqlCase.createSwitched(pos, null, SqlNodeList.of(condition), SqlNodeList.of(value), null));
         return call;
     }
 
