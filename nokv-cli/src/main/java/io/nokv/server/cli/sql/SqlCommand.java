@@ -6,6 +6,7 @@ import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
 import io.nokv.sqlline.Shell;
 import java.io.IOException;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -32,6 +35,7 @@ import picocli.CommandLine.Parameters;
 public final class SqlCommand implements Callable<Integer> {
     /** Stands for bytes that could not be decoded, and for itself. */
     private static final char UNKNOWN = '\uFFFD';
+    private static final Pattern MOUNT_IN_URL = Pattern.compile("(?:^jdbc:nokv://[^/?]*/|[?&;]mount=)([^?&;]+)");
 
     private final Terminal terminal;
 
@@ -88,7 +92,9 @@ public final class SqlCommand implements Callable<Integer> {
         if (quiet) {
             settings.put("silent", "true");
         }
-        String at = url != null ? url : url(where.dataDirectory(), mount == null ? where.config().mount() : mount);
+        String at = url != null
+                ? withMount(url, mount)
+                : url(where.dataDirectory(), mount == null ? where.config().mount() : mount);
         if (output == null && !parquet) {
             return Shell.run(at, statements, file, settings, terminal.shell());
         }
@@ -96,6 +102,29 @@ public final class SqlCommand implements Callable<Integer> {
             throw new CommandFailure(ExitCode.USAGE, "--output and --format parquet need statements; use -e or -f");
         }
         return new ScriptOutput(terminal, output == null ? "-" : output, parquet).run(at, statements, file, settings);
+    }
+
+    /** Returns {@code url} with the mount of the option --mount, which may be null. Rejects a URL that names another mount. */
+    static String withMount(String url, String mount) {
+        if (mount == null) {
+            return url;
+        }
+        Matcher named = MOUNT_IN_URL.matcher(url);
+        boolean isRemote = url.startsWith("jdbc:nokv://");
+        if (!url.startsWith("jdbc:nokv:")) {
+            throw new CommandFailure(ExitCode.USAGE, "--mount needs a URL that starts with jdbc:nokv:");
+        }
+        if (!named.find()) {
+            return isRemote
+                    ? url + (url.contains("?") ? "&" : "?") + "mount="
+                            + URLEncoder.encode(mount, StandardCharsets.UTF_8)
+                    : url + ";mount=" + mount;
+        }
+        if (!named.group(1).equals(mount)) {
+            throw new CommandFailure(ExitCode.USAGE,
+                    "the URL names mount " + named.group(1) + ", but --mount names " + mount + "; specify only one");
+        }
+        return url;
     }
 
     /** The JVM decodes an argument that is no UTF-8 with question marks in place of what it does not know. */
