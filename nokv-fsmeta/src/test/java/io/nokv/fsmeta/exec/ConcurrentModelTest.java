@@ -199,7 +199,7 @@ class ConcurrentModelTest {
             jobs.purge();
             return;
         }
-        switch (client.dice(52)) {
+        switch (client.dice(55)) {
             case 0, 1, 2 -> changes.transaction();
             case 3 -> changes.publish();
             case 4 -> changes.trash();
@@ -212,6 +212,7 @@ class ConcurrentModelTest {
             case 14, 15, 16, 17, 18, 19, 20, 21 -> new ModelReads(client).one();
             case 22 -> jobs.writeBeside();
             case 42, 43, 44, 45, 46, 47, 48, 49, 50, 51 -> new ModelPaths(client).one();
+            case 52, 53, 54 -> new ModelPaths(client).exchangeAncestors();
             case 23 -> (client.oneIn(2) ? (Runnable) jobs::cookie : (Runnable) () -> jobs.changeGroup(false)).run();
             default -> changes.one();
         }

@@ -15,12 +15,14 @@ import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Mutation.RenameMode;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.fsmeta.exec.read.Permissions;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.watch.FeedEvent;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
@@ -65,6 +67,12 @@ record ModelPaths(ModelClient client) {
         }
     }
 
+    /** Exchanges two directories in the root, which changes the meaning of most paths that are being resolved. */
+    void exchangeAncestors() {
+        new ModelChanges(client).run("Exchange", List.of(new Mutation.Rename(MOUNT, ROOT, FileName.of("n"), MOUNT, ROOT,
+                FileName.of("o"), RenameMode.EXCHANGE)), CallContext.PLAIN.withEra(client.era()));
+    }
+
     private Set<Reason> rejections(ModelState state, Change change, CallContext context, long versionsAt) {
         AtomicLong group = new AtomicLong(SPARE_GROUP);
         return apply(state.copy(), change, context, () -> Inodes.directory(group.incrementAndGet()), versionsAt);
@@ -81,7 +89,18 @@ record ModelPaths(ModelClient client) {
                 });
     }
 
+    /** Returns a path that often leads through existing directories, which the other clients then rename, remove or protect. */
     private EntryPath path() {
+        if (!client.oneIn(3)) {
+            try (NamespaceView view = client.namespace.view(0)) {
+                String known = new String(view.pathOf(MOUNT, client.directory()), StandardCharsets.UTF_8);
+                if (known.length() > 1 && !known.startsWith("/.trash")) {
+                    return EntryPath.of(client.oneIn(4) ? known : known + "/" + client.name());
+                }
+            } catch (NamespaceException _) {
+                // The directory is gone.
+            }
+        }
         String names = Stream.generate(client::name).limit(1L + client.dice(3)).map(FileName::toString)
                 .collect(Collectors.joining("/"));
         return EntryPath.of("/" + names);

@@ -10,7 +10,10 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.DynamicMessage;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.Session;
+import io.nokv.proto.fsmeta.v1.Content;
+import io.nokv.proto.fsmeta.v1.ContentKind;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +22,7 @@ import java.util.function.Function;
 
 /** A generator of gRPC requests from their descriptors. Each scalar field needs a rule, by {@code Message.field} or by its name alone. */
 final class RandomRequests {
+    private static final String UNKNOWN_BLOB = "0123456789abcdef";
     private static final Map<String, Function<Arguments, Object>> RULES = Map.ofEntries(
             entry("mount", Arguments::mount), entry("to_mount", a -> a.oneIn(20) ? a.round.foreign : ""),
             entry("RegisterMountRequest.name", Arguments::mount), entry("RetireMountRequest.name", Arguments::mount),
@@ -63,6 +67,13 @@ final class RandomRequests {
             entry("messages", _ -> 1_000),
             entry("async_leader", _ -> 0), entry("max_staleness_ms", _ -> 0), entry("max_response_bytes", _ -> 0),
             entry("horizon", _ -> 0),
+            entry("PathSpec.start", Arguments::directory), entry("EntryCondition.version", Arguments::pastVersion),
+            entry("near", Arguments::inode), entry("count", Arguments::small), entry("lease_ms", _ -> 0),
+            entry("blob", _ -> UNKNOWN_BLOB), entry("blobs", _ -> UNKNOWN_BLOB), entry("adopt", _ -> UNKNOWN_BLOB),
+            entry("ListReleasedBlobsRequest.after", _ -> ""), entry("offset", Arguments::small),
+            entry("length", Arguments::small), entry("blob_offset", Arguments::small),
+            entry("truncate", Arguments::small), entry("location", Arguments::value), entry("data", Arguments::value),
+            entry("checksum", Arguments::value), entry("next", _ -> 0),
             entry("principal", a -> a.oneIn(4) ? "root" : ""));
 
     private RandomRequests() {}
@@ -74,10 +85,14 @@ final class RandomRequests {
 
     /** Returns the fields in and below {@code type} for which there is no rule. */
     static Set<String> uncovered(Descriptor type) {
+        return uncovered(type, new HashSet<>());
+    }
+
+    private static Set<String> uncovered(Descriptor type, Set<Descriptor> visited) {
         Set<String> missing = new TreeSet<>();
-        for (FieldDescriptor field : type.getFields()) {
+        for (FieldDescriptor field : visited.add(type) ? type.getFields() : List.<FieldDescriptor>of()) {
             switch (field.getJavaType()) {
-                case MESSAGE -> missing.addAll(uncovered(field.getMessageType()));
+                case MESSAGE -> missing.addAll(uncovered(field.getMessageType(), visited));
                 case ENUM, BOOLEAN -> {}
                 default -> {
                     if (rule(field) == null) {
@@ -90,6 +105,16 @@ final class RandomRequests {
     }
 
     static DynamicMessage of(Descriptor type, Arguments arguments) {
+        return switch (type.getName()) {
+            case "ApplyRequest" -> RandomPaths.apply(arguments);
+            case "PathSpec" -> RandomPaths.path(arguments, false);
+            case "EntryCondition" -> RandomPaths.condition(arguments, true);
+            case "ListPathRequest" -> RandomPaths.listing(arguments);
+            default -> fieldByField(type, arguments);
+        };
+    }
+
+    private static DynamicMessage fieldByField(Descriptor type, Arguments arguments) {
         DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
         List<FieldDescriptor> chosen = new ArrayList<>();
         for (OneofDescriptor oneof : type.getRealOneofs()) {
@@ -105,6 +130,13 @@ final class RandomRequests {
             } else if (field.getRealContainingOneof() != null ? chosen.contains(field) : isSet(field, arguments)) {
                 message.setField(field, value(field, arguments));
             }
+        }
+        if (type.getName().equals("Content") && !arguments.oneIn(4)) {
+            return DynamicMessage.newBuilder(Content.newBuilder().setKind(ContentKind.CONTENT_KIND_INLINE).setSize(9)
+                    .setData(ByteString.copyFromUtf8(arguments.value())).build()).build();
+        }
+        if (type.getName().equals("BeginUploadsRequest") && !arguments.oneIn(4)) {
+            message.clearField(type.findFieldByName("adopt"));
         }
         return message.build();
     }
@@ -124,7 +156,7 @@ final class RandomRequests {
             case ENUM -> constant(field, arguments);
             // A watch is read until it reports progress.
             case BOOLEAN -> field.getName().equals("progress_notify")
-                    || arguments.oneIn(field.getName().matches("follow_last|recursive|may_fail") ? 2 : 8);
+                    || arguments.oneIn(field.getName().matches("follow_last|recursive|may_fail|with_xattrs") ? 2 : 8);
             case LONG -> ((Number) rule(field).apply(arguments)).longValue();
             case INT -> ((Number) rule(field).apply(arguments)).intValue();
             case STRING -> rule(field).apply(arguments);

@@ -131,7 +131,7 @@ final class UserCalls {
         List<Kind> kinds = new ArrayList<>();
         for (MethodDescriptor method : SERVICE.getMethods()) {
             int weight = switch (method.getName()) {
-                case "Transact", "Pipeline" -> 32;
+                case "Transact", "Pipeline", "Apply" -> 32;
                 case "Create", "Symlink", "Open", "SetXattr", "RemoveSubtree", "SetLock", "FindByXattr", "LookupPath",
                         "WatchSubtree" ->
                     8;
