@@ -54,7 +54,7 @@ final class MemberReplacement {
 
     /** Returns the note of the member that replaces {@code lost}. */
     static String heirNote(Member lost) {
-        return "replaces node " + lost.id() + ", which was " + lost.note();
+        return "in the place of node " + lost.id() + ", which was " + lost.note();
     }
 
     /** Makes the changes of member rows that are due. Waits. */

@@ -135,7 +135,7 @@ class MembersTest {
         create("meanwhile");
         cluster.awaitRole(spare, MemberRole.MEMBER_ROLE_FOLLOWER);
         Member came = cluster.awaitNote(spare);
-        assertTrue(came.getNote().startsWith("replaces node " + lost + ", which was unreachable since"),
+        assertTrue(came.getNote().startsWith("in the place of node " + lost + ", which was unreachable since"),
                 came::getNote);
         assertEquals(Set.of(1L, 2L, 3L, 4L).stream().filter(id -> id != lost).collect(Collectors.toSet()),
                 cluster.members().keySet());
