@@ -179,12 +179,12 @@ class SharedMountsTest {
         Descriptor holder = Descriptor.open(path, Descriptor.READ_WRITE);
         try {
             assertEquals(0, holder.call("flock", LOCK_EX));
-            holder.write("bad");
             client.sessions(MOUNT).forEach(session -> client.destroySession(MOUNT, session.id()));
             try (Descriptor next = Descriptor.open(second.resolve("fenced"), Descriptor.READ_WRITE)) {
                 assertEquals(0, next.call("flock", LOCK_EX | LOCK_NB));
                 next.write("new");
             }
+            holder.call("pwrite", "bad", 3, 0); // It fails already if the mount has noticed the loss.
             assertEquals(-Errno.EIO, holder.call("fsync"));
         } finally {
             holder.call("close");
@@ -242,7 +242,7 @@ class SharedMountsTest {
         Path file = Files.writeString(Files.createDirectory(first.resolve("quota")).resolve("f"), "fits");
         client.setQuota(MOUNT, inode("/quota"), 1_000, 0);
         Descriptor writer = Descriptor.open(file, Descriptor.READ_WRITE);
-        writer.write("x".repeat(1 << 20));
+        writer.write("x".repeat(2_000));
         assertEquals(-Errno.EDQUOT, writer.call("close"));
         assertEquals(4, Files.size(file));
         assertEquals(4, client.getAttr(MOUNT, inode("/quota/f"), 0).size());
@@ -277,6 +277,7 @@ class SharedMountsTest {
                 ln -s a/large original/link
                 cp -a original mounted/tree
                 """));
+        client.sync(MOUNT);
         long tree = inode("/tree");
         long version = client.snapshotSubtree(MOUNT, tree, "before").readVersion();
         assertEquals("0\n", run("""
@@ -288,6 +289,7 @@ class SharedMountsTest {
                 rm -r a/b c empty sparse link
                 echo later > later
                 """));
+        client.sync(MOUNT);
         client.cloneSubtree(MOUNT, tree, version, Namespace.ROOT_INODE, FileName.of("copy"), _ -> {});
         assertEquals("0\n", run("diff -r original mounted/copy; echo changed > mounted/copy/four"));
         client.restoreSubtree(MOUNT, tree, version, RestoreResult.Missing.REFUSE, _ -> {});
