@@ -13,12 +13,14 @@ import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceCall;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -43,7 +45,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two FUSE mounts and an S3 gateway on one namespace and one blob directory. */
+/**
+ * Two FUSE mounts and an S3 gateway on one namespace and one blob directory. The second mount receives no watch events, so its consistency cannot come from
+ * an event that happens to arrive in time.
+ */
 @Tag(Tier.INTEGRATION)
 class SharedMountsTest {
     private static final int LOCK_EX = 2;
@@ -69,8 +74,17 @@ class SharedMountsTest {
         client = namespace.client;
         first = namespace.mounted;
         second = Files.createDirectory(scratch.resolve("second"));
-        secondMount = Fuse.mount(client, MOUNT, second, scratch);
+        secondMount = Fuse.mount(withoutEvents(client), MOUNT, second, scratch);
         gateway = S3Gateway.start(client, MOUNT, scratch, 0, Map.of());
+    }
+
+    /** Returns a client whose watches follow a mount that never changes. */
+    private static Namespace withoutEvents(Namespace target) {
+        String quiet = target.registerMount("quiet").name();
+        return (Namespace) Proxy.newProxyInstance(Namespace.class.getClassLoader(), new Class<?>[]{Namespace.class},
+                (_, method, arguments) -> method.getName().equals("watchSubtree")
+                        ? target.watchSubtree(quiet, Namespace.ROOT_INODE, 0)
+                        : NamespaceCall.call(target, method, arguments));
     }
 
     @AfterAll
@@ -261,9 +275,9 @@ class SharedMountsTest {
         return code + "\n" + Files.readString(out);
     }
 
-    private static void awaitNoDifference(String tree) throws Exception {
+    private static void awaitNoDifference() throws Exception {
         // Cached names follow a restore through the watch.
-        Await.value("diff -r to find no difference", () -> run("diff -r original " + tree), "0\n"::equals);
+        Await.value("diff -r to find no difference", () -> run("diff -r original mounted/tree"), "0\n"::equals);
     }
 
     @Test
@@ -294,13 +308,12 @@ class SharedMountsTest {
         assertEquals("0\n", run("diff -r original mounted/copy; echo changed > mounted/copy/four"));
         client.restoreSubtree(MOUNT, tree, version, RestoreResult.Missing.REFUSE, _ -> {});
         assertEquals("0\n", run("diff -r original second/tree"));
-        awaitNoDifference("mounted/tree");
+        awaitNoDifference();
 
         assertEquals("0\n", run("rm -r mounted/tree/*"));
         client.sync(MOUNT);
         client.restoreSubtree(MOUNT, tree, version, RestoreResult.Missing.REFUSE, _ -> {});
-        awaitNoDifference("mounted/tree");
-        awaitNoDifference("second/tree");
+        awaitNoDifference();
     }
 
     // ---- files of other clients ---------------------------------------------------------------------------------
