@@ -36,10 +36,8 @@ enum S3Call {
 
     /** The headers that several calls accept. */
     private static final class Groups {
-        static final String ANY_CHECKSUM = "x-amz-checksum-*";
         static final String ANY_METADATA = "x-amz-meta-*";
-        static final String BODY = ANY_CHECKSUM
-                + " x-amz-sdk-checksum-algorithm x-amz-trailer x-amz-decoded-content-length ";
+        static final String BODY = "x-amz-trailer x-amz-decoded-content-length ";
         static final String NEW_OBJECT = ANY_METADATA + " x-amz-acl x-amz-storage-class ";
         static final String CONDITIONS = "if-match if-none-match if-unmodified-since ";
         static final String SOURCE = "x-amz-copy-source x-amz-copy-source-if-match x-amz-copy-source-if-none-match "
@@ -52,7 +50,8 @@ enum S3Call {
             "X-Amz-Content-Sha256", "AWSAccessKeyId", "Expires", "Signature");
     /** {@code x-amz-te} only offers an encoding of the response. */
     private static final Set<String> GENERAL_HEADERS = Set.of("x-amz-date", "x-amz-content-sha256",
-            "x-amz-security-token", "x-amz-user-agent", "x-amz-api-version", "x-amz-te");
+            "x-amz-security-token", "x-amz-user-agent", "x-amz-api-version", "x-amz-te",
+            "x-amz-sdk-checksum-algorithm");
     private static final List<String> ALGORITHMS = List.of(ChecksumAlgorithm.values()).stream().map(Enum::name)
             .toList();
     /** The parameters and headers of which only some values are implemented. */
@@ -90,6 +89,11 @@ enum S3Call {
         return call;
     }
 
+    /** Returns whether the call reads the request body. */
+    boolean hasBody() {
+        return headers.contains(Groups.BODY);
+    }
+
     private static boolean contains(String names, String name) {
         return !name.isEmpty() && name.indexOf(' ') < 0 && names.contains(" " + name + " ");
     }
@@ -98,7 +102,7 @@ enum S3Call {
         if (name.startsWith(StoredObject.META)) {
             return contains(headers, Groups.ANY_METADATA);
         } else if (ChecksumAlgorithm.ofHeader(name) != null) {
-            return contains(headers, Groups.ANY_CHECKSUM);
+            return true; // The AWS SDK for Java also sends the checksum of an empty body.
         }
         boolean isSignificant = name.startsWith("x-amz-") || name.startsWith("if-") || name.equals("range")
                 || name.equals("content-range");

@@ -165,6 +165,9 @@ public final class S3Gateway implements AutoCloseable {
     }
 
     private void answer(S3Call call, Answer answer, Request request, PayloadBody body) throws IOException {
+        if (!call.hasBody()) {
+            body.transferTo(OutputStream.nullOutputStream()); // Verifies the checksums.
+        }
         switch (call) {
             case LIST_BUCKETS -> answer.xml(bucketCalls.list(request));
             case CREATE_BUCKET -> bucketCalls.create(answer, request, body);

@@ -210,7 +210,8 @@ class S3RequestsTest {
             ok(send("PUT", "summed", "123456789", header, checksum.getValue()));
             fails("BadDigest", send("PUT", "summed", "123456780", header, checksum.getValue()));
         }
-        assertEquals("123456789", get("summed"));
+        fails("BadDigest", send("DELETE", "summed", "", "x-amz-checksum-crc32", "y/Q5Jg=="));
+        assertEquals("123456789", ok(send("GET", "summed", "", "x-amz-checksum-crc32", "AAAAAA==")).body());
     }
 
     @Test
