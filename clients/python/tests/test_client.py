@@ -2,6 +2,7 @@ import os
 import pickle
 import socket
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 from google.protobuf.descriptor_pb2 import FileDescriptorProto
 
@@ -111,6 +112,14 @@ class ClientTest(Case):
         self.assertEqual([Extent(4, 1, blob, 2), *extents[2:1005], Extent(3015, 1, blob, 1005)],
                          list(CLIENT.extents(entry, 4, 3016)))
         self.assertRaises(ValueError, CLIENT.put, path, entry.content)
+
+    def test_put_splits_a_long_list_of_extents(self):
+        blob = CLIENT.begin_uploads()[0]
+        extents = [Extent(3 * i, 2, blob, i) for i in range(5)]
+        with mock.patch("nokv.client._MAX_EXTENTS", 2):
+            for content in (Content.of_extents(extents, 20, "first"), Content.of_extents(extents[1:], checksum="second")):
+                CLIENT.put(self.top + "/f", content)
+                self.assertEqual(content, CLIENT.stat(self.top + "/f", content=True).content)
 
     def test_a_lost_response_does_not_repeat_the_change(self):
         client, wire = losing_client(2)

@@ -25,7 +25,7 @@ class FileSystemTest(Case):
         self.addCleanup(directory.cleanup)
         self.local = pathlib.Path(directory.name)
         self.store = nokv.FsspecBlobStore(str(self.local / "blobs"))
-        self.options = {**OPTIONS, "blobs": str(self.local / "blobs")}
+        self.options = {**OPTIONS, "blobs": str(self.local / "blobs"), "locations": {"file": {}}}
         self.fs = fsspec.filesystem("nokv", servers=SERVERS, **self.options)
         self.root = "/default" + self.top
 
@@ -52,6 +52,26 @@ class FileSystemTest(Case):
         fs.rm(self.root + "/e", recursive=True)
         self.assertEqual([self.root + "/copy"], fs.ls(self.root, detail=False))
 
+    def test_moves_and_removals_touch_only_what_they_name(self):
+        fs, root = self.fs, self.root
+        kept = CLIENT.put(self.top + "/runs/f", Content.inline(b"kept"), parents=True)
+        for link in ("/latest", "/old/a", "/older/b"):
+            CLIENT.symlink(self.top + "/runs", self.top + link, parents=True)
+        fs.rm([root + "/latest", root + "/old/*", root + "/older"], recursive=True)
+        fs.mv(root + "/runs/f", root + "/runs/")
+        fs.mv(root + "/runs", root + "/runs", recursive=True)
+        fs.mv(root + "/runs/*", root + "/old")
+        self.assertReason("CROSS_MOUNT", fs.mv, root + "/old/f", "/other/dir/")
+        self.assertReason("NOT_EMPTY", fs.rm, root + "/old")
+        self.assertEqual([root + "/old/f"], fs.find(root))
+        self.assertEqual(kept.inode, fs.info(root + "/old/f")["ino"])
+        fs.rm(root + "/runs", recursive=True)
+        CLIENT.set_attributes(self.top, mode=0o777)
+        owner = fsspec.filesystem("nokv", servers=SERVERS, identity=nokv.Identity(7, 7), **OPTIONS)
+        owner.pipe_file(root + "/own/d/f", b"x")
+        owner.rm(root + "/own", recursive=True)
+        self.assertEqual([root + "/old"], fs.ls(root, detail=False))
+
     def test_missing_bytes_are_an_error(self):
         blob = CLIENT.begin_uploads()[0]
         self.store.write(blob, b"abc")
@@ -66,7 +86,8 @@ class FileSystemTest(Case):
         self.assertReason("IO_ERROR", self.fs.cat_file, self.root + "/location")
         self.assertReason("UNSUPPORTED", self.fs.cat_file, self.root + "/unknown")
         for name in ("/sparse", "/location"):
-            self.assertReason("UNSUPPORTED", nokv.ContentReader(CLIENT, locations={}).read, CLIENT.stat(self.top + name, content=True))
+            self.assertReason("UNSUPPORTED", nokv.ContentReader(CLIENT).read, CLIENT.stat(self.top + name, content=True))
+        self.assertReason("UNSUPPORTED", self.fs.cp_file, self.root + "/unknown", self.root + "/copy")
         self.assertReason("SNAPSHOT_NOT_FOUND", self.fs.exists, "/default@none/f")
 
     def test_a_forked_worker_reads_and_watches(self):

@@ -13,6 +13,8 @@ from nokv.client import Client
 from nokv.errors import IsADirectory, NokvError
 from nokv.model import Content, Entry
 
+_OBJECT_STORES = ("s3", "s3a", "gs", "gcs", "abfs", "az")
+
 
 class BlobStore(Protocol):
     """The storage of immutable blobs, by id."""
@@ -76,14 +78,16 @@ class FsspecBlobStore:
 class ContentReader:
     """A reader of file bytes from inline data, from a location, or from the blobs of extents.
 
-    `locations` maps the URL schemes that may be read to their fsspec options. None allows every scheme, including local files.
+    `locations` maps the URL schemes that may be read to their fsspec options. By default these are the object stores.
+    Other users choose the locations, so allow "file" or "http" only if you trust them with this machine's files and network.
     """
 
     def __init__(self, client: Client, blobs: BlobStore | None = None,
                  locations: Mapping[str, Mapping[str, Any]] | None = None) -> None:
         self._client = client
         self._blobs = blobs
-        self._locations = locations
+        self._locations: Mapping[str, Mapping[str, Any]] = (
+            {scheme: {} for scheme in _OBJECT_STORES} if locations is None else locations)
 
     def read(self, entry: Entry, start: int = 0, end: int | None = None) -> bytes:
         """Returns a range of a file as of `entry.read_version`. The entry must have been read with `content=True`."""
@@ -115,11 +119,11 @@ class ContentReader:
         scheme, separator, rest = content.location.partition(":")
         if not separator or not rest.startswith("/"):
             raise NokvError("UNSUPPORTED", f"cannot read location {content.location!r}: it is not a URL")
-        if self._locations is not None and scheme not in self._locations:
+        if scheme not in self._locations:
             raise NokvError("UNSUPPORTED", f"cannot read {content.location}: scheme {scheme!r} is not in the option locations")
         # The class is chosen directly, so that "::" in a stored location cannot chain further file systems.
         kind = fsspec.get_filesystem_class(scheme)
-        filesystem = kind(**{**kind._get_kwargs_from_urls(content.location), **(self._locations or {}).get(scheme, {})})
+        filesystem = kind(**{**kind._get_kwargs_from_urls(content.location), **self._locations[scheme]})
         path = content.location
         if scheme == "file":
             path = urllib.parse.unquote(urllib.parse.urlsplit(path).path, errors="surrogateescape")

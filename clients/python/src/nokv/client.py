@@ -21,6 +21,7 @@ from nokv.watch import Watch
 
 _PAGE = 1000
 _PUT_ATTEMPTS = 64
+_MAX_EXTENTS = 10_000
 _P = ParamSpec("_P")
 _M = TypeVar("_M", bound=Message)
 _T = TypeVar("_T")
@@ -40,6 +41,14 @@ def _applying(build: Callable[_P, Step]) -> Callable[Concatenate[Client, _P], En
 def _batches(items: Iterable[_T]) -> Iterator[list[_T]]:
     listed = list(items)
     return (listed[start:start + _PAGE] for start in range(0, len(listed), _PAGE))
+
+
+def _content_steps(path: PathLike, content: Content, when: Sequence[Condition] = ()) -> list[Step]:
+    """Returns the steps that set a content, which may have more extents than one change takes."""
+    extents = content.extents
+    first = steps.set_content(path, replace(content, extents=extents[:_MAX_EXTENTS]), when=when)
+    rest = [steps.write(path, extents[at:at + _MAX_EXTENTS]) for at in range(_MAX_EXTENTS, len(extents), _MAX_EXTENTS)]
+    return [first, *rest] + ([steps.set_checksum(path, content.checksum)] if rest and content.checksum else [])
 
 
 class Client:
@@ -203,6 +212,7 @@ class Client:
     write = _applying(steps.write)
     append = _applying(steps.append)
     truncate = _applying(steps.truncate)
+    set_checksum = _applying(steps.set_checksum)
 
     def makedirs(self, path: PathLike) -> Entry:
         """Creates a directory and its parents, unless it exists."""
@@ -214,20 +224,23 @@ class Client:
                 raise
             return entry
 
+    def _last_entry(self, changes: list[Step]) -> Entry:
+        entry = self.transact(changes)[-1].entry
+        assert entry is not None
+        return entry
+
     def put(self, path: PathLike, content: Content, *, parents: bool = False, when: Sequence[Condition] = ()) -> Entry:
         """Creates a file with its content, or replaces the content of the existing one. Either is one atomic change."""
         must_exist = any(condition.exists and condition.path is None for condition in when)
         for _ in range(_PUT_ATTEMPTS):
             try:
                 if not must_exist:
-                    created = self.transact([steps.create(path, parents=parents, when=when),
-                                             steps.set_content(steps.result_of(0), content)])[1].entry
-                    assert created is not None
-                    return created
+                    return self._last_entry([steps.create(path, parents=parents, when=when),
+                                             *_content_steps(steps.result_of(0), content)])
             except AlreadyExists:
                 pass
             try:
-                return self.apply(steps.set_content(path, content, when=when))
+                return self._last_entry(_content_steps(path, content, when))
             except NotFound:
                 # Without a condition, another client has removed the file between the two calls.
                 if must_exist:

@@ -183,21 +183,46 @@ class NokvFileSystem(AbstractFileSystem):
         client, inner = self._writable(path)
         client.rmdir(inner)
 
+    def _expand(self, paths: Any) -> list[str]:
+        """Returns the paths that a list or pattern names, without what is below them."""
+        if isinstance(paths, (list, tuple)):
+            return [path for one in paths for path in self._expand(one)]
+        path = self._strip_protocol(paths)
+        matches: list[str] = self.glob(path) if _is_pattern(path) else [path]
+        if not matches:
+            raise NotFound("NOT_FOUND", f"nothing matches {path}")
+        return matches
+
     def rm_file(self, path: str) -> None:
         client, inner = self._writable(path)
-        try:
-            client.unlink(inner)
-        except IsADirectory:
-            client.rmdir(inner)  # A recursive rm passes each directory after its entries.
+        client.unlink(inner)
 
-    def mv(self, path1: Any, path2: Any, recursive: bool = False, maxdepth: int | None = None, **options: Any) -> None:
-        """Renames atomically, with everything below. Lists, patterns, existing directories and other mounts are copied instead."""
-        if isinstance(path1, str) and isinstance(path2, str) and not any(mark in path1 for mark in "*?["):
-            (client, source), (other, destination) = self._writable(path1), self._writable(path2)
-            if client.mount == other.mount and maxdepth is None and not path2.endswith("/") and not self.isdir(path2):
-                client.rename(source, destination, parents=True)
-                return
-        super().mv(path1, path2, recursive=recursive, maxdepth=maxdepth, **options)
+    def rm(self, path: Any, recursive: bool = False, maxdepth: int | None = None) -> None:
+        """Removes entries. A symlink is never followed, and a tree goes to the trash in one step."""
+        if maxdepth is not None:
+            raise NotImplementedError("rm does not support maxdepth")
+        for one in sorted(set(self._expand(path)), reverse=True):
+            _remove(*self._writable(one), recursive)
+
+    def mv(self, path1: Any, path2: Any, recursive: bool = False, maxdepth: int | None = None, **_: Any) -> None:
+        """Renames each entry atomically, with everything below it. It never copies, so it fails between mounts."""
+        if maxdepth is not None:
+            raise NotImplementedError("mv does not support maxdepth")
+        sources = self._expand(path1)
+        if isinstance(path2, (list, tuple)):
+            targets = list(path2)
+        elif isinstance(path1, (list, tuple)) or _is_pattern(str(path1)) or str(path2).endswith("/") or (
+                self._strip_protocol(path2) != sources[0] and self.isdir(path2)):
+            targets = [f"{self._strip_protocol(path2)}/{source.rpartition('/')[2]}" for source in sources]
+        else:
+            targets = [path2]
+        if len(targets) != len(sources) or len(set(targets)) != len(sources):
+            raise ValueError(f"cannot move {len(sources)} entries to {len(set(targets))} distinct names")
+        for source, target in zip(sources, targets):
+            (client, old), (other, new) = self._writable(source), self._writable(target)
+            if client.mount != other.mount:
+                raise NokvError("CROSS_MOUNT", f"cannot move {source} to mount {other.mount}; copy it and then remove it")
+            client.rename(old, new, parents=True)
 
     def cp_file(self, path1: str, path2: str, **_: Any) -> None:
         """Copies the references of a file. Only between mounts are the bytes of blobs copied."""
@@ -207,6 +232,8 @@ class NokvFileSystem(AbstractFileSystem):
             self.makedirs(path2, exist_ok=True)
         elif entry.content is None:
             raise NokvError("UNSUPPORTED", f"cannot copy {path1}: it is a {entry.type}")
+        elif entry.content.kind == "none" and entry.size > 0:
+            raise NokvError("UNSUPPORTED", f"cannot copy {path1}: NoKV has no reference to its {entry.size} bytes")
         elif entry.content.kind != "extents":
             target.put(inner, entry.content, parents=True)
         elif client.mount == target.mount:
@@ -216,6 +243,29 @@ class NokvFileSystem(AbstractFileSystem):
             with self.open(path2, "wb") as file:
                 for start in range(0, entry.size, file.blocksize):
                     file.write(reader.read(entry, start, start + file.blocksize))
+
+
+def _is_pattern(path: str) -> bool:
+    return any(mark in path for mark in "*?[")
+
+
+def _remove(client: Client, path: str, recursive: bool) -> None:
+    try:
+        client.unlink(path)
+        return
+    except IsADirectory:
+        pass
+    if recursive:
+        try:
+            client.remove_tree(path)
+            return
+        except NokvError as error:
+            # A user with a POSIX identity must remove a tree entry by entry.
+            if error.reason != "UNSUPPORTED":
+                raise
+        for entry in client.listdir(path):
+            _remove(client, f"{path}/{entry.name}", True)
+    client.rmdir(path)
 
 
 class _ReadFile(AbstractBufferedFile):

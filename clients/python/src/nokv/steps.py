@@ -169,5 +169,9 @@ def append(path: PathLike, extents: Iterable[Extent], *, when: Sequence[Conditio
     return _content_step(pb.WriteContentRequest(append=_extent_list(extents)), path, when)
 
 
+def set_checksum(path: PathLike, checksum: str, *, when: Sequence[Condition] = ()) -> Step:
+    return _content_step(pb.WriteContentRequest(checksum=checksum), path, when)
+
+
 def truncate(path: PathLike, size: int, *, when: Sequence[Condition] = ()) -> Step:
     return _content_step(pb.WriteContentRequest(truncate=size), path, when)
