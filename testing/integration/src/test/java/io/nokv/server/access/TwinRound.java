@@ -24,6 +24,9 @@ import io.nokv.fsmeta.api.SubtreeAuthority;
 import io.nokv.fsmeta.api.Users;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.server.database.HotDirectory;
+import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlSession;
+import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -119,6 +122,7 @@ final class TwinRound {
                 }
             }
         });
+        inBoth((side, _) -> createViews(side));
         read();
         for (int i = 0; i < 6; i++) {
             changeBorder();
@@ -194,6 +198,18 @@ final class TwinRound {
         }
         if (profile.hasUid()) {
             users.setIdentity(user, new Identity(UID, UID, Set.of(), 0));
+        }
+    }
+
+    /** Root shares one view of everything. Its other views differ between the servers, in their names and in their queries. */
+    private void createViews(int side) {
+        try (SqlSession root = twins.get(side).sql
+                .open(new SqlEngine.SessionOptions(mount, "root", "root", ZoneOffset.UTC))) {
+            for (String statement : List.of("CREATE VIEW shared AS SELECT path, inode, size, xattrs FROM files",
+                    "GRANT SELECT ON shared TO PUBLIC", "CREATE VIEW " + SECRET + side + " AS SELECT path FROM files",
+                    "CREATE VIEW unshared AS SELECT '" + SECRET + side + "' AS " + SECRET + side)) {
+                root.execute(root.prepare(statement), List.of(), 1, 0, 0).close();
+            }
         }
     }
 

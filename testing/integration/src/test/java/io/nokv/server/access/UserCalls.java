@@ -63,6 +63,8 @@ final class UserCalls {
                     "INSERT INTO files (path) VALUES (:newPath || '/below') RETURNING *",
                     "INSERT INTO files (path) VALUES (:path) ON CONFLICT DO NOTHING",
                     "INSERT INTO files (path) VALUES (:path) ON CONFLICT (path) DO UPDATE SET size = 1",
+                    "SELECT path FROM files WHERE path >= :path ORDER BY path LIMIT 2 FOR UPDATE SKIP LOCKED",
+                    "SELECT path FROM files WHERE xattrs ->> 'user.label' = :value FOR SHARE NOWAIT",
                     "UPDATE files SET path = :newPath WHERE path = :path RETURNING *",
                     "DELETE FROM files f USING entries e WHERE e.inode = f.inode AND f.path = :path")),
             entry("xattrs", List.of("SELECT * FROM xattrs WHERE inode = :inode",
@@ -106,6 +108,26 @@ final class UserCalls {
                     "SELECT relname, relacl FROM pg_class WHERE relacl IS NOT NULL",
                     "SELECT * FROM information_schema.table_privileges")));
 
+    /** Statements on views and temporary tables. Each list runs in order, as one call. */
+    private static final List<List<String>> RELATIONS = List.of(
+            List.of("SELECT * FROM shared WHERE path >= :path", "SELECT count(*), sum(size) FROM shared"),
+            List.of("SELECT * FROM shared WHERE inode = :inode FOR UPDATE NOWAIT"),
+            List.of("SELECT * FROM secret0", "SELECT * FROM unshared", "EXPLAIN SELECT * FROM unshared",
+                    "DROP VIEW secret0", "GRANT SELECT ON secret1 TO PUBLIC", "SELECT to_regclass('secret0')"),
+            List.of("SELECT * FROM pg_views", "SELECT * FROM information_schema.views",
+                    "SELECT table_name, column_name FROM information_schema.columns WHERE table_schema = 'nokv'",
+                    "SELECT relname, pg_get_viewdef(oid) FROM pg_class WHERE relkind = 'v'"),
+            List.of("CREATE VIEW mine AS SELECT s.path FROM shared s JOIN xattrs x USING (inode)",
+                    "SELECT * FROM mine ORDER BY 1", "DROP VIEW mine"),
+            List.of("CREATE TEMP VIEW brief AS SELECT parent, count(*) AS n FROM entries GROUP BY parent",
+                    "SELECT * FROM brief ORDER BY 1", "DROP VIEW brief"),
+            List.of("CREATE TEMP TABLE copied AS SELECT path, inode FROM files",
+                    "INSERT INTO copied VALUES (:path, :inode), (:path, :directory)",
+                    "SELECT c.*, f.size, i.size, PATH_OF(CURRENT_CATALOG, c.inode) FROM copied c"
+                            + " LEFT JOIN files f ON f.path = c.path LEFT JOIN inodes i ON i.inode = c.inode",
+                    "UPDATE files f SET size = 1 FROM copied c WHERE f.inode = c.inode AND c.path = :path",
+                    "DROP TABLE copied"));
+
     /** The paths of the HTTP server, without those below {@code /console/api/}. */
     static final List<String> PATHS = List.of("/", "/console", "/console/", "/healthz", "/readyz", "/metrics",
             "/debug/vars", "/debug/vars?names=true");
@@ -142,6 +164,7 @@ final class UserCalls {
         Stream.concat(tables.stream().map(table -> "SELECT * FROM " + table),
                 new TreeMap<>(STATEMENTS).values().stream().flatMap(List::stream))
                 .forEach(text -> kinds.add(new Kind(text, 2, arguments -> sql(text, arguments))));
+        RELATIONS.forEach(texts -> kinds.add(new Kind(texts.getFirst(), 2, arguments -> script(texts, arguments))));
         PATHS.forEach(path -> kinds.add(new Kind(path, 1, _ -> http("GET", path))));
         CONSOLE_API
                 .forEach(name -> kinds.add(new Kind("/console/api/" + name, 2, arguments -> console(name, arguments))));
@@ -235,6 +258,17 @@ final class UserCalls {
         return new Call(text + " " + values, connection -> {
             String response = connection.sql(text, values);
             return text.startsWith("EXPLAIN") ? response.replaceAll("[\\d.]+ ?[mu\u00b5n]?s\\b", "") : response;
+        });
+    }
+
+    private static Call script(List<String> templates, Arguments arguments) {
+        List<Call> calls = templates.stream().map(template -> sql(template, arguments)).toList();
+        return new Call(calls.stream().map(Call::description).toList(), connection -> {
+            List<String> responses = new ArrayList<>();
+            for (Call call : calls) {
+                responses.add(call.action.run(connection));
+            }
+            return String.join("\n", responses);
         });
     }
 
