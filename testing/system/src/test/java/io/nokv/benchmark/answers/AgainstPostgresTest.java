@@ -1,5 +1,6 @@
 package io.nokv.benchmark.answers;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -9,15 +10,20 @@ import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.TimeZone;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -89,6 +95,44 @@ final class AgainstPostgresTest {
         System.out.println(summary());
         assertTrue(differences.isEmpty(), () -> differences.size() + " differences" + String.join("\n", differences));
         assertTrue(failed.sum() * 10 <= compared.sum(), () -> failed + " of " + compared + " statements fail on both");
+    }
+
+    /** The texts have every length up to 40 bytes and more, because the hash of PostgreSQL treats each remainder of 12 separately. */
+    @Test
+    void sameHashesAndRandomNumbers() throws SQLException {
+        Random random = new Random(SEED);
+        String hashes = "SELECT hashtext(t), hashtextextended(t, s), %s FROM (VALUES (?::text, ?::bigint)) v (t, s)";
+        String byMd5 = "('x' || left(md5(t), 15))::bit(60)::bigint, ('x' || left(md5(s || ':' || t), 15))::bit(60)::bigint";
+        try (Connection nokv = DriverManager.getConnection("jdbc:nokv:mem:hashes");
+                Connection postgres = server.connect(Map.of())) {
+            for (int i = 0; i < 200; i++) {
+                String text = random.ints(i % 50, 1, i < 100 ? 0x80 : 0x2000).mapToObj(Character::toString)
+                        .collect(Collectors.joining());
+                long seed = i % 5 == 0 ? 0 : random.nextLong() >> random.nextInt(64);
+                assertEquals(row(postgres, hashes.formatted(byMd5), text, seed),
+                        row(nokv, hashes.formatted("stable_hash(t), stable_hash(t, s)"), text, seed), "seed " + SEED);
+            }
+            for (double seed : new double[]{-1, 0, 1, random.nextDouble()}) {
+                row(postgres, "SELECT setseed(?)", seed);
+                row(nokv, "SELECT setseed(?)", seed);
+                assertEquals(row(postgres, "SELECT random(), random()"), row(nokv, "SELECT random(), random()"));
+            }
+        }
+    }
+
+    private static List<Object> row(Connection connection, String query, Object... parameters) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(query)) {
+            for (int i = 0; i < parameters.length; i++) {
+                statement.setObject(i + 1, parameters[i]);
+            }
+            ResultSet result = statement.executeQuery();
+            assertTrue(result.next());
+            List<Object> values = new ArrayList<>();
+            for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                values.add(result.getObject(i));
+            }
+            return values;
+        }
     }
 
     private String summary() {

@@ -7,6 +7,7 @@ import static io.nokv.benchmark.answers.Type.LONG;
 import static io.nokv.benchmark.answers.Type.TEXT;
 
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * INSERT ... SELECT, UPDATE and DELETE of files with one name. What they left of {@link #STATE} is their answer; then they
@@ -24,8 +25,11 @@ final class Changes {
     private final Dice dice;
     private final Expressions expressions;
     private final Sources sources;
+    /** Returns locking queries of inodes. */
+    private final Supplier<Tree> claims;
 
-    Changes(Dice dice, Expressions expressions, Sources sources) {
+    Changes(Dice dice, Expressions expressions, Sources sources, Supplier<Tree> claims) {
+        this.claims = claims;
         this.dice = dice;
         this.expressions = expressions;
         this.sources = sources;
@@ -39,7 +43,7 @@ final class Changes {
         Tree which = text(" WHERE entries.type = 'FILE' AND entries.link_count = 1",
                 optional(" AND ", expressions.of(BOOL, ENTRIES, 2)));
         String table = dice.pick("entries", "entries", "kept AS entries");
-        return Tree.of(CHANGE, switch (dice.below(6)) {
+        return Tree.of(CHANGE, switch (dice.below(7)) {
             case 0 -> text("DELETE FROM ", table, which);
             case 1 -> text("UPDATE ", table, " SET size = ", below(1_000_000, ENTRIES), optional(", mode = ",
                     below(4096, ENTRIES)), optional(", uid = ", below(1000, ENTRIES)), which);
@@ -47,6 +51,8 @@ final class Changes {
             // The value uses only the target, because any of several matching rows may be taken.
             case 3 -> joined(text("UPDATE ", table, " SET size = ", below(1_000_000, ENTRIES), " FROM "), which);
             case 4 -> upsert(table);
+            case 5 ->
+                text("UPDATE ", table, " SET size = size + 1", which, " AND entries.inode IN (", claims.get(), ")");
             default -> insert(table);
         });
     }

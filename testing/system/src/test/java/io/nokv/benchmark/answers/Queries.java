@@ -29,13 +29,16 @@ final class Queries {
     /** A statement; of kind {@link #ORDERED} when the order of its rows is part of the answer. */
     Tree statement() {
         if (dice.oneIn(10)) {
-            return new Changes(dice, expressions, sources).statement();
+            return new Changes(dice, expressions, sources, () -> locking(Type.LONG)).statement();
         }
         if (dice.oneIn(8)) {
             return new Limits(dice).statement();
         }
         if (dice.oneIn(8)) {
             return new Reports(dice).statement();
+        }
+        if (dice.oneIn(20)) {
+            return Tree.of(ORDERED, locking(null));
         }
         Object with = dice.oneIn(6) ? sources.with() : "";
         List<Type> types = types(4);
@@ -44,6 +47,21 @@ final class Queries {
                 ? Tree.of(ORDERED, with, dice.oneIn(6) ? distinctOn(types, depth) : body(types, Scope.NONE, depth),
                         order(types))
                 : text(with, query(types, Scope.NONE, depth));
+    }
+
+    /**
+     * Returns a query with a locking clause, whose order is total.
+     *
+     * @param type of its only column; null for any columns
+     */
+    Tree locking(Type type) {
+        Sources.Source from = sources.lockable();
+        return text("SELECT ",
+                type == null ? items(types(3), from.scope(), 1) : from.scope().of(type).getFirst().tree(),
+                " FROM ", from.tree(), optional(" WHERE ", expressions.of(BOOL, from.scope(), 2)), " ORDER BY ",
+                String.join(direction() + ", ", from.scope().key()), optional(" LIMIT ", dice.below(6)),
+                dice.oneIn(3) ? optional(" OFFSET ", dice.below(3)) : "",
+                dice.pick(" FOR UPDATE", " FOR SHARE", " FOR NO KEY UPDATE"), dice.pick("", " NOWAIT", " SKIP LOCKED"));
     }
 
     /** The order is by all columns, so that it says which row is the first. */

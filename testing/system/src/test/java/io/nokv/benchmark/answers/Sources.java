@@ -80,8 +80,19 @@ final class Sources {
         return new Scope(columns, scope.names(), outer);
     }
 
+    /** Returns a table, or an inner join of two, to which a locking clause can be applied. */
+    Source lockable() {
+        Source left = table("t" + ++aliases, Scope.NONE);
+        if (dice.oneIn(2)) {
+            return left;
+        }
+        Source right = table("t" + ++aliases, Scope.NONE);
+        return new Source(text(left.tree, " JOIN ", right.tree, " ON ", equality(left.scope, right.scope)),
+                left.scope.and(right.scope));
+    }
+
     private Source table(String alias, Scope outer) {
-        String table = dice.pick("entries", "entries", "dentries", "inodes", "inodes", "files", "kept");
+        String table = dice.pick("entries", "entries", "dentries", "inodes", "inodes", "files", "kept", "small");
         List<Scope.Column> columns = new ArrayList<>();
         columns.add(Scope.Column.named(alias + ".inode", LONG));
         if (!table.equals("inodes")) {
