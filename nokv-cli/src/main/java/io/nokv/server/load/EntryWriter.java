@@ -4,26 +4,20 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
-import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.sql.pathlist.PathEntry;
 import io.nokv.sql.pathlist.PathField;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** Plans the steps that create, update or remove one entry, and counts them. It belongs to one thread. */
 final class EntryWriter {
-    private static final int MAX_CONCURRENT_READS = 64;
-
     final StepBatch batch;
     private final MergeContext context;
     private final String mount;
@@ -121,19 +115,14 @@ final class EntryWriter {
         return changed;
     }
 
-    /** Returns the stored extended attributes by inode. Requests to a server overlap. */
+    /** Returns the stored extended attributes by inode. */
     Map<Long, List<Xattr>> readXattrs(List<Long> inodes) {
         Map<Long, List<Xattr>> xattrs = new HashMap<>();
-        if (inodes.size() < 2 || context.namespace() instanceof LocalNamespace) {
-            inodes.forEach(inode -> xattrs.put(inode, context.namespace().listXattrs(mount, inode, 0)));
-            return xattrs;
-        }
-        try (ExecutorService readers = Executors.newFixedThreadPool(MAX_CONCURRENT_READS,
-                Thread.ofVirtual().factory())) {
-            List<Future<List<Xattr>>> reads = new ArrayList<>();
-            inodes.forEach(inode -> reads.add(readers.submit(() -> context.namespace().listXattrs(mount, inode, 0))));
-            for (int i = 0; i < inodes.size(); i++) {
-                xattrs.put(inodes.get(i), Tasks.await(reads.get(i)));
+        for (int done = 0; done < inodes.size();) {
+            // A response may cover only the first inodes.
+            for (List<Xattr> found : context.namespace().batchListXattrs(mount,
+                    inodes.subList(done, Math.min(inodes.size(), done + Namespace.MAX_PAGE)), 0)) {
+                xattrs.put(inodes.get(done++), found);
             }
         }
         return xattrs;

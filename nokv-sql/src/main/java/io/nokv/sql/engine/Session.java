@@ -1,7 +1,6 @@
 package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.LocalNamespace;
-import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
@@ -307,8 +306,7 @@ final class Session implements SqlSession {
 
     @Override
     public boolean holdsRowLocks() {
-        NamespaceTxn txn = transaction.ifBegun();
-        return txn != null && txn.holdsRowLocks();
+        return transaction.holdsRowLocks();
     }
 
     @Override

@@ -68,6 +68,9 @@ final class SessionContext {
         if (run.locks() != null) {
             run.locks().attachTo(execution);
         }
+        if (run.plan().locks() || transaction.holdsRowLocks()) {
+            execution.expectShort();
+        }
         return active.started(run.statementId(), execution);
     }
 

@@ -52,6 +52,10 @@ final class SessionTransaction {
         return txn;
     }
 
+    boolean holdsRowLocks() {
+        return txn != null && txn.holdsRowLocks();
+    }
+
     /** Returns whether a statement has changed the namespace. */
     boolean isDirty() {
         return dirty;

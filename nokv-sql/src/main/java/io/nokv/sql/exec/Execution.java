@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 public final class Execution implements Frame, AutoCloseable {
     /** A power of two. */
     private static final int TICKS_PER_CHECK_POINT = 64;
+    private static final int SHORT_CHECK_POINTS = 32;
     private static final long SLEEP_SLICE_NANOS = 20_000_000L;
 
     /**
@@ -74,6 +75,7 @@ public final class Execution implements Frame, AutoCloseable {
     private NamespaceView tablesOf;
     private final Map<Object, Object> states = new java.util.IdentityHashMap<>();
     private int ticks;
+    private int freeCheckPoints;
     /** The scan that {@link #open} is opening, and its input; null otherwise. */
     private TableScan slicedScan;
     private ScanExtent.Slice slice;
@@ -226,8 +228,17 @@ public final class Execution implements Frame, AutoCloseable {
         };
     }
 
+    /** Keeps the thread's priority for the first rows. Among many workers a short claim is often delayed, and would then count as long work. */
+    public void expectShort() {
+        freeCheckPoints = SHORT_CHECK_POINTS;
+    }
+
     private void checkPoint() {
-        scheduler.makeWay();
+        if (freeCheckPoints > 0) {
+            freeCheckPoints--;
+        } else {
+            scheduler.makeWay();
+        }
         if (deadlineNanos != 0 && clock.monotonicNanos() - deadlineNanos >= 0) {
             throw SqlState.CANCELLED.failure(
                     "the statement took longer than its limit of " + terms.timeoutNanos() / 1_000_000L + " ms");

@@ -34,6 +34,8 @@ final class TimeValues {
             + "(?:\\h?(?<half>[AaPp])\\.?[Mm]\\.?)?(?: ?(?<zone>(?:UTC|GMT)?[-+]\\d\\d(?::?\\d\\d)?|Z|z|UTC|GMT))?(?: UTC)?";
     private static final Pattern ISO = Pattern
             .compile("(\\d{4})[-/.](\\d\\d?)[-/.](\\d\\d?)(?:(?:[Tt+_]|,? +)" + CLOCK + ")?");
+    private static final String UTC_SECONDS = "0000-00-00T00:00:00Z";
+    private static final String UTC_MILLIS = "0000-00-00T00:00:00.000Z";
     private static final Pattern ANY_CLOCK = Pattern.compile("(?<![\\d:])" + CLOCK + "(?![\\w:])");
     private static final Pattern COMPACT = Pattern.compile("(\\d{4})(\\d\\d)(\\d\\d)T(\\d\\d)(\\d\\d)(\\d\\d.*)");
     private static final Pattern NUMERIC_DATE = Pattern.compile("(\\d\\d?)([-/.])(\\d\\d?)\\2(\\d{4}|\\d\\d)(?!\\d)");
@@ -99,6 +101,12 @@ final class TimeValues {
     }
 
     private long parse(String text) {
+        if (isPlainUtc(text)) {
+            return nanosOf(LocalDateTime.of(number(text, 0, 4), number(text, 5, 7), number(text, 8, 10),
+                    number(text, 11, 13), number(text, 14, 16), number(text, 17, 19),
+                    text.length() == UTC_MILLIS.length() ? number(text, 20, 23) * 1_000_000 : 0)
+                    .toInstant(ZoneOffset.UTC));
+        }
         Matcher iso = ISO.matcher(text);
         if (iso.matches()) {
             return at(LocalDate.of(number(iso.group(1)), number(iso.group(2)), number(iso.group(3))),
@@ -116,6 +124,21 @@ final class TimeValues {
         String date = hasClock ? text.substring(0, clock.start()) + " " + text.substring(clock.end()) : text;
         Matcher numeric = NUMERIC_DATE.matcher(date.replace(',', ' ').strip());
         return at(numeric.matches() ? numericDate(numeric) : namedDate(date), hasClock ? clock : null);
+    }
+
+    /** Returns whether the text has the form that inventories use, for which the patterns would take a tenth of a load's time. */
+    private static boolean isPlainUtc(String text) {
+        String form = text.length() == UTC_MILLIS.length() ? UTC_MILLIS : UTC_SECONDS;
+        boolean matches = text.length() == form.length();
+        for (int i = 0; matches && i < form.length(); i++) {
+            char c = text.charAt(i);
+            matches = form.charAt(i) == '0' ? c >= '0' && c <= '9' : c == form.charAt(i);
+        }
+        return matches;
+    }
+
+    private static int number(String text, int from, int to) {
+        return Integer.parseInt(text, from, to, 10);
     }
 
     private long at(LocalDate date, @Nullable Matcher clock) {
