@@ -10,6 +10,7 @@ import io.nokv.benchmark.namespace.NamespaceBenchmark;
 import io.nokv.benchmark.namespace.Start;
 import io.nokv.benchmark.raft.RaftBenchmark;
 import io.nokv.benchmark.scale.ScaleBenchmark;
+import io.nokv.benchmark.sql.ClaimsBenchmark;
 import io.nokv.benchmark.sql.ImportBenchmark;
 import io.nokv.benchmark.sql.LoadBenchmark;
 import io.nokv.benchmark.sql.ReleaseComparison;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Command;
 /** What {@code ./nokv benchmark} runs: one subcommand per benchmark. */
 @Command(name = "benchmark", mixinStandardHelpOptions = true, subcommands = {NamespaceBenchmark.class,
         Beside.class, Features.class,
-        BulkFetch.class, ClusterBenchmark.class,
+        BulkFetch.class, ClaimsBenchmark.class, ClusterBenchmark.class,
         EngineBenchmark.class, ImportBenchmark.class, JmhBenchmark.class, LoadBenchmark.class,
         RaftBenchmark.class,
         ReleaseComparison.class, ScaleBenchmark.class, SqlBenchmark.class,

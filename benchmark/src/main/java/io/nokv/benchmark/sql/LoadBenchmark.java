@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nokv.benchmark.postgres.PostgresServer;
 import io.nokv.benchmark.raft.Scratch;
-import io.nokv.server.cli.Main;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Writer;
@@ -14,6 +13,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
@@ -22,8 +22,8 @@ import org.postgresql.PGConnection;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Loads one CSV file of unsorted paths with {@code nokv load} and with PostgreSQL's COPY, in turns. */
-@Command(name = "load", mixinStandardHelpOptions = true, sortOptions = false, description = "nokv load of unsorted paths from CSV, beside COPY into PostgreSQL tables that have their indexes.")
+/** Loads one CSV file of unsorted paths with {@code nokv load} and with PostgreSQL's COPY, in turns. Then joins a manifest with the files. */
+@Command(name = "load", mixinStandardHelpOptions = true, sortOptions = false, description = "nokv load of unsorted paths from CSV, beside COPY into PostgreSQL tables that have their indexes. Then a join with a manifest.")
 public final class LoadBenchmark implements Callable<Integer> {
     private static final int FILES_PER_DIRECTORY = 1_000;
     private static final int DIRECTORIES_PER_PARENT = 100;
@@ -38,6 +38,9 @@ public final class LoadBenchmark implements Callable<Integer> {
     @Option(names = "--paths", defaultValue = "10000000", description = "In directories of 1,000 files (default: ${DEFAULT-VALUE}).")
     private int paths;
 
+    @Option(names = "--manifest", description = "The number of random paths that are joined with the loaded files (default: ${DEFAULT-VALUE}).")
+    private int manifest = 100_000;
+
     @Option(names = "--heap", description = "The heap limit of nokv load, which includes the database (default: ${DEFAULT-VALUE}).")
     private String heap = "512m";
 
@@ -50,25 +53,47 @@ public final class LoadBenchmark implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, SQLException, InterruptedException {
         try (Scratch _ = new Scratch(directory);
-                PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.SETTINGS);
+                PostgresServer postgres = PostgresServer.start(directory.resolve("postgresql"), PostgresFiles.DURABLE);
                 Connection connection = postgres.connect(Map.of())) {
             Path csv = directory.resolve("paths.csv");
             write(csv);
-            System.out.println(
-                    "| round | nokv load | peak heap | COPY, one index | ratio | COPY, three indexes | ratio |");
-            System.out.println("|---|---|---|---|---|---|---|");
             for (int round = 1; round <= rounds; round++) {
-                long start = System.nanoTime();
-                JsonNode report = load(csv, directory.resolve("nokv" + round));
-                double ours = rate(start);
-                double one = copy(connection, BY_PATH, csv);
-                double three = copy(connection, BY_PATH_NUMBER_AND_DIRECTORY, csv);
-                System.out.printf(Locale.ROOT, "| %d | %,.0f/s | %d MiB | %,.0f/s | %.2f | %,.0f/s | %.2f |%n", round,
-                        ours,
-                        report.get("peak_heap_bytes").asLong() >> 20, one, ours / one, three, ours / three);
+                measure(connection, csv, directory.resolve("nokv" + round));
             }
         }
         return 0;
+    }
+
+    private void measure(Connection postgres, Path csv, Path data)
+            throws IOException, SQLException, InterruptedException {
+        long start = System.nanoTime();
+        JsonNode report = load(csv, data);
+        double ours = rate(start);
+        System.out.printf(Locale.ROOT, "nokv load: %,.0f paths/s, peak heap %d MiB%n", ours,
+                report.get("peak_heap_bytes").asLong() >> 20);
+        for (String schema : List.of(BY_PATH_NUMBER_AND_DIRECTORY, BY_PATH)) {
+            double theirs = copy(postgres, schema, csv);
+            System.out.printf(Locale.ROOT, "COPY with %s: %,.0f paths/s, ratio %.2f%n",
+                    schema.equals(BY_PATH) ? "one index" : "three indexes", theirs, ours / theirs);
+        }
+        List<String> listed = new Random(2).ints(0, paths).distinct().limit(Math.min(manifest, paths / 2))
+                .mapToObj(LoadBenchmark::path).toList();
+        ManifestJoin theirs = ManifestJoin.measure(postgres, listed, true);
+        try (NokvProcess server = NokvProcess.serve(data); Connection connection = server.connect()) {
+            ManifestJoin join = ManifestJoin.measure(connection, listed, false);
+            if (join.bytes() != theirs.bytes()) {
+                throw new IllegalStateException("the joins differ: " + join + ", " + theirs);
+            }
+            System.out.printf(Locale.ROOT,
+                    "join of %,d paths: NoKV %.0f ms (first %.0f), PostgreSQL %.0f ms (first %.0f), ratio %.2f%n",
+                    listed.size(), join.medianMillis(), join.firstMillis(), theirs.medianMillis(), theirs.firstMillis(),
+                    theirs.medianMillis() / join.medianMillis());
+        }
+    }
+
+    private static String path(int file) {
+        int leaf = file / FILES_PER_DIRECTORY;
+        return "/project-" + leaf / DIRECTORIES_PER_PARENT + "/shard-" + leaf + "/image-" + file + ".jpg";
     }
 
     private double rate(long startNanos) {
@@ -86,8 +111,7 @@ public final class LoadBenchmark implements Callable<Integer> {
         try (Writer out = Files.newBufferedWriter(csv)) {
             out.write("path,size,mtime\n");
             for (int file : order) {
-                int leaf = file / FILES_PER_DIRECTORY;
-                out.write("/project-" + leaf / DIRECTORIES_PER_PARENT + "/shard-" + leaf + "/image-" + file + ".jpg,"
+                out.write(path(file) + ","
                         + random.nextInt(1 << 24) + ","
                         + Instant.ofEpochSecond(1_700_000_000L + random.nextInt(1 << 26)) + "\n");
             }
@@ -96,13 +120,8 @@ public final class LoadBenchmark implements Callable<Integer> {
 
     /** Runs the command in a process of its own, so that its start, its heap limit and the closing of the database count. */
     private JsonNode load(Path csv, Path data) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx" + heap, "-XX:MaxNewSize=128m", "-XX:+UseParallelGC", "-XX:+UseCompactObjectHeaders",
-                "-XX:+ExitOnOutOfMemoryError", "-Djava.util.logging.config.file=", "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path"),
-                Main.class.getName(),
-                "load", csv.toString(), "--data", data.toString(), "--temp-dir", directory.toString(), "--json")
-                .redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        Process process = NokvProcess.command(List.of("-Xmx" + heap, "-XX:MaxNewSize=128m"), "load", csv.toString(),
+                "--data", data.toString(), "--temp-dir", directory.toString(), "--json");
         byte[] output = process.getInputStream().readAllBytes();
         if (process.waitFor() != 0) {
             throw new IllegalStateException("nokv load ended with " + process.exitValue());
@@ -117,6 +136,8 @@ public final class LoadBenchmark implements Callable<Integer> {
 
     private double copy(Connection connection, String schema, Path csv) throws SQLException, IOException {
         try (Statement statement = connection.createStatement(); InputStream in = Files.newInputStream(csv)) {
+            statement.execute("DROP TABLE IF EXISTS files");
+            statement.execute("CHECKPOINT");
             statement.execute(schema);
             long start = System.nanoTime();
             long rows = connection.unwrap(PGConnection.class).getCopyAPI()
@@ -125,8 +146,6 @@ public final class LoadBenchmark implements Callable<Integer> {
             if (rows != paths) {
                 throw new IllegalStateException("COPY loaded " + rows + " rows");
             }
-            statement.execute("DROP TABLE files");
-            statement.execute("CHECKPOINT");
             return rate;
         }
     }

@@ -23,6 +23,10 @@ record PostgresFiles(PostgresServer server, Connection connection) implements Au
     static final Map<String, String> SETTINGS = Map.of("shared_buffers", "2GB", "work_mem", "256MB",
             "effective_cache_size", "8GB", "random_page_cost", "1.1", "max_parallel_workers_per_gather", "2",
             "max_wal_size", "4GB", "jit", "off", "timezone", "UTC");
+    /** The settings for measuring writes, which sync each commit as NoKV does. */
+    static final Map<String, String> DURABLE = Map.of("fsync", "on", "synchronous_commit", "on", "shared_buffers",
+            "2GB", "work_mem", "256MB", "effective_cache_size", "8GB", "random_page_cost", "1.1", "max_wal_size", "4GB",
+            "max_connections", "300", "jit", "off");
     static final String SCHEMA = """
             CREATE TYPE kind AS ENUM ('FILE', 'DIRECTORY', 'SYMLINK', 'FIFO', 'SOCKET', 'CHAR_DEVICE', 'BLOCK_DEVICE');
             CREATE TABLE entries (inode bigint, parent bigint, size bigint, uid bigint, gid bigint, mtime timestamp(3),
