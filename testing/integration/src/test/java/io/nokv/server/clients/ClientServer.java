@@ -1,5 +1,6 @@
 package io.nokv.server.clients;
 
+import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
 import java.io.IOException;
@@ -106,7 +107,25 @@ final class ClientServer implements BeforeEachCallback {
 
     /** Connects with NoKV's own driver. */
     Connection connectNatively(String user) throws SQLException {
-        return DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default", user, PASSWORD);
+        return connectNatively(user, "");
+    }
+
+    Connection connectNatively(String user, String properties) throws SQLException {
+        return DriverManager.getConnection("jdbc:nokv://" + server.jdbcAddress() + "/default" + properties, user,
+                PASSWORD);
+    }
+
+    /** Runs the {@code nokv} command as root. */
+    void command(String... arguments) throws IOException {
+        Path password = Files.writeString(Files.createTempFile("nokv", "password"), PASSWORD);
+        try {
+            CapturedRun
+                    .of(Stream.concat(Stream.of(arguments), Stream.of("--addr", server.grpcAddress(), "--user", "root",
+                            "--password-file", password.toString())).toArray(String[]::new))
+                    .expect(0);
+        } finally {
+            Files.delete(password);
+        }
     }
 
     static void execute(Connection connection, String... statements) throws SQLException {

@@ -81,4 +81,29 @@ class DatasetClientTest {
             assertEquals(0, listener.getNotifications(200).length);
         }
     }
+
+    @Test
+    void theJdbcPropertyPinsAConnectionUntilItsSnapshotHasExpired() throws Exception {
+        String count = "SELECT count(*) FROM files WHERE path LIKE '/out/%'";
+        try (Connection root = SERVER.connectNatively("root")) {
+            execute(root, "INSERT INTO files (path) VALUES ('/out/before')");
+            SERVER.command("snapshot", "create", "/out", "--label", "brief", "--ttl", "1s");
+            rows(root, "SELECT * FROM SNAPSHOT_SUBTREE('/out', label => 'lasting', ttl => INTERVAL '1' DAY)");
+            execute(root, "INSERT INTO files (path) VALUES ('/out/after')");
+            try (Connection pinned = SERVER.connectNatively("ada", "?snapshot=lasting")) {
+                assertEquals(List.of("1"), rows(pinned, count));
+                assertEquals("25006", assertThrows(SQLException.class,
+                        () -> execute(pinned, "DELETE FROM files WHERE path = '/out/before'")).getSQLState());
+            }
+            Await.until("the snapshot to expire", () -> rows(root,
+                    "SELECT label FROM snapshots WHERE label IN ('brief', 'lasting')").equals(List.of("lasting")));
+            assertEquals("NSSNF", assertThrows(SQLException.class, () -> {
+                try (Connection expired = SERVER.connectNatively("ada", "?snapshot=brief")) {
+                    rows(expired, count);
+                }
+            }).getSQLState());
+            rows(root, "SELECT 1 FROM snapshots s, LATERAL RETIRE_SNAPSHOT(s.mount, s.root_inode, s.read_version) r"
+                    + " WHERE s.label = 'lasting'");
+        }
+    }
 }
