@@ -18,8 +18,18 @@
 
   <dependencies>
     <dependency>
-      <groupId>io.nokv</groupId><artifactId>nokv-server</artifactId><scope>test</scope>
+      <groupId>io.nokv</groupId><artifactId>nokv-cli</artifactId><scope>test</scope>
       <exclusions><exclusion><groupId>org.slf4j</groupId><artifactId>slf4j-jdk14</artifactId></exclusion></exclusions>
+    </dependency>
+    <!-- Spark and the command line share one class path, so all Parquet modules must have one version. -->
+    <dependency>
+      <groupId>org.apache.parquet</groupId><artifactId>parquet-column</artifactId><version>${parquet.version}</version><scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.parquet</groupId><artifactId>parquet-format-structures</artifactId><version>${parquet.version}</version><scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.parquet</groupId><artifactId>parquet-jackson</artifactId><version>${parquet.version}</version><scope>test</scope>
     </dependency>
     <dependency><groupId>org.apache.spark</groupId><artifactId>spark-sql_2.13</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -1,13 +1,21 @@
 package io.nokv.spark;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.apache.spark.sql.functions.col;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.server.cli.CommandLineRun;
+import io.nokv.server.cli.support.Terminal;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.math.BigDecimal;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Date;
@@ -19,9 +27,11 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.spark.sql.DataFrameReader;
 import org.apache.spark.sql.Dataset;
 import org.apache.spark.sql.Row;
+import org.apache.spark.sql.RowFactory;
 import org.apache.spark.sql.SaveMode;
 import org.apache.spark.sql.SparkSession;
 import org.junit.jupiter.api.AfterAll;
@@ -113,6 +123,37 @@ class SparkTest {
                         row.get(7)));
         assertArrayEquals(new byte[]{0, -1}, row.getAs(8));
         assertTrue(row.isNullAt(9));
+    }
+
+    @Test
+    void exchangesParquetFiles(@TempDir Path files) throws IOException {
+        spark.sql("SELECT 'd/é' AS path, 5L AS size, TIMESTAMP '2026-02-02 12:30:00Z' AS mtime, 'cat' AS label")
+                .coalesce(1).write().parquet(files.resolve("list").toString());
+        try (Stream<Path> parts = Files.list(files.resolve("list"))) {
+            nokv(files, "load",
+                    parts.map(Path::toString).filter(part -> part.endsWith(".parquet")).findAny().orElseThrow());
+        }
+        String export = files.resolve("export.parquet").toString();
+        nokv(files, "export", export);
+        Row file = spark.read().parquet(export).where("type = 'FILE'")
+                .selectExpr("path", "size", "xattrs['user.label']", "mtime").first();
+        assertEquals(RowFactory.create("/d/é", 5L, "cat", FEBRUARY), file);
+
+        String result = files.resolve("result.parquet").toString();
+        nokv(files, "sql", "-o", result, "-e", """
+                SELECT mtime, CAST(size AS DECIMAL(5, 2)) AS fixed, ARRAY[size, 1] AS list, NULLIF(size, 5) AS absent
+                FROM entries WHERE name = 'é'""");
+        assertEquals(RowFactory.create(FEBRUARY, new BigDecimal("5.00"), 1L, null),
+                spark.read().parquet(result).selectExpr("mtime", "fixed", "list[1]", "absent").first());
+    }
+
+    private static void nokv(Path files, String... arguments) {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        PrintStream stream = new PrintStream(output, true, UTF_8);
+        int code = CommandLineRun.run(new Terminal(InputStream.nullInputStream(), stream, stream, false, false), Stream
+                .concat(Stream.of(arguments), Stream.of("--data", files.resolve("data").toString()))
+                .toArray(String[]::new));
+        assertEquals(0, code, output.toString(UTF_8));
     }
 
     @Test
