@@ -28,7 +28,7 @@ final class LockingAttempts {
     /** Returns the transaction of the block for a statement. One with a locking clause moves it to the latest version. */
     NamespaceTxn join(Run run) {
         boolean isOlder = context.transaction.ifBegun() != null;
-        NamespaceTxn txn = context.transaction.begin();
+        NamespaceTxn txn = context.transaction.join(run.plan().locks());
         context.active.detachResults();
         if (isOlder && run.plan().locks() && !context.keepsSnapshot()) {
             txn.restartAt(txn.mark());
@@ -45,6 +45,8 @@ final class LockingAttempts {
         if (!run.plan().locks() && !WriteLocks.areNeeded(run.plan().change())) {
             return attempt.apply(run);
         }
+        boolean advances = !context.keepsSnapshot()
+                && (!txn.equals(context.transaction.ifBegun()) || context.transaction.mayAdvance());
         long start = clock.monotonicNanos();
         int rereads = 0;
         for (long spentMillis = 0;; spentMillis = (clock.monotonicNanos() - start) / 1_000_000L) {
@@ -56,7 +58,7 @@ final class LockingAttempts {
             try {
                 return attempt.apply(run.with(locks, spentMillis));
             } catch (SqlFailure e) {
-                if (locks.restart() == StatementLocks.Restart.NONE || context.keepsSnapshot()) {
+                if (locks.restart() == StatementLocks.Restart.NONE || !advances) {
                     throw e;
                 }
             }

@@ -19,6 +19,8 @@ final class SessionTransaction {
     private boolean repeatableRead;
     private @Nullable NamespaceTxn txn;
     private boolean dirty;
+    private boolean hadLockingClause;
+    private boolean mayAdvance;
 
     SessionTransaction(LocalNamespace namespace, TempTables temporary, ActiveStatements active, SnapshotPin pin) {
         this.namespace = namespace;
@@ -48,8 +50,26 @@ final class SessionTransaction {
         if (txn == null) {
             txn = namespace.begin();
             dirty = false;
+            hadLockingClause = false;
         }
         return txn;
+    }
+
+    /** Like {@link #begin}, for a statement that changes or locks rows. */
+    NamespaceTxn join(boolean hasLockingClause) {
+        boolean isFirst = txn == null;
+        NamespaceTxn joined = begin();
+        hadLockingClause |= hasLockingClause;
+        mayAdvance = isFirst || hadLockingClause;
+        return joined;
+    }
+
+    /**
+     * Returns whether the statement that joined last may move to a later version. Otherwise the client may have computed its change from earlier
+     * reads, and relies on a conflict.
+     */
+    boolean mayAdvance() {
+        return mayAdvance;
     }
 
     boolean holdsRowLocks() {

@@ -56,6 +56,8 @@ final class Transaction {
     private boolean queried;
     /** Whether BEGIN or SET TRANSACTION has named an isolation level. */
     private boolean namedIsolation;
+    /** Whether the session has set its default level to REPEATABLE READ, as drivers do for their isolation setting. */
+    private boolean namedDefaultIsolation;
     /** Whether an Execute message has run in this transaction. */
     private boolean pipelined;
 
@@ -95,7 +97,8 @@ final class Transaction {
     }
 
     boolean requestedRepeatableRead() {
-        return namedIsolation && settings.current.requestedIsolation().equals("repeatable read");
+        return (namedIsolation || namedDefaultIsolation)
+                && settings.current.requestedIsolation().equals("repeatable read");
     }
 
     boolean isFailed() {
@@ -451,6 +454,7 @@ final class Transaction {
     }
 
     void resetAll() {
+        namedDefaultIsolation = false;
         settings = new SettingState(initial.withModesOf(settings.current), initial);
     }
 
@@ -468,6 +472,8 @@ final class Transaction {
         if (Settings.isMode(name)) {
             checkMode(name, next);
             namedIsolation |= name.equals(Settings.ISOLATION);
+        } else if (name.equals("default_transaction_isolation") && !local) {
+            namedDefaultIsolation = !assignment.values().isEmpty() && next.get(name).equals("repeatable read");
         }
         settings = new SettingState(next,
                 local || Settings.isMode(name) ? settings.afterCommit : settings.afterCommit.withValueOf(name, next));

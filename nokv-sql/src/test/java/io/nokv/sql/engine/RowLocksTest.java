@@ -187,6 +187,16 @@ final class RowLocksTest {
     }
 
     @Test
+    void aPlainChangeAfterAReadDoesNotOverwriteTheChangeThatItWaitedFor() {
+        assertEquals("0", run(b, file(1, "")));
+        run(a, file(1, "FOR UPDATE"));
+        run(a, grow(1));
+        CompletableFuture<String> writer = blocked(b, "UPDATE files SET size = 1 WHERE path = '/q/1'");
+        a.commit();
+        assertEquals("40001", result(writer));
+    }
+
+    @Test
     void upsertsAndNewAttributesWaitToo() {
         for (String change : List.of("INSERT INTO xattrs (inode, name, text) VALUES (INODE_OF('/q/1'), 'user.n', 'x')",
                 "INSERT INTO files (path) VALUES ('/q/1') ON CONFLICT (path) DO UPDATE SET size = files.size + 1")) {
