@@ -12,17 +12,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 
-/** A client that runs one short statement 200 times a second. A latency counts from the moment at which its statement was due. Thread-safe. */
+/** A client that runs one short statement at a fixed rate. A latency counts from the moment at which its statement was due. Thread-safe. */
 final class PacedClient implements AutoCloseable {
-    private static final long INTERVAL_NANOS = 5_000_000;
-
+    private final long intervalNanos;
     private final Connection connection;
     private final CompletableFuture<Void> running;
     private final List<Long> latencies = new ArrayList<>();
     private volatile boolean closed;
 
     /** @param parameter returns the only parameter of the statement, by the number of the execution */
-    PacedClient(String url, String sql, IntFunction<String> parameter) throws SQLException {
+    PacedClient(String url, int perSecond, String sql, IntFunction<String> parameter) throws SQLException {
+        this.intervalNanos = 1_000_000_000L / perSecond;
         this.connection = DriverManager.getConnection(url);
         this.running = CompletableFuture.runAsync(() -> run(sql, parameter), Thread.ofPlatform().daemon()::start);
     }
@@ -30,7 +30,7 @@ final class PacedClient implements AutoCloseable {
     private void run(String sql, IntFunction<String> parameter) {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
             long due = System.nanoTime();
-            for (int number = 0; !closed; number++, due += INTERVAL_NANOS) {
+            for (int number = 0; !closed; number++, due += intervalNanos) {
                 for (long left = due - System.nanoTime(); left > 0; left = due - System.nanoTime()) {
                     LockSupport.parkNanos(left);
                 }

@@ -59,6 +59,9 @@ public final class TagBenchmark implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "10", description = "How long other clients are measured before each statement, and after it (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
+    @Option(names = "--rate", defaultValue = "200", description = "Lookups per second, and as many creates (default: ${DEFAULT-VALUE}).")
+    private int rate;
+
     @Option(names = "--dir", description = "Holds the databases; emptied first and removed at the end (default: ${DEFAULT-VALUE}).")
     private Path directory = Path.of("benchmark/target/tag");
 
@@ -125,11 +128,11 @@ public final class TagBenchmark implements Callable<Integer> {
 
     /** @param process does the statement's work: NoKV's whole server, or PostgreSQL's backend without its background processes */
     private void measure(String system, String url, Statement statement, ProcessHandle process) throws SQLException {
-        try (PacedClient lookups = new PacedClient(url, "SELECT size FROM files WHERE path = ?", number -> {
+        try (PacedClient lookups = new PacedClient(url, rate, "SELECT size FROM files WHERE path = ?", number -> {
             int file = (int) (number * 7_919L % files);
             return "/data/shard-" + file / FILES_PER_DIRECTORY + "/image-" + file + ".jpg";
         });
-                PacedClient creates = new PacedClient(url, "INSERT INTO files (path) VALUES (?)",
+                PacedClient creates = new PacedClient(url, rate, "INSERT INTO files (path) VALUES (?)",
                         number -> "/other/file-" + number)) {
             List<PacedClient> clients = List.of(lookups, creates);
             for (Tagging tagging : TAGGINGS) {

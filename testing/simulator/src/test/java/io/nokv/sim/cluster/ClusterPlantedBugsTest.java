@@ -28,6 +28,7 @@ class ClusterPlantedBugsTest {
             STATUS_DOES_NOT_WAIT;          KEYS; the finality of reads
             RUNNING_MEANS_ROLLED_BACK;     KEYS; the finality of reads|durability
             READERS_PASS_LOCKS;            KEYS; the finality of reads
+            DECISIONS_ARE_STALE;           KEYS; the finality of reads
             MARKS_ARE_NOT_SENT;            KEYS; the currency of topics
             ALLOWANCES_ARE_UNBOUNDED;      NAMESPACE; the limit of a quota
             HOLDS_ARE_NOT_REPORTED;        KEYS; the safe point

@@ -110,6 +110,17 @@ enum PlantedBug {
             }
         }
     },
+    /** A leader reads the decision of a large transaction at an older version than that of its reader. */
+    DECISIONS_ARE_STALE {
+        @Override
+        void onMessage(Message message, SimulatedCluster cluster) {
+            if (message.isRequest(NodeCall.DECISION)) {
+                byte[] request = message.bytes();
+                long at = new ByteReader(request, request.length - Long.BYTES, Long.BYTES).u64();
+                message.replace(withLastLong(request, at - Timestamp.ofMillis(100).value()));
+            }
+        }
+    },
     /** The root does not send the marks of changed topics. */
     MARKS_ARE_NOT_SENT {
         @Override
