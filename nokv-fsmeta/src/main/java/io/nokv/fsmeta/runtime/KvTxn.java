@@ -71,7 +71,7 @@ final class KvTxn extends BufferedTxn implements Spillable {
     public void spill(int oldestMark) {
         requireOpen();
         Staging staging = kv.staging();
-        buffer.spill(oldestMark, () -> new SpilledChanges(new TransactionSpace(staging.ports()),
+        buffer.spill(oldestMark, () -> new SpilledChanges(new TransactionSpace(staging.ports(), staging.spilledBytes()),
                 (long) staging.options().bufferedWrites() * CACHE_BYTES_PER_WRITE));
     }
 

@@ -7,6 +7,7 @@ import io.nokv.base.spill.SpillSpace;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.fsmeta.txn.Txn;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The temporary files of one transaction. A file is unlinked as soon as it is open, so a crash leaves no data behind. Not thread-safe. */
 final class TransactionSpace implements SpillSpace {
@@ -14,12 +15,19 @@ final class TransactionSpace implements SpillSpace {
     /** The free space is checked each time the files have grown past a multiple of this. */
     private static final long CHECK_BYTES = 8L << 20;
     private static final long MIN_FREE_BYTES = 256L << 20;
+    static final long MAX_HEAP_BYTES = 64L << 20;
 
     private final Ports ports;
+    private final AtomicLong usedByAll;
+    private final long maxBytesOfAll;
     private long used;
 
-    TransactionSpace(Ports ports) {
+    /** @param usedByAll counts the files of all transactions */
+    TransactionSpace(Ports ports, AtomicLong usedByAll) {
         this.ports = ports;
+        this.usedByAll = usedByAll;
+        // A gateway and an in-memory database have no disk, so their files are on the heap. Their file system reports unlimited space.
+        this.maxBytesOfAll = ports.vfs().freeBytes() > Long.MAX_VALUE / 2 ? MAX_HEAP_BYTES : Long.MAX_VALUE;
     }
 
     @Override
@@ -48,11 +56,17 @@ final class TransactionSpace implements SpillSpace {
                     "cannot write the temporary file of a large transaction: the disk of the data directory has less than "
                             + (MIN_FREE_BYTES >> 20) + " MiB free");
         }
+        if (usedByAll.addAndGet(bytes) > maxBytesOfAll) {
+            usedByAll.addAndGet(-bytes);
+            throw new NokvException(FailureCode.TOO_LARGE, "large transactions exceed the " + (maxBytesOfAll >> 20)
+                    + " MiB of heap that a process without a disk has for them; connect to a store, or split the transaction");
+        }
         used += bytes;
     }
 
     @Override
     public void release(long bytes) {
         used -= bytes;
+        usedByAll.addAndGet(-bytes);
     }
 }

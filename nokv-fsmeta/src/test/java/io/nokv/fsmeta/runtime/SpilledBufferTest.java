@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -50,7 +51,8 @@ class SpilledBufferTest {
     void readsAndRollbacksAreTheSame() throws Exception {
         Replay.run(getClass(), "readsAndRollbacksAreTheSame", entropy -> {
             try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
-                compare(entropy, new TransactionSpace(new Ports(new ManualClock(), entropy, scheduler, new MemVfs())));
+                compare(entropy, new TransactionSpace(new Ports(new ManualClock(), entropy, scheduler, new MemVfs()),
+                        new AtomicLong()));
             }
         });
     }
@@ -105,6 +107,20 @@ class SpilledBufferTest {
         }
         assertNull(plain.up(last, false));
         spilling.clear();
+    }
+
+    @Test
+    void transactionsWithoutADiskShareALimitOnTheHeap() {
+        try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
+            Ports ports = new Ports(new ManualClock(), () -> 1, scheduler, new MemVfs());
+            AtomicLong all = new AtomicLong(TransactionSpace.MAX_HEAP_BYTES - 100);
+            TransactionSpace first = new TransactionSpace(ports, all);
+            TransactionSpace second = new TransactionSpace(ports, all);
+            first.take(60);
+            assertEquals(FailureCode.TOO_LARGE, assertThrows(NokvException.class, () -> second.take(60)).code());
+            first.release(60);
+            second.take(100);
+        }
     }
 
     @Test

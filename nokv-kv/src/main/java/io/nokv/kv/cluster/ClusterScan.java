@@ -9,6 +9,7 @@ import io.nokv.control.route.Route;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.client.RowReader;
+import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.raft.region.KeyRange;
 import java.util.List;
@@ -82,7 +83,8 @@ final class ClusterScan implements RowReader.Rows {
         RegionReads.Page last = route.equals(unfinished) ? page : null;
         unfinished = null;
         RowReader local = last == null ? reads.localReader(route, range, at) : reads.replicaAfter(route, last, at);
-        if (local != null) {
+        // A scan over segments does not outlive the leadership, so it is read in pages, which can be repeated.
+        if (local instanceof SnapshotReader) {
             ReadMeter.current().read(route.region().id(), 0, false);
             part = local.scan(range.from(), range.to(), reverse);
             return range;

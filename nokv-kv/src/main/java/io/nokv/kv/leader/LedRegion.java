@@ -393,6 +393,7 @@ public final class LedRegion implements AutoCloseable {
     /** Rejects further reads; the writes under way may still end. */
     void retire() {
         closed = true;
+        staged().retire();
         node.activity().remove(activity);
         filtering.stop();
     }

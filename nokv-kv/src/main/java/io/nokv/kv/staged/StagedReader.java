@@ -105,7 +105,7 @@ final class StagedReader implements RowReader {
         }
 
         private void load(SegmentGroup group, Segment segment, KeyRange range) {
-            SegmentBody body = segment.body(applied);
+            SegmentBody body = staged.bodyForReader(segment, applied);
             if (body != null) {
                 body.versions(group.startTs, Objects.requireNonNull(group.commitTs())).stream()
                         .filter(version -> range.contains(version.key()))

@@ -2,6 +2,8 @@ package io.nokv.kv.staged;
 
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.time.Timestamp;
@@ -40,6 +42,7 @@ public final class StagedWrites {
     private final SegmentIndex index;
     /** Held until a batch of resolutions is durable. */
     private final FairMutex resolving;
+    private volatile boolean retired;
 
     /**
      * Loads the stored segments.
@@ -187,13 +190,28 @@ public final class StagedWrites {
         for (SegmentGroup group : index.groups()) {
             Segment segment = group.covering(key);
             Timestamp commitTs = segment != null && segment.header.mayContain(key) ? group.visibleAt(at, host) : null;
-            SegmentBody body = segment == null || commitTs == null ? null : segment.body(latest);
+            SegmentBody body = segment == null || commitTs == null ? null : bodyForReader(segment, latest);
             WriteRecord version = body == null || commitTs == null ? null : body.version(key, group.startTs, commitTs);
             if (version != null) {
                 return version;
             }
         }
         return null;
+    }
+
+    /** Makes readers fail from now on. A split or the next leadership may replace the stored segments, which the index would not show. */
+    public void retire() {
+        retired = true;
+    }
+
+    /** Returns null if the segment is resolved. */
+    @Nullable
+    SegmentBody bodyForReader(Segment segment, Engine engine) {
+        SegmentBody body = segment.body(engine);
+        if (retired) {
+            throw new NokvException(FailureCode.OVERLOADED, "the leadership of the region ended during a read");
+        }
+        return body;
     }
 
     private List<SegmentGroup> visible(KeyRange range, Timestamp at) {

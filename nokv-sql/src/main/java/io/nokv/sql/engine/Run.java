@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.lock.StatementLocks;
 import io.nokv.sql.plan.PlannedStatement;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,15 @@ record Run(PlannedStatement plan, Object[] parameters, long statementId, long ma
         @Nullable StatementLocks locks) {
     Run(PlannedStatement plan, Object[] parameters, long statementId, long maxRows, long timeoutMillis) {
         this(plan, parameters, statementId, maxRows, timeoutMillis, null);
+    }
+
+    /** Returns the arguments for a repetition of the statement. Fails with 57014 if the earlier runs have used up the time limit. */
+    Run after(long spentMillis) {
+        if (timeoutMillis > 0 && spentMillis >= timeoutMillis) {
+            throw SqlState.CANCELLED.failure("the statement took longer than its limit of " + timeoutMillis + " ms");
+        }
+        return new Run(plan, parameters, statementId, maxRows, timeoutMillis > 0 ? timeoutMillis - spentMillis : 0,
+                locks);
     }
 
     /** Returns the arguments of an attempt that starts when earlier ones have used a part of the time limit. */

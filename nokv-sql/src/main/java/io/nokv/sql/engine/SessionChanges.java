@@ -90,8 +90,10 @@ final class SessionChanges {
         }
     }
 
-    private SqlResult changeAlone(Run run) {
+    private SqlResult changeAlone(Run whole) {
+        long start = ports.clock().monotonicNanos();
         for (int attempt = 1;; attempt++) {
+            Run run = attempt == 1 ? whole : whole.after((ports.clock().monotonicNanos() - start) / 1_000_000L);
             SqlResult result = null;
             try (NamespaceTxn alone = context.namespace.begin()) {
                 result = attempts.run(run, alone, alone.mark(), each -> apply(each, alone, true));

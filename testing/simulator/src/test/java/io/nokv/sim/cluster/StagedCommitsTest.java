@@ -10,18 +10,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.codec.CounterRecord;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.client.CommitAnswer;
+import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
+import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.staged.StagedCommit;
 import io.nokv.kv.store.WriteSet;
 import io.nokv.testing.Tier;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -72,6 +79,32 @@ class StagedCommitsTest {
             c.committed(waiter);
             assertEquals(List.of(2L, 1L, 2L), c.counters(OTHER_CLIENT, KEYS));
             c.cluster.await("all segments are resolved", () -> c.cluster.locks() == 0);
+        });
+    }
+
+    @Test
+    void aReaderOfAFormerLeadershipFailsInsteadOfMissingWhatASplitHasMoved() {
+        ThreeRegions.run(c -> {
+            commit(c, stage(c));
+            Timestamp version = c.version(CLIENT);
+            LedRegion region = c.cluster.awaitLeader(bytes("a1")).region();
+            RowReader former = c.cluster.on(ThreeRegions.A_LEADER,
+                    _ -> region.reader(region.keys(), version, _ -> false));
+            RowReader.Rows scan = c.cluster.on(ThreeRegions.A_LEADER,
+                    process -> process.store().readerAt(version).scan(bytes("a"), bytes("b"), false));
+            assertEquals(1, region.staged().segments());
+            c.cluster.split(bytes("ax"));
+            assertEquals(FailureCode.OVERLOADED, assertThrows(NokvException.class,
+                    () -> c.cluster.on(ThreeRegions.A_LEADER, _ -> former.get(bytes("ax1")))).code());
+            assertEquals(List.of(1L, 0L, 1L), c.cluster.on(ThreeRegions.A_LEADER, _ -> {
+                List<Long> values = new ArrayList<>();
+                try (scan) {
+                    while (scan.next()) {
+                        values.add(CounterRecord.decode(scan.value()).slot(0));
+                    }
+                }
+                return values;
+            }));
         });
     }
 
