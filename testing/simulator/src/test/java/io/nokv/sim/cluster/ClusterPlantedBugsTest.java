@@ -31,6 +31,9 @@ class ClusterPlantedBugsTest {
             DECISIONS_ARE_STALE;           KEYS; the finality of reads
             MARKS_ARE_NOT_SENT;            KEYS; the currency of topics
             ALLOWANCES_ARE_UNBOUNDED;      NAMESPACE; the limit of a quota
+            SHARED_BLOBS_COUNT_ONCE;       CONTENTS; the lifetime of blobs
+            BLOBS_IGNORE_THE_RETENTION;    CONTENTS; the lifetime of blobs
+            DROPPED_RANGES_ARE_LOST;       CONTENTS; the release of all blobs
             HOLDS_ARE_NOT_REPORTED;        KEYS; the safe point
             SNAPSHOTS_HOLD_NOTHING;        KEYS; the safe point
             RESOLVED_VERSION_RUNS_AHEAD;   KEYS; the finality of reads

@@ -35,6 +35,11 @@ class ClusterSimTest {
     }
 
     @Test
+    void blobsAreReleasedNeverEarlyAndAlwaysInTheEnd() {
+        assertHappened(run(Scenario.CONTENTS, "blobsAreReleasedNeverEarlyAndAlwaysInTheEnd", Tier.size(1, 20)), "Put", "Audits", "Released", "Splits");
+    }
+
+    @Test
     void nothingIsLostWhileMembersChange() {
         assertHappened(run(Scenario.MEMBERS, "nothingIsLostWhileMembersChange", Tier.size(1, 10)), "Member joined",
                 "Change done");

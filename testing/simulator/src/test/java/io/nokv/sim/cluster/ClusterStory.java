@@ -42,6 +42,8 @@ final class ClusterStory {
     /** Only the coordinator changes the replicas of a region. */
     private static final Set<Kind> COORDINATED_FAULTS = EnumSet
             .complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE, Kind.CHANGE));
+    /** After a step of the clock, history is retained for an hour longer, which a run cannot wait for. */
+    private static final Set<Kind> FAULTS_WITHOUT_CLOCK_STEPS = EnumSet.complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE, Kind.CHANGE, Kind.CLOCK));
     /** Faults after which a leader does not know that it has been replaced. */
     private static final List<Kind> DUELS = List.of(Kind.PAUSE_LEADER, Kind.ISOLATE_LEADER, Kind.HEAL, Kind.HEAL,
             Kind.TRANSFER);
@@ -53,7 +55,9 @@ final class ClusterStory {
         /** File system calls on one mount, with the coordinator. */
         NAMESPACE,
         /** The same, while members are lost, removed and added. */
-        MEMBERS
+        MEMBERS,
+/** Gateways with a blob store, on one mount with the coordinator. */
+CONTENTS
     }
 
     private final World world;
@@ -74,12 +78,13 @@ final class ClusterStory {
         this.workload = switch (scenario) {
             case KEYS -> new KvWorkload(cluster);
             case NAMESPACE, MEMBERS -> new NamespaceWorkload(cluster);
+case CONTENTS -> new ContentWorkload(cluster);
         };
         SimEntropy storm = world.entropy("storm");
         List<StoreFault> all = StoreFault.storm(storm, cluster.stores().machines().size(), STORM_MILLIS,
                 storm.chance(0.4)
                         ? DUELS
-                        : StoreFault.some(storm, scenario == Scenario.KEYS ? FAULTS : COORDINATED_FAULTS));
+                        : StoreFault.some(storm, scenario == Scenario.KEYS ? FAULTS : scenario == Scenario.CONTENTS ? FAULTS_WITHOUT_CLOCK_STEPS : COORDINATED_FAULTS));
         this.faults = kept == null ? all : kept.stream().map(all::get).toList();
     }
 
@@ -99,7 +104,11 @@ final class ClusterStory {
                 scenario == Scenario.MEMBERS ? random.between(1_000, 4_000) * MILLI : 0,
                 Scheduling.DEFAULT
                         .with(scheduling -> scheduling.replicas = random.chance(0.5) ? 3 : Scheduling.EVERY_NODE));
-        return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(1_000, 8_000)),
+        if (scenario == Scenario.CONTENTS) {
+// Versions and the trash expire several times during a run.
+return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(100, 1_000)), NamespaceStory.anyExecutorOptions(random).withTrashMillis(random.between(0, 1_500)), coordinator, memtableBytes);
+}
+return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(1_000, 8_000)),
                 NamespaceStory.anyExecutorOptions(random), coordinator, memtableBytes);
     }
 
@@ -131,7 +140,7 @@ final class ClusterStory {
         StoreCluster stores = cluster.stores();
         world.run(() -> {
             cluster.begin();
-            if (scenario == Scenario.NAMESPACE) {
+            if (scenario == Scenario.NAMESPACE || scenario == Scenario.CONTENTS) {
                 cluster.moves().enforce();
                 stores.machines().stream().map(StoreMachine::id).filter(id -> !cluster.isAdmitted(id))
                         .forEach(id -> cluster.join(id, Member.State.ACTIVE));

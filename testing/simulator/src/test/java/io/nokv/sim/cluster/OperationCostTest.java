@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag(Tier.INTEGRATION)
 class OperationCostTest {
     private static void assertFileOperationsStayInTheirRegion(Map<String, Cost> costs) {
-        for (String operation : List.of("create", "setattr", "unlink")) {
+        for (String operation : List.of("create", "setattr", "write", "truncate", "unlink")) {
             Cost cost = costs.get(operation);
             assertEquals(List.of(1, 1, Set.of(NodeCall.TIMESTAMPS)),
                     List.of(cost.steps(), cost.regions(), cost.calls().keySet()),

@@ -3,6 +3,10 @@ package io.nokv.sim.cluster;
 import static io.nokv.sim.namespace.Clients.MOUNT;
 
 import io.nokv.base.port.Promise;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -82,7 +86,10 @@ final class OperationCosts {
             long file = change("create", SpreadMount.newFile(directory, name.escaped()));
             record("stat", count(namespace -> namespace.lookup(MOUNT, directory, name, 0).inode(), _ -> {}));
             change("setattr", new Mutation.SetAttr(MOUNT, file, 0600, null, null, null, null, null, null));
-            change("unlink", new Mutation.Unlink(MOUNT, directory, name));
+            BlobId blob = cluster.on(home, process -> process.namespace().contents().beginUploads(MOUNT, directory, 1, 0)).blobs().getFirst();
+change("write", new Mutation.WriteContent(MOUNT, file, new ContentChange.Write(List.of(new Extent(0, 1, blob, 0)))));
+change("truncate", new Mutation.WriteContent(MOUNT, file, new ContentChange.Replace(Content.none(0))));
+change("unlink", new Mutation.Unlink(MOUNT, directory, name));
             cluster.on(home, process -> process.namespace().apply(SpreadMount.newFile(source, name.escaped()), null));
             change("rename",
                     new Mutation.Rename(MOUNT, source, name, MOUNT, directory, name, Mutation.RenameMode.REPLACE));

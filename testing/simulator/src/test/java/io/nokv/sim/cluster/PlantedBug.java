@@ -7,7 +7,10 @@ import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.control.coordinator.Answer;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.record.ContentKey;
+import io.nokv.fsmeta.record.DropRecord;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.layout.FenceKey;
@@ -208,6 +211,27 @@ enum PlantedBug {
                 }
                 return method.invoke(txn, arguments);
             });
+        }
+    },
+    /** A further reference to a blob that is in use is not counted, so the first drop releases it early. */
+    SHARED_BLOBS_COUNT_ONCE {
+        @Override
+        TxnRunner runner(TxnRunner right) {
+            return withTransactions(right, txn -> (_, method, arguments) -> method.getName().equals("add") && RowKey.parse((byte[]) arguments[0]) instanceof ContentKey.Blob && ((List<?>) arguments[1]).size() == 1 ? null : method.invoke(txn, arguments));
+        }
+    },
+    /** The collector does not wait for the retention window. */
+    BLOBS_IGNORE_THE_RETENTION {
+        @Override
+        TxnRunner runner(TxnRunner right) {
+            return Proxies.of(TxnRunner.class, (_, method, arguments) -> method.getName().equals("retainedFrom") ? right.readVersion() : method.invoke(right, arguments));
+        }
+    },
+    /** Deleting a file with many extents forgets their references, so their blobs leak. */
+    DROPPED_RANGES_ARE_LOST {
+        @Override
+        TxnRunner runner(TxnRunner right) {
+            return withTransactions(right, txn -> (_, method, arguments) -> method.getName().equals("put") && RowKey.parse((byte[]) arguments[0]) instanceof ContentKey.Drop && DropRecord.decode((byte[]) arguments[1]) instanceof DropRecord.OfRange ? null : method.invoke(txn, arguments));
         }
     },
     /** A move removes the old voter before the new one votes. */
