@@ -28,6 +28,8 @@ final class EntryPlanner {
     private final HardLinks links;
     private final Removal removal;
     private final XattrPlanner xattrs;
+    /** Null if the contents stay as they are. */
+    private final LocationPlanner locations;
     private final Map<ImportBatch, List<WaitingLink>> waiting = new LinkedHashMap<>();
     private final Deque<WaitingLink> ready = new ArrayDeque<>();
 
@@ -35,7 +37,9 @@ final class EntryPlanner {
      * @param removal makes way for what became another kind of thing; null: directories stay
      * @param xattrs null: extended attributes stay as they are
      */
-    EntryPlanner(String mount, Tally tally, HardLinks links, Removal removal, XattrPlanner xattrs) {
+    EntryPlanner(String mount, Tally tally, HardLinks links, Removal removal, XattrPlanner xattrs,
+            LocationPlanner locations) {
+        this.locations = locations;
         this.mount = mount;
         this.tally = tally;
         this.links = links;
@@ -134,7 +138,9 @@ final class EntryPlanner {
                     links.found(FileId.of(status), status.linkCount(), attributes.inode());
                 }
                 boolean otherXattrs = xattrs != null && xattrs.update(attributes.inode(), wanted, batch);
-                if (otherXattrs || differs(attributes, status)) {
+                boolean otherLocation = locations != null
+                        && locations.update(attributes.inode(), directory, name, status, batch);
+                if (otherXattrs || otherLocation || differs(attributes, status)) {
                     tally.updated();
                     batch.add(setAttributes(attributes.inode(), status), null);
                 } else {
@@ -157,7 +163,9 @@ final class EntryPlanner {
         } else {
             batch.add(create, null);
         }
-        if (xattrs != null && xattrs.create(Mutation.resultOf(step), wanted, batch)) {
+        boolean hasLocation = locations != null
+                && locations.update(Mutation.resultOf(step), directory, name, status, batch);
+        if ((xattrs != null && xattrs.create(Mutation.resultOf(step), wanted, batch)) || hasLocation) {
             // They change ctime; the source's stands.
             batch.add(setAttributes(Mutation.resultOf(step), status), null);
         }

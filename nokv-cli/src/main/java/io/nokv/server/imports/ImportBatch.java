@@ -1,5 +1,6 @@
 package io.nokv.server.imports;
 
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NewInode;
@@ -31,6 +32,7 @@ final class ImportBatch {
             case Mutation.Create create -> create.name().length() + targetBytes(create.inode());
             case Mutation.Link link -> link.name().length();
             case Mutation.SetXattr xattr -> xattr.name().length() + xattr.value().length;
+            case Mutation.WriteContent(_, _, ContentChange.Replace replace, _) -> replace.content().location().length();
             default -> 0;
         };
         return steps.size() - 1;

@@ -16,9 +16,10 @@ import java.util.Set;
  * @param delete removes what the source does not have
  * @param dryRun changes nothing and reports what would be done
  * @param xattrs brings extended attributes along
+ * @param locations whether each file gets its path in the source as a file:// location
  */
 public record ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem, Set<FileId> excluded,
-        int stepsPerTransaction, int inFlight, boolean delete, boolean dryRun, boolean xattrs) {
+        int stepsPerTransaction, int inFlight, boolean delete, boolean dryRun, boolean xattrs, boolean locations) {
     /** Which file it is, on this machine. */
     public record FileId(long device, long inode) {
         public static FileId of(FileStatus status) {
@@ -38,23 +39,22 @@ public record ImportOptions(byte[] source, String mount, byte[] target, boolean 
     /** Brings entries and deletes none. */
     public ImportOptions(byte[] source, String mount, byte[] target, boolean oneFileSystem, Set<FileId> excluded,
             int stepsPerTransaction, int inFlight) {
-        this(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, false, false,
-                false);
+        this(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, false, false, false, false);
     }
 
     public ImportOptions withDelete(boolean value) {
         return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, value,
-                dryRun, xattrs);
+                dryRun, xattrs, locations);
     }
 
     public ImportOptions withDryRun(boolean value) {
         return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete,
-                value, xattrs);
+                value, xattrs, locations);
     }
 
     public ImportOptions withXattrs(boolean value) {
         return new ImportOptions(source, mount, target, oneFileSystem, excluded, stepsPerTransaction, inFlight, delete,
-                dryRun, value);
+                dryRun, value, locations);
     }
 
     /** The whole of {@code source} into the root of {@code mount}. */

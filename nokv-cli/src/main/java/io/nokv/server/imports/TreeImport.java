@@ -13,6 +13,7 @@ import io.nokv.server.posix.FileStatus;
 import io.nokv.server.posix.Posix;
 import io.nokv.server.posix.PosixException;
 import io.nokv.server.trees.DirectoryPages;
+import io.nokv.server.trees.FileContents;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -54,8 +55,13 @@ public final class TreeImport {
         HardLinks links = new HardLinks();
         this.pages = new DirectoryPages(namespace, options.mount(), 0, options.xattrs());
         this.removal = options.delete() ? new Removal(namespace, pages, options, tally, links) : null;
+        FileContents contents = new FileContents(namespace, options.mount(), 0);
+        if (options.locations()) {
+            pages.whenListed(contents::expect);
+        }
         this.planner = new EntryPlanner(options.mount(), tally, links, removal,
-                options.xattrs() ? new XattrPlanner(pages, options.mount(), tally) : null);
+                options.xattrs() ? new XattrPlanner(pages, options.mount(), tally) : null,
+                options.locations() ? new LocationPlanner(contents, options.mount(), tally) : null);
     }
 
     /** Entries read so far. */

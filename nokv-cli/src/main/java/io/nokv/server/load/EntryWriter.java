@@ -1,6 +1,8 @@
 package io.nokv.server.load;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -30,11 +32,25 @@ final class EntryWriter {
 
     void create(Directory parent, FileName name, PathEntry entry) {
         long inode = batch.add(new Mutation.Create(mount, parent.inode, name, entry.newInode(context.nowNs())), entry);
-        // Setting an extended attribute changes ctime.
-        if (writeXattrs(inode, entry, List.of()) && entry.has(PathField.CTIME)) {
+        boolean hasContent = entry.content != null;
+        inode = writeContent(inode, entry, entry.get(PathField.SIZE, 0));
+        // Setting an extended attribute or the content changes ctime.
+        if ((writeXattrs(inode, entry, List.of()) || hasContent) && entry.has(PathField.CTIME)) {
             setAttributes(inode, entry);
         }
         parent.changed = true;
+    }
+
+    /** Writes the entry's content, and returns the inode for further steps. A file with very many extents takes several transactions. */
+    long writeContent(long inode, PathEntry entry, long storedSize) {
+        long file = inode;
+        for (ContentChange change : entry.contentChanges(storedSize)) {
+            batch.add(new Mutation.WriteContent(mount, file, change, entry.mtimeNs()), entry);
+            if (change.added().size() == Content.MAX_EXTENTS) {
+                file = batch.commitAndResolve(file);
+            }
+        }
+        return file;
     }
 
     /** Removes a name. A directory goes to the trash with everything below it. */

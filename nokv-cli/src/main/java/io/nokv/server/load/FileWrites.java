@@ -1,13 +1,16 @@
 package io.nokv.server.load;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.server.load.Directory.Child;
 import io.nokv.server.load.Directory.Segment;
+import io.nokv.server.trees.FileContents;
 import io.nokv.sql.pathlist.PathEntry;
 import io.nokv.sql.pathlist.PathField;
 import java.util.ArrayList;
@@ -27,12 +30,14 @@ final class FileWrites implements Runnable {
     private final MergeContext context;
     private final List<Segment> segments;
     private final EntryWriter writer;
+    private final FileContents contents;
     private final List<Match> matches = new ArrayList<>();
 
     FileWrites(MergeContext context, List<Segment> segments) {
         this.context = context;
         this.segments = segments;
         this.writer = new EntryWriter(context);
+        this.contents = new FileContents(context.namespace(), context.mount(), 0);
     }
 
     @Override
@@ -40,6 +45,7 @@ final class FileWrites implements Runnable {
         segments.forEach(this::write);
         Map<Long, List<Xattr>> xattrs = writer.readXattrs(matches.stream()
                 .filter(match -> context.comparesXattrs(match.entry)).map(match -> match.stored.inode()).toList());
+        contents.expect(matches.stream().filter(match -> match.entry.content != null).map(Match::stored).toList());
         for (Match match : matches) {
             update(match, xattrs.getOrDefault(match.stored.inode(), List.of()));
             writer.batch.endEntry();
@@ -133,11 +139,18 @@ final class FileWrites implements Runnable {
     private void update(Match match, List<Xattr> xattrs) {
         PathEntry entry = match.entry;
         Attributes stored = match.stored.attributes();
-        boolean differs = EntryWriter.differs(entry, stored);
+        Content content = entry.content == null || stored.type() != FileType.FILE ? null : contents.of(stored.inode());
+        // Another size would clear the checksum.
+        boolean writesContent = content != null
+                && (entry.differsFrom(content) || entry.get(PathField.SIZE, stored.size()) != stored.size());
+        boolean differs = writesContent || EntryWriter.differs(entry, stored);
         if (needsNewInode(entry, stored, differs)) {
             writer.batch.add(new Mutation.Unlink(context.mount(), match.directory.inode, match.stored.name()), entry);
             writer.create(match.directory, match.stored.name(), entry);
         } else if (writer.writeXattrs(stored.inode(), entry, xattrs) || differs) {
+            if (writesContent) {
+                writer.writeContent(stored.inode(), entry, stored.size());
+            }
             writer.setAttributes(stored.inode(), entry);
         } else {
             context.counters().unchanged.increment();

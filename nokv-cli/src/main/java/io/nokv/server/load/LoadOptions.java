@@ -8,11 +8,20 @@ package io.nokv.server.load;
  * @param dryRun whether changes are only counted
  * @param batch the number of steps per transaction
  * @param inFlight the number of concurrent transactions
+ * @param adoptBlobs whether the mount takes over the blobs that the list refers to
  */
-public record LoadOptions(boolean sync, boolean delete, boolean dryRun, int batch, int inFlight) {
+public record LoadOptions(boolean sync, boolean delete, boolean dryRun, int batch, int inFlight, boolean adoptBlobs) {
     public static final LoadOptions DEFAULTS = new LoadOptions(false, false, false, 1_000, 4);
 
+    public LoadOptions(boolean sync, boolean delete, boolean dryRun, int batch, int inFlight) {
+        this(sync, delete, dryRun, batch, inFlight, false);
+    }
+
+    public LoadOptions withAdoptBlobs(boolean value) {
+        return new LoadOptions(sync, delete, dryRun, batch, inFlight, value);
+    }
+
     LoadOptions withoutDelete() {
-        return new LoadOptions(sync, false, dryRun, batch, inFlight);
+        return new LoadOptions(sync, false, dryRun, batch, inFlight, adoptBlobs);
     }
 }

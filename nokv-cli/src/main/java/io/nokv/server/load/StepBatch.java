@@ -1,9 +1,11 @@
 package io.nokv.server.load;
 
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Uploads;
 import io.nokv.sql.pathlist.PathEntry;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The steps of one transaction. The steps of one entry always commit together, so a crash never leaves half an entry. */
@@ -19,6 +23,7 @@ final class StepBatch {
     /** Keeps a request well below the limit of a message. */
     private static final int MAX_BYTES = 1 << 20;
     private static final int MAX_ATTEMPTS = 12;
+    private static final int EXTENT_BYTES = 56;
     private static final Pattern FAILED_STEP = Pattern.compile("step (\\d+): ");
 
     private record Created(Directory directory, int step) {}
@@ -45,6 +50,11 @@ final class StepBatch {
             case Mutation.Create create ->
                 create.name().length() + (create.inode().target() == null ? 0 : create.inode().target().length);
             case Mutation.SetXattr set -> set.name().length() + set.value().length;
+            case Mutation.WriteContent write ->
+                (long) EXTENT_BYTES * write.change().added().size() + (entry == null || entry.content == null
+                        ? 0
+                        : entry.content.location().length() + entry.content.data().length
+                                + entry.content.checksum().length());
             default -> 0;
         };
         return Mutation.resultOf(steps.size() - 1);
@@ -64,8 +74,13 @@ final class StepBatch {
     }
 
     void commit() {
+        commitAndResolve(0);
+    }
+
+    /** Commits, and returns the inode that a result of {@link #add} stands for. */
+    long commitAndResolve(long inode) {
         if (steps.isEmpty()) {
-            return;
+            return inode;
         }
         List<MutationResult> results = context.options().dryRun() ? null : transact();
         for (Created created : directories) {
@@ -75,11 +90,15 @@ final class StepBatch {
         entries.clear();
         directories.clear();
         bytes = 0;
+        return inode >= 0 || results == null ? inode : results.get((int) (-1 - inode)).entry().inode();
     }
 
     private List<MutationResult> transact() {
         for (int attempt = 1;; attempt++) {
             try {
+                if (context.options().adoptBlobs()) {
+                    adoptBlobs();
+                }
                 List<MutationResult> results = context.namespace().transact(steps, null);
                 context.counters().transactions.increment();
                 return results;
@@ -91,6 +110,14 @@ final class StepBatch {
                         .parkNanos(ThreadLocalRandom.current().nextLong(TimeUnit.MILLISECONDS.toNanos(1L << attempt)));
             }
         }
+    }
+
+    private void adoptBlobs() {
+        steps.stream().flatMap(
+                step -> step instanceof Mutation.WriteContent write ? write.change().added().stream() : Stream.empty())
+                .map(Extent::blob).distinct().gather(Gatherers.windowFixed(Uploads.MAX_BLOBS))
+                .forEach(blobs -> context.namespace().contents().adoptBlobs(context.mount(), blobs,
+                        Uploads.MAX_LEASE_MILLIS));
     }
 
     /** Replaces the number of the failed step by the line and path of its entry. */

@@ -38,6 +38,7 @@ public final class SubtreeCopy {
         entry.type = attributes.type();
         entry.target = attributes.target();
         entry.xattrs = node.xattrs();
+        entry.content = node.content();
         entry.set(PathField.SIZE, attributes.size());
         entry.set(PathField.MODE, attributes.mode());
         entry.set(PathField.UID, Integer.toUnsignedLong(attributes.uid()));

@@ -1,11 +1,14 @@
 package io.nokv.server.parquet;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.server.trees.Node;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.parquet.io.api.Binary;
 import org.apache.parquet.io.api.RecordConsumer;
@@ -41,6 +44,20 @@ public final class ParquetExport implements Consumer<Node> {
               }
               required int64 limit_bytes;
               required int64 limit_inodes;
+              optional binary content_kind (STRING);
+              optional binary location (STRING);
+              optional binary checksum (STRING);
+              optional binary inline_data (STRING);
+              optional group extents (LIST) {
+                repeated group list {
+                  required group element {
+                    required int64 offset;
+                    required int64 length;
+                    required binary blob (STRING);
+                    required int64 blob_offset;
+                  }
+                }
+              }
             }""");
 
     private final ParquetOutput output;
@@ -53,11 +70,16 @@ public final class ParquetExport implements Consumer<Node> {
     @Override
     public void accept(Node node) {
         Attributes a = node.attributes();
+        Content content = Objects.requireNonNullElse(node.content(), Content.none(0));
         Object[] values = {node.mount(), NameEscapes.escape(node.path()), a.type().name(), a.inode(), a.linkCount(),
                 a.size(), a.mode(), Integer.toUnsignedLong(a.uid()), Integer.toUnsignedLong(a.gid()), a.rdev(),
                 micros(a.atimeNs()), micros(a.mtimeNs()), micros(a.ctimeNs()), a.atimeNs(), a.mtimeNs(), a.ctimeNs(),
                 a.target() == null ? null : NameEscapes.escape(a.target()), node, node.limitBytes(),
-                node.limitInodes()};
+                node.limitInodes(), node.content() == null ? null : content.kind().name(),
+                content.location().isEmpty() ? null : content.location(),
+                content.checksum().isEmpty() ? null : content.checksum(),
+                content.data().length == 0 ? null : NameEscapes.escape(content.data()),
+                content.kind() == Content.Kind.EXTENTS ? content : null};
         output.write(out -> {
             for (int i = 0; i < values.length; i++) {
                 if (values[i] != null) {
@@ -77,6 +99,7 @@ public final class ParquetExport implements Consumer<Node> {
             case Long number -> out.addLong(number);
             case Integer number -> out.addInteger(number);
             case Node node -> xattrs(out, node.xattrs());
+            case Content content -> extents(out, content.extents());
             default -> out.addBinary(Binary.fromString(value.toString()));
         }
         out.endField(name, index);
@@ -93,6 +116,27 @@ public final class ParquetExport implements Consumer<Node> {
                 out.endGroup();
             }
             out.endField("key_value", 0);
+        }
+        out.endGroup();
+    }
+
+    private static void extents(RecordConsumer out, List<Extent> extents) {
+        out.startGroup();
+        if (!extents.isEmpty()) {
+            out.startField("list", 0);
+            for (Extent extent : extents) {
+                out.startGroup();
+                out.startField("element", 0);
+                out.startGroup();
+                field(out, "offset", 0, extent.offset());
+                field(out, "length", 1, extent.length());
+                field(out, "blob", 2, extent.blob());
+                field(out, "blob_offset", 3, extent.blobOffset());
+                out.endGroup();
+                out.endField("element", 0);
+                out.endGroup();
+            }
+            out.endField("list", 0);
         }
         out.endGroup();
     }

@@ -2,6 +2,7 @@ package io.nokv.server.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
@@ -147,7 +148,7 @@ public final class BucketImport {
         return sorted && !options.delete() && !options.dryRun();
     }
 
-    private static PathEntry entry(S3Object object) {
+    private PathEntry entry(S3Object object) {
         PathEntry entry = new PathEntry();
         if (object.size() != null) {
             entry.set(PathField.SIZE, object.size());
@@ -164,6 +165,8 @@ public final class BucketImport {
             xattrs.add(new Xattr(STORAGE_CLASS, object.storageClassAsString().getBytes(UTF_8)));
         }
         entry.xattrs = xattrs;
+        entry.content = Content.ofLocation(0, "s3://" + source.bucket() + "/" + object.key())
+                .withChecksum(object.eTag() == null ? "" : object.eTag().replace("\"", ""));
         return entry;
     }
 

@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,7 @@ public final class DirectoryPages {
     /** The inodes whose extended attributes may be requested next, with the versions of their pages; null if none will be. */
     private final @Nullable LinkedHashMap<Long, Long> unread;
     private final LinkedHashMap<Long, List<Xattr>> xattrs = new LinkedHashMap<>();
+    private Consumer<List<Entry>> listener = _ -> {};
     private int cachedEntries;
     private long xattrBytes;
     private int directoriesPerCall = 64;
@@ -44,6 +46,11 @@ public final class DirectoryPages {
         this.mount = mount;
         this.version = version;
         this.unread = withXattrs ? new LinkedHashMap<>() : null;
+    }
+
+    /** Sets a listener for the entries of each page that is read, also ahead of time. */
+    public void whenListed(Consumer<List<Entry>> newListener) {
+        listener = newListener;
     }
 
     /** Returns the first page of a directory. Fails as {@link Namespace#readDirPlus} does. */
@@ -104,6 +111,7 @@ public final class DirectoryPages {
 
     /** Puts the subdirectories and inodes of a page before all others that are expected, and returns the page. */
     private DirPage noted(DirPage page) {
+        listener.accept(page.entries());
         for (Entry entry : page.entries().reversed()) {
             if (entry.attributes().isDirectory() && !fetched.containsKey(entry.inode())) {
                 upcoming.addFirst(entry.inode());

@@ -3,6 +3,8 @@ package io.nokv.server.trees;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.Xattr;
 import java.io.IOException;
@@ -11,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -80,6 +83,7 @@ public final class JsonLines implements Consumer<Node>, AutoCloseable {
                 out.writeEndObject();
             }
             out.writeEndArray();
+            writeContent(node.content());
             out.writeNumberField("limit_bytes", node.limitBytes());
             out.writeNumberField("limit_inodes", node.limitInodes());
             out.writeBooleanField("last", last);
@@ -88,6 +92,24 @@ public final class JsonLines implements Consumer<Node>, AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private void writeContent(Content content) throws IOException {
+        out.writeStringField("content_kind", content == null ? null : content.kind().name());
+        out.writeStringField("location", content == null || content.location().isEmpty() ? null : content.location());
+        out.writeStringField("checksum", content == null || content.checksum().isEmpty() ? null : content.checksum());
+        out.writeStringField("inline_data",
+                content == null || content.data().length == 0 ? null : NameEscapes.escape(content.data()));
+        out.writeArrayFieldStart("extents");
+        for (Extent extent : content == null ? List.<Extent>of() : content.extents()) {
+            out.writeStartObject();
+            out.writeNumberField("offset", extent.offset());
+            out.writeNumberField("length", extent.length());
+            out.writeStringField("blob", extent.blob().toString());
+            out.writeNumberField("blob_offset", extent.blobOffset());
+            out.writeEndObject();
+        }
+        out.writeEndArray();
     }
 
     private static String time(long nanos) {

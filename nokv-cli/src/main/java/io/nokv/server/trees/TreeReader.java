@@ -1,12 +1,16 @@
 package io.nokv.server.trees;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Quota;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Xattr;
 import java.util.ArrayDeque;
@@ -36,6 +40,8 @@ public final class TreeReader {
     private final String mount;
     private final long version;
     private final boolean hasXattrs;
+    /** Null if the mount is known to have no contents. */
+    private final FileContents contents;
     private final Map<Long, Quota> quotas = new HashMap<>();
 
     /** @param version at which everything is read; it must stay readable meanwhile */
@@ -44,7 +50,26 @@ public final class TreeReader {
         this.mount = mount;
         this.version = version;
         this.hasXattrs = !(namespace instanceof LocalNamespace local) || hasXattrs(local, mount, version);
+        this.contents = mayHaveContents(namespace, mount, version) ? new FileContents(namespace, mount, version) : null;
         namespace.quotas(mount).forEach(quota -> quotas.put(quota.scope(), quota));
+    }
+
+    private static boolean mayHaveContents(Namespace namespace, String mount, long version) {
+        if (namespace instanceof LocalNamespace local) {
+            try (NamespaceView view = local.view(version); Rows<?> rows = view.scanContents(mount, 0, 0)) {
+                return rows.next() != null
+                        || view.batchGetAttr(mount, List.of(Namespace.TRASH_INODE)).getFirst() != null;
+            }
+        }
+        try {
+            return namespace.contents().readAll(mount, List.of(), version).isEmpty();
+        } catch (NamespaceException e) {
+            // A server of an earlier release has no contents.
+            if (e.reason() != Reason.UNSUPPORTED) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     private static boolean hasXattrs(LocalNamespace local, String mount, long version) {
@@ -56,6 +81,9 @@ public final class TreeReader {
     /** Gives {@code next} the directory {@code root} as "/" and everything below. */
     public void read(long root, Consumer<Node> next) {
         DirectoryPages pages = new DirectoryPages(namespace, mount, version, hasXattrs);
+        if (contents != null) {
+            pages.whenListed(contents::expect);
+        }
         Attributes top = namespace.getAttr(mount, root, version);
         next.accept(node(new byte[]{'/'}, top, hasXattrs ? pages.xattrs(root) : List.of()));
         Deque<Open> open = new ArrayDeque<>();
@@ -63,6 +91,7 @@ public final class TreeReader {
         while (!open.isEmpty()) {
             Open directory = open.peek();
             if (directory.next < directory.page.entries().size()) {
+
                 Entry entry = directory.page.entries().get(directory.next++);
                 byte[] path = below(directory.path, entry.name().bytes());
                 next.accept(node(path, entry.attributes(), hasXattrs ? pages.xattrs(entry.inode()) : List.of()));
@@ -88,7 +117,12 @@ public final class TreeReader {
 
     private Node node(byte[] path, Attributes attributes, List<Xattr> xattrs) {
         Quota quota = attributes.isDirectory() ? quotas.get(attributes.inode()) : null;
-        return new Node(mount, path, attributes, xattrs, quota == null ? 0 : quota.limitBytes(),
+        Content content = contents == null || attributes.type() != FileType.FILE
+                ? null
+                : contents.of(attributes.inode());
+        return new Node(mount, path, attributes, xattrs,
+                Content.none(attributes.size()).equals(content) ? null : content,
+                quota == null ? 0 : quota.limitBytes(),
                 quota == null ? 0 : quota.limitInodes());
     }
 }

@@ -301,7 +301,7 @@ public interface Namespace extends AutoCloseable {
 
     /**
      * Sets a directory with everything below back to what it was at {@code version}, as {@link #diff} compares them, and writes nothing else. What
-     * came since goes to the trash; what is in the trash comes back from there. Quotas apply to the net result. A restore is either rejected
+     * came since goes to the trash; what is in the trash comes back from there. Deleted files with content references are created again. Quotas apply to the net result. A restore is either rejected
      * before its first change or runs to its end, also after a crash; of a large one, readers see some changes before others. NOT_FOUND, NOT_A_DIRECTORY; QUOTA_EXCEEDED.
      *
      * @param fromItself whether inodes come back only from the directory itself and from what was removed below it, and no file gets a name

@@ -563,8 +563,8 @@ public final class NamespaceExecutor implements LocalNamespace {
             boolean fromItself, int atOnce, LongConsumer progress) {
         RestoreRequest request = new RestoreRequest(mount, directory, version, missing, fromItself,
                 CallContext.current().era());
-        return change(() -> parts.newSubtreeRestore((at, held) -> side(mount, directory, at, held), request, atOnce,
-                progress).run());
+        return change(() -> new RemovedTreeRestore(this, parts, (at, held) -> side(mount, directory, at, held), request,
+                progress).run(atOnce));
     }
 
     @Override

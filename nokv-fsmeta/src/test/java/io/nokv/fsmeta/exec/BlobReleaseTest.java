@@ -279,4 +279,30 @@ class BlobReleaseTest {
             assertEquals(List.of(), contents.read(MOUNT, file, 0, 0, 10, snapshot).content().extents());
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aDirectoryThatWasRemovedAsAWholeIsRestoredUnderItsName(boolean stillInTrash) {
+        try (ContentFixture t = new ContentFixture()) {
+            long top = t.fs.mkdir(ROOT, "top");
+            long file = t.file(t.fs.mkdir(top, "sub"), "f", t.upload());
+            t.fs.file(top, "plain");
+            Content content = t.read(file);
+            long snapshot = snapshot(t, top);
+            t.fs.resize(file, 0);
+            t.removeTree(ROOT, "top");
+            if (!stillInTrash) {
+                t.emptyTrash();
+                assertEquals(Reason.NOT_FOUND, refusal(() -> restore(t, top, snapshot)));
+            }
+            assertEquals(NONE, t.expire());
+            t.fs.mkdir(ROOT, "top");
+            assertEquals(Reason.ALREADY_EXISTS, refusal(() -> restore(t, top, snapshot)));
+            t.fs.rmdir(ROOT, "top");
+            assertEquals(stillInTrash ? 0 : 1, t.fs.namespace()
+                    .restoreSubtree(MOUNT, top, snapshot, RestoreResult.Missing.SKIP, _ -> {}).missing());
+            assertEquals(content, t.read(t.inodeOf("/top/sub/f")));
+            assertEquals(stillInTrash ? null : Reason.NOT_FOUND, refusal(() -> t.inodeOf("/top/plain")));
+        }
+    }
 }

@@ -5,13 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.CounterRecord;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.fsck.Finding.Kind;
+import io.nokv.fsmeta.record.BlobRecord;
+import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.CounterListRecord;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.DirectoryState;
@@ -30,7 +36,9 @@ import io.nokv.fsmeta.txn.Txn;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -268,5 +276,31 @@ class FsckTest {
             t.put(Keys.dentry(7, ROOT, name("lost")), new byte[]{1});
             t.put(Keys.kindPrefix(M, 5_000, RowKind.SESSION), new byte[]{1});
         }, Kind.DAMAGED_ROW, Kind.ENTRY_COUNT, Kind.CHARGE, Kind.USAGE, Kind.STRAY_ROW, Kind.NUMBER_ABOVE_FENCE);
+    }
+
+    private void brokenContent(BiConsumer<Txn, BlobId> damage) {
+        LocalNamespace namespace = fs.reopen();
+        BlobId blob = namespace.contents().beginUploads(NamespaceUnderTest.MOUNT, d, 1, 0).blobs().getFirst();
+        fs.apply(new Mutation.WriteContent(NamespaceUnderTest.MOUNT, f,
+                new ContentChange.Write(LongStream.range(0, 40).mapToObj(i -> new Extent(i, 1, blob, 0)).toList())));
+        namespace.close();
+        assertEquals(Set.of(), kinds());
+        broken(t -> damage.accept(t, blob), Kind.CONTENT);
+    }
+
+    @Test
+    void aReferenceToAReleasedBlob() {
+        brokenContent((t, blob) -> t.delete(ContentKeys.blob(M, blob)));
+    }
+
+    @Test
+    void aReferenceCountThatIsTooHigh() {
+        brokenContent((t, blob) -> t.add(ContentKeys.blob(M, blob),
+                List.of(CounterRecord.Delta.add(BlobRecord.REFERENCES, 1))));
+    }
+
+    @Test
+    void extentsWithoutTheirContentRow() {
+        brokenContent((t, _) -> t.delete(ContentKeys.content(M, f)));
     }
 }

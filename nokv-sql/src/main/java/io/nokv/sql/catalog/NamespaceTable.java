@@ -6,7 +6,11 @@ import static io.nokv.sql.catalog.TableColumn.text;
 import static io.nokv.sql.catalog.TableColumn.timestamp;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileContent;
+import io.nokv.fsmeta.api.FileExtent;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.NamespaceLimits;
@@ -64,6 +68,30 @@ public enum NamespaceTable {
                     (_, s) -> ((InodeXattr) s).xattr().value()),
             text("text", NamespaceLimits.MAX_XATTR_BYTES, "Attribute value as text; NULL if it is not valid UTF-8",
                     (_, s) -> EntryColumns.text(((InodeXattr) s).xattr().value())).asNullable())),
+    /** Source rows: {@link FileContent}. */
+    CONTENTS(2, 1e6, "Content references and checksums of files", List.of(EntryColumns.mount(),
+            bigint("inode", "Inode number of the file", (_, s) -> ((FileContent) s).inode()),
+            text("kind", 16, "EXTENTS, LOCATION, INLINE, or NONE for a file with only a checksum",
+                    (_, s) -> ((FileContent) s).kind().name()),
+            text("location", Content.MAX_LOCATION_BYTES,
+                    "Location of the bytes, such as an S3 URI; NULL for other kinds",
+                    (_, s) -> ((FileContent) s).location().isEmpty() ? null : ((FileContent) s).location())
+                    .asNullable(),
+            new TableColumn("inline_data", SqlTypeName.VARBINARY, Content.MAX_INLINE_BYTES, true,
+                    "Inline data; NULL for other kinds",
+                    (_, s) -> ((FileContent) s).kind() == Content.Kind.INLINE ? ((FileContent) s).data() : null),
+            text("checksum", Content.MAX_CHECKSUM_BYTES, "Checksum as the writer has set it; NULL if there is none",
+                    (_, s) -> ((FileContent) s).checksum().isEmpty() ? null : ((FileContent) s).checksum())
+                    .asNullable())),
+    /** Source rows: {@link FileExtent}. */
+    EXTENTS(3, 1e6, "Ranges of files and the blobs that store them", List.of(EntryColumns.mount(),
+            bigint("inode", "Inode number of the file", (_, s) -> ((FileExtent) s).inode()),
+            bigint("file_offset", "Offset of the first byte in the file", (_, s) -> ((FileExtent) s).extent().offset()),
+            bigint("length", "Number of bytes", (_, s) -> ((FileExtent) s).extent().length()),
+            text("blob_id", 2 * BlobId.BYTES, "ID of the blob, as hexadecimal digits",
+                    (_, s) -> ((FileExtent) s).extent().blob().toString()),
+            bigint("blob_offset", "Offset of the first byte in the blob",
+                    (_, s) -> ((FileExtent) s).extent().blobOffset()))),
     /** Source rows: {@link XattrIndex}. */
     INDEXES(2, 16, "Indexes on extended attributes", List.of(EntryColumns.mount(),
             text("name", XattrIndex.MAX_NAME_BYTES, "Index name", (_, s) -> ((XattrIndex) s).name()),
@@ -208,11 +236,11 @@ public enum NamespaceTable {
         return all;
     }
 
-    /** Returns the type of the columns with this name, which is the same in every table, or null if there is none. {@code files} does not count: queries often use its column names for other values. */
+    /** Returns the type of the columns with this name, which is the same in every table, or null if there is none. {@code files}, {@code contents} and {@code extents} do not count: queries often use their column names for other values. */
     public static SqlTypeName typeOfColumn(String name) {
         for (NamespaceTable table : values()) {
             int index = table.column(name.toLowerCase(Locale.ROOT));
-            if (index >= 0 && table != FILES) {
+            if (index >= 0 && table != FILES && table != CONTENTS && table != EXTENTS) {
                 return table.columns().get(index).type();
             }
         }

@@ -36,7 +36,8 @@ final class RegistryChanges {
                 case QUOTAS, OWNER_QUOTAS -> quota(row);
                 case SESSIONS ->
                     namespace.destroySession((String) rows.known(row, "mount"), rows.knownLong(row, "session"));
-                case DENTRIES, INODES, ENTRIES, FILES, XATTRS, INDEXES, SNAPSHOTS, OPEN_FILES, LOCKS, SUBTREES ->
+                case DENTRIES, INODES, ENTRIES, FILES, XATTRS, CONTENTS, EXTENTS, INDEXES, SNAPSHOTS, OPEN_FILES, LOCKS,
+                        SUBTREES ->
                     throw new AssertionError(change.table());
             }
         });

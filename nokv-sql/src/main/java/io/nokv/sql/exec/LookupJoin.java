@@ -54,7 +54,8 @@ public final class LookupJoin implements Operator {
     public static boolean supports(NamespaceTable table) {
         return switch (table) {
             case ENTRIES, FILES, DENTRIES, INODES -> true;
-            case MOUNTS, XATTRS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES ->
+            case MOUNTS, XATTRS, CONTENTS, EXTENTS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES,
+                    LOCKS, SUBTREES ->
                 false;
         };
     }

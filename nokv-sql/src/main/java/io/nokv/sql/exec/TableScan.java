@@ -158,7 +158,7 @@ public final class TableScan implements Operator {
         }
         return switch (table) {
             case INODES -> new InodeSource(view, mount, extent.inodes());
-            case XATTRS -> XattrSource.byInode(view, mount, extent.inodes());
+            case XATTRS -> RangeScanSource.byInode(view::scanXattrs, mount, extent.inodes());
             default -> new EntrySource(view, mount, extent.inodes(), extent.names(), extent.window(), extent.wanted(),
                     blocks, conditions);
         };
@@ -190,7 +190,7 @@ public final class TableScan implements Operator {
         return switch (way) {
             case KEY -> byKey(x, view, mount);
             case INODE -> new NameSource(view, mount, KeyRanges.longs(bounds, 1, null, x));
-            case VALUE -> XattrSource.byValue(view, mount, KeyRanges.attributes(bounds, 1, null, x),
+            case VALUE -> RangeScanSource.byValue(view, mount, KeyRanges.attributes(bounds, 1, null, x),
                     KeyRanges.values(bounds, 2, null, x));
         };
     }
@@ -202,6 +202,8 @@ public final class TableScan implements Operator {
                     ? source(x, view, extent(x, mount))
                     : new ListedEntrySource(view, mount, bounds.pairs(), x);
             case INODES, XATTRS -> source(x, view, extent(x, mount));
+            case CONTENTS -> RangeScanSource.byInode(view::scanContents, mount, KeyRanges.longs(bounds, 1, null, x));
+            case EXTENTS -> RangeScanSource.byInode(view::scanExtents, mount, KeyRanges.longs(bounds, 1, null, x));
             case INDEXES -> SmallTables.indexes(view, mount);
             case QUOTAS -> SmallTables.quotas(view, mount, false);
             case OWNER_QUOTAS -> SmallTables.quotas(view, mount, true);

@@ -20,7 +20,7 @@ final class ChangeRules {
             case MOUNTS -> List.of("mount", "state");
             case DENTRIES, ENTRIES -> List.of("mount", "parent", "name", "inode", "type");
             case FILES -> List.of("mount", "parent", "name", "inode", "type", "path");
-            case INODES -> List.of("mount", "inode");
+            case INODES, CONTENTS, EXTENTS -> List.of("mount", "inode");
             case XATTRS -> List.of("mount", "inode", "name");
             case INDEXES -> List.of("mount", "name");
             case QUOTAS -> List.of("mount", "scope", "limit_bytes", "limit_inodes");
@@ -40,6 +40,8 @@ final class ChangeRules {
             case SUBTREES -> "cannot delete from table subtrees; use nokv authority or the gRPC call ChangeAuthority";
             case OPEN_FILES, LOCKS ->
                 "cannot delete from table " + table.tableName() + "; end the session with DELETE FROM sessions";
+            case CONTENTS, EXTENTS ->
+                "cannot delete from table " + table.tableName() + "; delete the file, or use WriteContent over gRPC";
             default -> null;
         };
         if (remedy != null) {
@@ -63,6 +65,8 @@ final class ChangeRules {
             case SNAPSHOTS -> throw SqlState.NOT_PERMITTED
                     .failure("cannot insert into table snapshots; use the function SNAPSHOT_SUBTREE"
                             + TreeRewriter.at(target));
+            case CONTENTS, EXTENTS -> throw SqlState.NOT_PERMITTED.failure("cannot insert into table "
+                    + table.tableName() + "; use COPY files, or WriteContent over gRPC" + TreeRewriter.at(target));
             case INDEXES ->
                 throw SqlState.NOT_PERMITTED
                         .failure("cannot insert into table indexes; use CREATE INDEX" + TreeRewriter.at(target));
@@ -86,7 +90,7 @@ final class ChangeRules {
             case INODES -> ATTRIBUTES.contains(column.name());
             case QUOTAS, OWNER_QUOTAS -> Set.of("limit_bytes", "limit_inodes").contains(column.name());
             case XATTRS -> Set.of("value", "text").contains(column.name());
-            case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES -> false;
+            case INDEXES, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES, CONTENTS, EXTENTS -> false;
         };
         if (!allowed) {
             throw SqlState.NOT_PERMITTED.failure("column " + column.name() + " of " + table.tableName()

@@ -4,9 +4,11 @@ import static io.nokv.sql.input.KnownColumns.normalize;
 
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.sql.input.Cells;
 import io.nokv.sql.input.InputException;
 import io.nokv.sql.input.InputFormat;
 import io.nokv.sql.input.InputOptions;
+import io.nokv.sql.input.Row;
 import io.nokv.sql.input.RowSource;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -37,6 +39,7 @@ final class ColumnMapping {
     record Column(String name, @Nullable PathField field, @Nullable XattrName attribute) {}
 
     private final RowSource source;
+    private final List<Row> sample;
     private final InputOptions options;
     /** Whether the file has all columns of the table {@code files}. Its text then has escapes. */
     final boolean isSqlTable;
@@ -44,7 +47,9 @@ final class ColumnMapping {
     /** The normalized name of the column that supplies each field. */
     private final Map<PathField, String> chosen = new EnumMap<>(PathField.class);
 
-    ColumnMapping(RowSource source, InputOptions options) {
+    /** @param sample the first rows, which show whether a column holds URIs */
+    ColumnMapping(RowSource source, InputOptions options, List<Row> sample) {
+        this.sample = sample;
         this.source = source;
         this.options = options;
         List<String> names = source.columns();
@@ -148,10 +153,30 @@ final class ColumnMapping {
         return switch (field) {
             case TARGET -> hasColumn(PathField.TYPE) || hasColumn(PathField.PERMISSIONS) || hasColumn(PathField.MODE);
             case DIRECTORY -> BASE_NAMES.contains(chosen.getOrDefault(PathField.PATH, ""));
+            case LOCATION -> hasColumn(PathField.CONTENT_KIND) || chosen.containsKey(field) || hasUris();
+            case EXTENTS, INLINE_DATA -> hasColumn(PathField.CONTENT_KIND);
             case LAST -> source.format() == InputFormat.JSONL;
             case IS_LATEST, IS_DELETE_MARKER -> hasObjectKeys();
             default -> true;
         };
+    }
+
+    /** In a table of labels, "location" may be the name of a place. */
+    private boolean hasUris() {
+        for (int i = 0; i < source.columns().size(); i++) {
+            for (Row row : PathField.of(source.columns().get(i)) == PathField.LOCATION ? sample : List.<Row>of()) {
+                Object value = row.get(i);
+                if (value != null && !ContentValues.isUri(Cells.text(value))) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether a column names the bucket of the object keys. */
+    boolean isBucket(int index) {
+        return hasObjectKeys() && normalize(source.columns().get(index)).equals("bucket") && !isIgnored(index);
     }
 
     /** Returns whether the paths are keys of an object store, where every key is an object and no slash is redundant. */

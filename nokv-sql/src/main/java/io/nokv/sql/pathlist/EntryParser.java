@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the rows of one file to entries. The fields of this class describe the latest row. */
@@ -51,6 +52,9 @@ final class EntryParser {
     boolean obsolete;
     private @Nullable Object directory;
     private @Nullable FileType impliedType;
+    private ContentValues content = new ContentValues();
+    /** The index of the column with the bucket of object keys, or -1. */
+    private final int bucketColumn;
 
     /** @param sample the first rows, from which the spelling of times and modes is inferred */
     EntryParser(RowSource source, ColumnMapping mapping, InputOptions options, List<Row> sample) {
@@ -59,6 +63,8 @@ final class EntryParser {
         this.escaped = Objects.requireNonNullElse(options.escaped(), source.hasEscapes() || mapping.isSqlTable);
         this.decimalCommas = source.mayHaveDecimalCommas();
         this.hdfs = source.format() == InputFormat.HDFS;
+        this.bucketColumn = IntStream.range(0, source.columns().size()).filter(mapping::isBucket).findFirst()
+                .orElse(-1);
         this.paths = new PathValues(source.format(), mapping.hasObjectKeys(), options);
         this.times = new TimeValues(options, values(sample, Set.of(PathField.ATIME, PathField.MTIME, PathField.CTIME)));
         this.modes = new ModeValues(options, values(sample, Set.of(PathField.MODE)));
@@ -104,6 +110,7 @@ final class EntryParser {
         column = null;
         if (!obsolete) {
             complete(entry);
+            completeContent(entry, bucketColumn < 0 ? null : row.get(bucketColumn));
         }
         return entry;
     }
@@ -111,6 +118,7 @@ final class EntryParser {
     /** Finds the path first, so that any error can name it, and the flags that make the other values irrelevant. */
     private void begin(Row row, List<Column> columns) {
         seen.clear();
+        content = new ContentValues();
         path = null;
         directory = null;
         mount = null;
@@ -158,6 +166,11 @@ final class EntryParser {
             case CTIME_NS -> entry.set(PathField.CTIME, integer(value, Long.MIN_VALUE, Long.MAX_VALUE));
             case TARGET -> entry.target = target(value);
             case XATTRS -> readXattrs(value, entry);
+            case CONTENT_KIND -> content.kind = ContentValues.kind(value);
+            case LOCATION -> content.location = Cells.text(value);
+            case CHECKSUM -> content.checksum = Cells.text(value);
+            case INLINE_DATA -> content.data = bytes(value);
+            case EXTENTS -> content.extents = ContentValues.extents(value);
             case LAST -> expectsMore = !NumberValues.flag(value);
         }
     }
@@ -256,6 +269,20 @@ final class EntryParser {
             throw new InvalidValue("only a DIRECTORY can have a quota");
         }
         checkXattrs(entry.xattrs);
+    }
+
+    /** An export states its contents. Other lists may imply a location and a checksum. */
+    private void completeContent(PathEntry entry, @Nullable Object bucket) {
+        if (content.kind == null && !seen.contains(PathField.XATTRS)) {
+            content.offerChecksum(entry.xattrs);
+        }
+        if (content.kind == null && content.location.isEmpty()) {
+            content.location = paths.location(bucket == null ? null : Cells.text(bucket));
+        }
+        entry.content = content.toContent(entry);
+        if (entry.content != null && entry.content.size() > 0 && !entry.has(PathField.SIZE)) {
+            entry.set(PathField.SIZE, entry.content.size());
+        }
     }
 
     private static void checkXattrs(List<Xattr> xattrs) {

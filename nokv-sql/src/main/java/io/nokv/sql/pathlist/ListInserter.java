@@ -1,5 +1,6 @@
 package io.nokv.sql.pathlist;
 
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
@@ -160,13 +161,17 @@ public final class ListInserter {
     }
 
     private void addAttributes(long inode, PathEntry entry, List<Step> steps) {
+        List<ContentChange> content = entry.contentChanges(entry.get(PathField.SIZE, 0));
+        content.forEach(
+                change -> steps.add(new Step(new Mutation.WriteContent(mount, inode, change, entry.mtimeNs()), entry)));
         entry.xattrs.forEach(xattr -> steps.add(
                 new Step(new Mutation.SetXattr(mount, inode, xattr.name(), xattr.value(), Mutation.XattrMode.ANY),
                         entry)));
         Long mtime = entry.isDirectory() && entry.has(PathField.MTIME) ? entry.get(PathField.MTIME, 0) : null;
-        Long ctime = entry.has(PathField.CTIME) && (entry.isDirectory() || !entry.xattrs.isEmpty())
-                ? entry.get(PathField.CTIME, 0)
-                : null;
+        Long ctime = entry.has(PathField.CTIME)
+                && (entry.isDirectory() || !entry.xattrs.isEmpty() || !content.isEmpty())
+                        ? entry.get(PathField.CTIME, 0)
+                        : null;
         if (mtime != null || ctime != null) {
             steps.add(new Step(new Mutation.SetAttr(mount, inode, null, null, null, null, null, mtime, ctime), entry));
         }

@@ -20,7 +20,7 @@ public final class ListReader {
     private static final long MAX_SAMPLE_CHARS = 4 << 20;
     /** Fields whose names are also common for labels, as in "type: cat" or "mode: train". */
     private static final Set<PathField> AMBIGUOUS_NAMES = Set.of(PathField.TYPE, PathField.MODE, PathField.UID,
-            PathField.TARGET, PathField.LAST);
+            PathField.TARGET, PathField.LAST, PathField.CHECKSUM, PathField.LOCATION);
 
     private final PathList list;
     private final String defaultMount;
@@ -60,7 +60,7 @@ public final class ListReader {
         if (sample.isEmpty()) {
             return;
         }
-        ColumnMapping mapping = new ColumnMapping(source, options);
+        ColumnMapping mapping = new ColumnMapping(source, options, sample);
         EntryParser parser = new EntryParser(source, mapping, options, sample);
         String label = (name.isEmpty() ? "" : name + ", ")
                 + (source.format() == InputFormat.PARQUET ? "row " : "line ");

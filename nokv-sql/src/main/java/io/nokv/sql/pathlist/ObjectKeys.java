@@ -35,6 +35,7 @@ public final class ObjectKeys {
         if (marker) {
             entry.type = FileType.DIRECTORY;
             entry.xattrs = List.of();
+            entry.content = null;
             entry.clear(PathField.MTIME);
         } else if (entry.type == null) {
             entry.type = FileType.FILE;

@@ -15,6 +15,9 @@ import static io.nokv.sql.pathlist.PathField.UID;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NewInode;
@@ -25,6 +28,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /** One path of a list, with the fields that the list gives for it. A field that is not given keeps its default or its stored value. */
@@ -38,6 +42,8 @@ public final class PathEntry {
     public @Nullable FileType type;
     public byte @Nullable [] target;
     public List<Xattr> xattrs = List.of();
+    /** The content references and checksum, if the entry turns out to be a regular file. Its size does not count. */
+    public @Nullable Content content;
     /** The path of an earlier entry of which this one is a hard link, or null. */
     public byte @Nullable [] linkTo;
     /** The index of the mount in {@link PathList#mounts}. */
@@ -98,9 +104,47 @@ public final class PathEntry {
                 target == null ? get(SIZE, 0) : target.length, get(RDEV, 0), times, target);
     }
 
+    /** Returns whether the entry gives references or a checksum that a stored file does not have. */
+    public boolean differsFrom(Content stored) {
+        return content != null && (!content.checksum().equals(stored.checksum()) || (content.kind() != Content.Kind.NONE
+                && (content.kind() != stored.kind() || !content.location().equals(stored.location())
+                        || !Arrays.equals(content.data(), stored.data())
+                        || !content.extents().equals(stored.extents()))));
+    }
+
+    /** Returns the changes that give a file the entry's content. A checksum alone keeps the file's references. */
+    public List<ContentChange> contentChanges(long storedSize) {
+        if (content == null || (type != null && type != FileType.FILE)) {
+            return List.of();
+        }
+        long size = get(SIZE, storedSize);
+        List<ContentChange> changes = new ArrayList<>();
+        if (content.kind() == Content.Kind.NONE) {
+            changes.addAll(size == storedSize ? List.of() : List.of(new ContentChange.Truncate(size)));
+            changes.add(new ContentChange.SetChecksum(content.checksum()));
+            return changes;
+        }
+        List<List<Extent>> pages = content.extents().stream().gather(Gatherers.windowFixed(Content.MAX_EXTENTS))
+                .toList();
+        changes.add(new ContentChange.Replace(
+                new Content(content.kind(), size, pages.isEmpty() ? List.of() : pages.getFirst(),
+                        content.location(), content.data(), content.checksum())));
+        pages.stream().skip(1).forEach(page -> changes.add(new ContentChange.Write(page)));
+        if (pages.size() > 1) {
+            changes.add(new ContentChange.SetChecksum(content.checksum()));
+        }
+        return changes;
+    }
+
+    /** Returns the entry's mtime, or null if it has none. */
+    public @Nullable Long mtimeNs() {
+        return has(MTIME) ? get(MTIME, 0) : null;
+    }
+
     boolean hasSameFields(PathEntry other) {
         return type == other.type && given == other.given && Arrays.equals(numbers, other.numbers)
                 && Arrays.equals(target, other.target) && Arrays.equals(linkTo, other.linkTo)
+                && Objects.equals(content, other.content)
                 && Set.copyOf(xattrs).equals(Set.copyOf(other.xattrs));
     }
 
@@ -113,6 +157,8 @@ public final class PathEntry {
                 && (target == null || other.target == null || Arrays.equals(target, other.target))
                 && (xattrs.isEmpty() || other.xattrs.isEmpty() || Set.copyOf(xattrs).equals(Set.copyOf(other.xattrs)));
         type = type == null ? other.type : type;
+        // The names of a hard-linked file may imply different locations; any of them will do.
+        content = content == null ? other.content : content;
         target = target == null ? other.target : target;
         xattrs = xattrs.isEmpty() ? other.xattrs : xattrs;
         for (PathField field : NUMBERS) {
@@ -144,6 +190,7 @@ public final class PathEntry {
         out.bytes(Objects.requireNonNullElse(linkTo, new byte[0]));
         out.varint(xattrs.size());
         xattrs.forEach(xattr -> out.bytes(xattr.name().bytes()).bytes(xattr.value()));
+        ContentValues.encode(content, out);
     }
 
     static PathEntry decode(byte[] key, ByteReader in) {
@@ -166,6 +213,7 @@ public final class PathEntry {
             entry.xattrs = entry.xattrs.isEmpty() ? new ArrayList<>((int) count) : entry.xattrs;
             entry.xattrs.add(new Xattr(XattrName.of(in.bytes()), in.bytes()));
         }
+        entry.content = ContentValues.decode(in);
         return entry;
     }
 

@@ -23,6 +23,8 @@ final class PathValues {
     private final InputFormat format;
     private final boolean objectKeys;
     private final String prefix;
+    /** The latest path, with its prefix. */
+    private String decoded = "";
 
     PathValues(InputFormat format, boolean objectKeys, InputOptions options) {
         this.options = options;
@@ -58,7 +60,7 @@ final class PathValues {
             throw new InvalidValue("the row " + show(written) + " looks like a total; delete it, or write ./" + written
                     + " for a file of this name");
         }
-        String decoded = decode(written);
+        decoded = decode(written);
         String path = withoutPrefix(decoded);
         if (objectKeys) {
             ObjectKeys.apply(path.getBytes(ISO_8859_1), entry);
@@ -78,6 +80,15 @@ final class PathValues {
             throw new InvalidValue(Rejection.Kind.INVALID_PATH, "cannot load the path " + show(decoded) + ": " + problem
                     + (url.lookingAt() ? "; use " + options.example("strip_prefix", url.group()) : ""));
         }
+    }
+
+    /** Returns the URI that the latest path is, or that it has as a key of {@code bucket}. Returns an empty string if there is none. */
+    String location(@Nullable String bucket) {
+        boolean isUrl = !prefix.isEmpty() && URL_PREFIX.matcher(decoded).lookingAt();
+        if (!isUrl && bucket == null) {
+            return "";
+        }
+        return (isUrl ? "" : "s3://" + bucket + "/") + new String(decoded.getBytes(ISO_8859_1), UTF_8);
     }
 
     private String decode(String path) {

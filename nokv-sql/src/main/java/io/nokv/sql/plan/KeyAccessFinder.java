@@ -206,7 +206,7 @@ final class KeyAccessFinder {
     private int boundColumns() {
         return switch (table) {
             case MOUNTS, INDEXES, QUOTAS, OWNER_QUOTAS, SNAPSHOTS, SESSIONS, OPEN_FILES, LOCKS, SUBTREES -> 1;
-            case INODES, XATTRS, FILES -> 2;
+            case INODES, XATTRS, FILES, CONTENTS, EXTENTS -> 2;
             case DENTRIES, ENTRIES -> 3;
         };
     }

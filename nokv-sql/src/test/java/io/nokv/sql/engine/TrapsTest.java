@@ -326,9 +326,11 @@ final class TrapsTest {
         SqlCatalog catalog = sql.session.catalog();
         assertEquals("NOKV", catalog.schema());
         assertEquals(List.of("ALL_MOUNTS"), catalog.twins());
-        assertEquals(List.of("mounts", "dentries", "inodes", "entries", "files", "xattrs", "indexes", "quotas",
-                "owner_quotas", "snapshots", "subtrees", "sessions", "open_files", "locks", "nodes", "regions",
-                "stores", "root_events", "transaction_locks"),
+        assertEquals(
+                List.of("mounts", "dentries", "inodes", "entries", "files", "xattrs", "contents", "extents", "indexes",
+                        "quotas",
+                        "owner_quotas", "snapshots", "subtrees", "sessions", "open_files", "locks", "nodes", "regions",
+                        "stores", "root_events", "transaction_locks"),
                 catalog.tables().stream().map(SqlCatalog.Table::name).toList());
         for (SqlCatalog.Table table : catalog.tables()) {
             List<String> columns = table.columns().stream().map(Column::label).toList();

@@ -41,7 +41,11 @@ final class SnapshotRestoreCommand extends NamespaceCommand.InMount {
     protected Table ask(Namespace namespace) {
         long directory = SnapshotVersion.present(namespace, mount(), path);
         long wanted = SnapshotVersion.find(namespace, mount(), path, directory, version);
-        SnapshotVersion.requireSameDirectory(namespace, mount(), path, directory, wanted, version);
+        if (directory == 0) {
+            directory = SnapshotVersion.removedDirectory(namespace, mount(), path, wanted, version);
+        } else {
+            SnapshotVersion.requireSameDirectory(namespace, mount(), path, directory, wanted, version);
+        }
         RestoreResult result = namespace.restoreSubtree(mount(), directory, wanted,
                 Missing.valueOf(missing.name().toUpperCase(Locale.ROOT)), _ -> {});
         Table table = new Table("mount", "path", "version", "changes", "missing");

@@ -1,5 +1,6 @@
 package io.nokv.server.cli.namespace;
 
+import io.nokv.fsmeta.api.ContentSearch;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -114,6 +115,21 @@ final class SnapshotVersion {
                 "NOT_FOUND: directory " + path + " was removed or renamed since " + text
                         + "; restore it with nokv trash restore, or copy it with nokv snapshot clone " + path + " "
                         + text + " NEW_PATH");
+    }
+
+    /** Returns the inode that {@code path} had at {@code version}, if it has been removed since and a restore can bring it back. */
+    static long removedDirectory(Namespace namespace, String mount, String path, long version, String text) {
+        long directory = namespace.lookupPath(mount, NamespacePath.bytes(path), true, version).inode();
+        Entry at = orNull(() -> namespace.lookupInode(mount, directory, 0));
+        while (at != null && at.parent() != at.inode()) {
+            long parent = at.parent();
+            at = orNull(() -> namespace.lookupInode(mount, parent, 0));
+        }
+        boolean renamed = at != null && at.inode() == Namespace.ROOT_INODE;
+        if (renamed || !ContentSearch.hasReferences(namespace.contents(), mount, directory, version)) {
+            requireSameDirectory(namespace, mount, path, 0, version, text);
+        }
+        return directory;
     }
 
     private static @Nullable Entry orNull(Supplier<Entry> lookup) {

@@ -65,6 +65,10 @@ public final class ImportCommand implements Callable<Integer> {
                     + "in the source.")
     private boolean xattrs;
 
+    @Option(names = "--locations", description = "Stores the absolute path of each file as its file:// location. The objects of a bucket always "
+            + "get their location.")
+    private boolean locations;
+
     @Mixin
     private WriteArguments write;
 
@@ -91,10 +95,11 @@ public final class ImportCommand implements Callable<Integer> {
         boolean embedded = where.address() == null;
         requireDirectory(source);
         try (OpenNamespace open = dryRun ? where.openExisting() : where.openOrCreate()) {
-            ImportOptions options = new ImportOptions(NativePath.bytes(source),
+            ImportOptions options = new ImportOptions(NativePath.bytes(
+                    locations && !source.startsWith("/") ? System.getProperty("user.dir") + "/" + source : source),
                     mount == null ? where.config().mount() : mount, NamespacePath.bytes(path), oneFileSystem,
                     leftOut(embedded ? where.dataDirectory() : null), limits.batch(), limits.inFlight(),
-                    limits.delete(), dryRun, xattrs);
+                    limits.delete(), dryRun, xattrs, locations);
             ImportReport report = run(terminal, open.namespace(), options);
             long databaseBytes = embedded ? DataDirectory.bytes(where.dataDirectory()) : -1;
             if (write.json) {

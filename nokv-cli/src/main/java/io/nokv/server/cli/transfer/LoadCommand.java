@@ -60,6 +60,10 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(names = "--partial", description = "Accepts an empty file, or an export that lacks its last line, such as a filtered export.")
     private boolean partial;
 
+    @Option(names = "--adopt-blobs", description = "Makes the mount the owner of the blobs that an export's extents refer to. Their former mount "
+            + "must no longer release them, and a failed load releases them.")
+    private boolean adoptBlobs;
+
     @Mixin
     private ListArguments input;
 
@@ -80,7 +84,7 @@ public final class LoadCommand implements Callable<Integer> {
     public Integer call() {
         byte[] directory = NamespacePath.bytes(path);
         InputOptions inputOptions = input.options();
-        LoadOptions options = write.options(sync);
+        LoadOptions options = write.options(sync).withAdoptBlobs(adoptBlobs);
         if (write.delete && !sync) {
             throw new CommandFailure(ExitCode.USAGE, "--delete requires --sync");
         }
@@ -129,6 +133,11 @@ public final class LoadCommand implements Callable<Integer> {
             new ListLoad(namespace, options, counters, notice -> StatusLine.print(terminal, notice)).run(list, mount,
                     where.config().mount(), directory);
         } catch (NamespaceException e) {
+            if (e.reason() == Reason.BLOB_NOT_FOUND && !adoptBlobs) {
+                throw new NamespaceException(e.reason(), e.getMessage()
+                        + "; --adopt-blobs takes over the blobs of another mount, and --ignore extents loads the files without them",
+                        e);
+            }
             throw e.reason() == Reason.ALREADY_EXISTS && !sync
                     ? new NamespaceException(e.reason(), e.getMessage() + "; --sync updates existing entries", e)
                     : e;

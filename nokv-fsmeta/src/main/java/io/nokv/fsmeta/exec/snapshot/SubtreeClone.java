@@ -5,8 +5,12 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.AuthorityFence;
 import io.nokv.fsmeta.exec.change.BatchPrefetch;
@@ -119,6 +123,9 @@ public final class SubtreeClone {
     private final Map<Long, StoredContent> contents = new HashMap<>();
     /** The files of the current transaction whose extents follow in further transactions, by the inode of the copy. */
     private final Map<Long, ContentCopy> large = new LinkedHashMap<>();
+    /** How files without content references are treated. */
+    private RestoreResult.Missing missing = RestoreResult.Missing.RECREATE;
+    private long missingFiles;
     private long top;
     private long copied;
 
@@ -149,6 +156,32 @@ public final class SubtreeClone {
         } finally {
             reclaimer.endCopy(registered, keeper, complete);
         }
+    }
+
+    /** Copies the tree in place of its deleted original. A file without content references is missing, as in any restore. */
+    public RestoreResult restore(RestoreResult.Missing how) {
+        missing = how;
+        run();
+        return new RestoreResult(copied, missingFiles);
+    }
+
+    /** Counts the files without content references, and returns whether an item is left out. */
+    private boolean isLeftOut(Item item) {
+        if (item.entry == null || item.entry.attributes().type() != FileType.FILE) {
+            return false;
+        }
+        StoredContent content = contents.get(item.entry.inode());
+        if (content != null && content.hasReferences()) {
+            return false;
+        }
+        if (missing == RestoreResult.Missing.REFUSE) {
+            throw new NamespaceException(Reason.NOT_FOUND,
+                    "file " + item.entry.name() + " cannot be brought back: inode "
+                            + item.entry.inode()
+                            + " has been deleted and had no content references; skip or recreate missing files");
+        }
+        missingFiles++;
+        return missing == RestoreResult.Missing.SKIP;
     }
 
     private long build(FileName keeper) {
@@ -232,12 +265,13 @@ public final class SubtreeClone {
         return parts;
     }
 
-    private void copy(List<Item> some) {
-        List<Mutation> expected = expected(some);
+    private void copy(List<Item> items) {
         contents.clear();
         StoredContent
-                .ofAll(from.reads, some.stream().filter(Item::mayHaveContent).map(item -> item.entry.inode()).toList())
+                .ofAll(from.reads, items.stream().filter(Item::mayHaveContent).map(item -> item.entry.inode()).toList())
                 .forEach(content -> contents.put(content.inode(), content));
+        List<Item> some = items.stream().filter(item -> !isLeftOut(item)).toList();
+        List<Mutation> expected = expected(some);
         transactions.run(changes -> {
             linked.drop();
             large.clear();

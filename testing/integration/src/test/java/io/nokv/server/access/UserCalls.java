@@ -72,6 +72,8 @@ final class UserCalls {
                     "INSERT INTO xattrs (inode, name, text) VALUES (:inode, :xattr, :value)",
                     "UPDATE xattrs SET text = :value WHERE inode = :directory",
                     "DELETE FROM xattrs WHERE inode = :inode")),
+            entry("contents", List.of("SELECT * FROM contents WHERE inode = :inode")),
+            entry("extents", List.of("SELECT * FROM extents WHERE inode = :inode")),
             entry("indexes",
                     List.of("CREATE INDEX more ON xattrs (value) WHERE name = 'user.more'", "DROP INDEX labels")),
             entry("quotas",

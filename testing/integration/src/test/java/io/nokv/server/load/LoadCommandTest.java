@@ -5,6 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.XattrName;
@@ -12,6 +16,7 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.trees.FileContents;
 import io.nokv.testing.Tier;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,7 +25,9 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -83,6 +90,73 @@ class LoadCommandTest {
 
     private static void assertContains(String text, String part) {
         assertTrue(text.contains(part), text);
+    }
+
+    private Content content(String inMount, String path) {
+        long inode = client.lookupPath(inMount, path.getBytes(UTF_8), false, 0).inode();
+        return new FileContents(client, inMount, 0).of(inode);
+    }
+
+    private CapturedRun command(String... arguments) {
+        return CapturedRun.withInput("",
+                Stream.concat(Stream.of(arguments), Stream.of("--addr", server.grpcAddress())).toArray(String[]::new));
+    }
+
+    @Test
+    void listsAndImportsFillInLocationsAndChecksums() throws IOException {
+        String csv = "path,size,location,checksum\na,1,s3://b/a,x\nb,2,,y\n";
+        load(csv).expect(0);
+        assertEquals(Content.ofLocation(1, "s3://b/a").withChecksum("x"), content(mount, "/a"));
+        assertEquals(Content.none(2).withChecksum("y"), content(mount, "/b"));
+        assertContains(load(csv, "--sync").expect(0).out(), "2 unchanged");
+        load("path,size,checksum\na,5,z\n", "--sync").expect(0);
+        assertEquals(Content.ofLocation(5, "s3://b/a").withChecksum("z"), content(mount, "/a"));
+
+        load("bucket,key,size,ETag,location\nphotos,2026/c,3,abc,Berlin\n", "--sync", "--strip-prefix", "2026")
+                .expect(0);
+        assertEquals(Content.ofLocation(3, "s3://photos/2026/c").withChecksum("abc"), content(mount, "/c"));
+        assertEquals("Berlin",
+                new String(client.getXattr(mount, inode("/c"), XattrName.of("user.location"), 0), UTF_8));
+
+        Path file = Files.writeString(Files.createDirectories(directory.resolve("tree")).resolve("a b"), "four");
+        List<String> importTree = List.of("import", directory.resolve("tree").toString(), "--path", "/tree");
+        run("", importTree).expect(0);
+        run("", importTree, "--locations").expect(0);
+        assertEquals(Content.ofLocation(4, file.toUri().toString()), content(mount, "/tree/a b"));
+        long version = client.getAttr(mount, inode("/tree/a b"), 0).version();
+        run("", importTree, "--locations").expect(0);
+        assertEquals(version, client.getAttr(mount, inode("/tree/a b"), 0).version());
+    }
+
+    @Test
+    void exportsBackupsAndRestoresKeepContents() {
+        load("d/large\nd/empty\nd/inline\nd/remote\n").expect(0);
+        BlobId blob = client.contents().beginUploads(mount, 0, 1, 0).blobs().getFirst();
+        Map<String, Content> files = Map.of("/d/large",
+                Content.ofExtents(99, LongStream.range(0, 40).mapToObj(i -> new Extent(2 * i, 1, blob, i)).toList())
+                        .withChecksum("sum"),
+                "/d/empty", Content.ofExtents(0, List.of()), "/d/inline", Content.inline(new byte[]{0, -1, '\\'}),
+                "/d/remote", Content.ofLocation(5, "no uri \\x41"));
+        files.forEach((path, content) -> client
+                .apply(new Mutation.WriteContent(mount, inode(path), new ContentChange.Replace(content)), null));
+        for (String format : List.of("jsonl", "parquet")) {
+            String export = directory.resolve("contents." + format).toString();
+            String other = nextMount();
+            run("", List.of("export", export)).expect(0);
+            assertContains(command("load", export, "--mount", other).expect(1).err(), "--adopt-blobs");
+            command("load", export, "--mount", other, "--adopt-blobs").expect(0);
+            files.forEach((path, content) -> assertEquals(content, content(other, path), format));
+        }
+
+        String backup = directory.resolve("backup").toString();
+        command("backup", backup).expect(0);
+        run("", List.of("snapshot", "create", "/d", "--label", "daily")).expect(0);
+        run("", List.of("rm", "-r", "/d")).expect(0);
+        run("", List.of("snapshot", "restore", "/d", "daily")).expect(0);
+        files.forEach((path, content) -> assertEquals(content, content(mount, path)));
+        run("", List.of("restore", backup, "--path", "/d", "--to", "/from-backup")).expect(0);
+        assertEquals(files.get("/d/large"), content(mount, "/from-backup/large"));
+        command("fsck").expect(0);
     }
 
     @Test
@@ -242,6 +316,7 @@ class LoadCommandTest {
         s3.objects.put("p/a-b", new byte[2]);
         fromS3("import", "s3://bucket/p/", "--delete").expect(0);
         assertEquals(List.of("/a 1 [user.etag=e1]", "/a-b 2 [user.etag=e2]", "/empty"), tree());
+        assertEquals(Content.ofLocation(2, "s3://bucket/p/a-b").withChecksum("e2"), content(mount, "/a-b"));
 
         assertContains(fromS3("import", "s3://bucket/typo", "--delete").expect(1).err(), "there is no object below");
         assertContains(fromS3("import", "s3://other/p").expect(1).err(), "NoSuchBucket");

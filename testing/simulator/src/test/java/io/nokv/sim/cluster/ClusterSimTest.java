@@ -35,8 +35,10 @@ class ClusterSimTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void blobsAreReleasedNeverEarlyAndAlwaysInTheEnd() {
-        assertHappened(run(Scenario.CONTENTS, "blobsAreReleasedNeverEarlyAndAlwaysInTheEnd", Tier.size(1, 20)), "Put", "Audits", "Released", "Splits");
+        assertHappened(run(Scenario.CONTENTS, "blobsAreReleasedNeverEarlyAndAlwaysInTheEnd", Integer.getInteger("nokv.runs", 20)), "Put",
+                "Audits", "Released", "Splits");
     }
 
     @Test

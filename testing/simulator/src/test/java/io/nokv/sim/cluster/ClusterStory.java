@@ -43,7 +43,8 @@ final class ClusterStory {
     private static final Set<Kind> COORDINATED_FAULTS = EnumSet
             .complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE, Kind.CHANGE));
     /** After a step of the clock, history is retained for an hour longer, which a run cannot wait for. */
-    private static final Set<Kind> FAULTS_WITHOUT_CLOCK_STEPS = EnumSet.complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE, Kind.CHANGE, Kind.CLOCK));
+    private static final Set<Kind> FAULTS_WITHOUT_CLOCK_STEPS = EnumSet
+            .complementOf(EnumSet.of(Kind.SPLIT, Kind.MERGE, Kind.CHANGE, Kind.CLOCK));
     /** Faults after which a leader does not know that it has been replaced. */
     private static final List<Kind> DUELS = List.of(Kind.PAUSE_LEADER, Kind.ISOLATE_LEADER, Kind.HEAL, Kind.HEAL,
             Kind.TRANSFER);
@@ -56,8 +57,8 @@ final class ClusterStory {
         NAMESPACE,
         /** The same, while members are lost, removed and added. */
         MEMBERS,
-/** Gateways with a blob store, on one mount with the coordinator. */
-CONTENTS
+        /** Gateways with a blob store, on one mount with the coordinator. */
+        CONTENTS
     }
 
     private final World world;
@@ -78,13 +79,15 @@ CONTENTS
         this.workload = switch (scenario) {
             case KEYS -> new KvWorkload(cluster);
             case NAMESPACE, MEMBERS -> new NamespaceWorkload(cluster);
-case CONTENTS -> new ContentWorkload(cluster);
+            case CONTENTS -> new ContentWorkload(cluster);
         };
         SimEntropy storm = world.entropy("storm");
         List<StoreFault> all = StoreFault.storm(storm, cluster.stores().machines().size(), STORM_MILLIS,
                 storm.chance(0.4)
                         ? DUELS
-                        : StoreFault.some(storm, scenario == Scenario.KEYS ? FAULTS : scenario == Scenario.CONTENTS ? FAULTS_WITHOUT_CLOCK_STEPS : COORDINATED_FAULTS));
+                        : StoreFault.some(storm, scenario == Scenario.KEYS
+                                ? FAULTS
+                                : scenario == Scenario.CONTENTS ? FAULTS_WITHOUT_CLOCK_STEPS : COORDINATED_FAULTS));
         this.faults = kept == null ? all : kept.stream().map(all::get).toList();
     }
 
@@ -105,10 +108,12 @@ case CONTENTS -> new ContentWorkload(cluster);
                 Scheduling.DEFAULT
                         .with(scheduling -> scheduling.replicas = random.chance(0.5) ? 3 : Scheduling.EVERY_NODE));
         if (scenario == Scenario.CONTENTS) {
-// Versions and the trash expire several times during a run.
-return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(100, 1_000)), NamespaceStory.anyExecutorOptions(random).withTrashMillis(random.between(0, 1_500)), coordinator, memtableBytes);
-}
-return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(1_000, 8_000)),
+            // Versions and the trash expire several times during a run.
+            return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(100, 1_000)),
+                    NamespaceStory.anyExecutorOptions(random).withTrashMillis(random.between(0, 1_500)), coordinator,
+                    memtableBytes);
+        }
+        return new SimulatedCluster.Settings(null, options.withRetentionMillis(random.between(1_000, 8_000)),
                 NamespaceStory.anyExecutorOptions(random), coordinator, memtableBytes);
     }
 

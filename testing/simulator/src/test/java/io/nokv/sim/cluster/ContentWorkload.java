@@ -107,7 +107,8 @@ final class ContentWorkload implements Workload {
             while (!stopped) {
                 cluster.pause(random.around(pauseMillis * MILLI));
                 if (!cluster.serving().isEmpty()) {
-                    calls.add(cluster.attempt(any(cluster.serving()), process -> racing(() -> call.accept(process.namespace()))));
+                    calls.add(cluster.attempt(any(cluster.serving()),
+                            process -> racing(() -> call.accept(process.namespace()))));
                     cluster.settles(calls.getLast(), 500 * MILLI);
                 }
             }
@@ -134,7 +135,10 @@ final class ContentWorkload implements Workload {
     }
 
     private static long mkdir(Namespace namespace, long parent, String name) {
-        return namespace.transact(List.of(new MayFail(new Mutation.Create(MOUNT, parent, FileName.of(name), NewInode.directory(0755)))), null)
+        return namespace
+                .transact(List.of(
+                        new MayFail(new Mutation.Create(MOUNT, parent, FileName.of(name), NewInode.directory(0755)))),
+                        null)
                 .getFirst().entry().inode();
     }
 
@@ -147,11 +151,14 @@ final class ContentWorkload implements Workload {
     }
 
     private long file(Namespace namespace) {
-        return !opened.isEmpty() && random.chance(0.1) ? any(opened) : namespace.lookup(MOUNT, directory(namespace), name(), 0).inode();
+        return !opened.isEmpty() && random.chance(0.1)
+                ? any(opened)
+                : namespace.lookup(MOUNT, directory(namespace), name(), 0).inode();
     }
 
     private BlobId upload(Namespace namespace, long near) {
-        BlobId blob = namespace.contents().beginUploads(MOUNT, near, 1, random.between(1_000, 2_000)).blobs().getFirst();
+        BlobId blob = namespace.contents().beginUploads(MOUNT, near, 1, random.between(1_000, 2_000)).blobs()
+                .getFirst();
         blobs.put(blob);
         return blob;
     }
@@ -175,7 +182,8 @@ final class ContentWorkload implements Workload {
             long directory = directory(namespace);
             namespace.transact(List.of(new MayFail(new Mutation.Create(MOUNT, directory, name(), NewInode.file(0644))),
                     new Mutation.WriteContent(MOUNT, Mutation.resultOf(0),
-                            new ContentChange.Replace(Content.ofExtents(200, extents(namespace, directory))))), null);
+                            new ContentChange.Replace(Content.ofExtents(200, extents(namespace, directory))))),
+                    null);
             count("Put");
             return;
         }
@@ -187,8 +195,9 @@ final class ContentWorkload implements Workload {
             case 9 -> share(namespace, file);
             case 10 -> compact(namespace, file);
             case 11 -> namespace.apply(new Mutation.Link(MOUNT, file, directory(namespace), name()), null);
-            case 12 -> namespace.apply(new Mutation.Rename(MOUNT, directory(namespace), name(), MOUNT, directory(namespace), name(),
-                    Mutation.RenameMode.REPLACE), null);
+            case 12 -> namespace
+                    .apply(new Mutation.Rename(MOUNT, directory(namespace), name(), MOUNT, directory(namespace), name(),
+                            Mutation.RenameMode.REPLACE), null);
             case 13 -> open(namespace, file);
             case 14 -> namespace.apply(new Mutation.Unlink(MOUNT, directory(namespace), name()), null);
             default -> {
@@ -220,7 +229,9 @@ final class ContentWorkload implements Workload {
 
     /** Opens a file in a session that nobody renews, and removes a name of it. */
     private void open(Namespace namespace, long file) {
-        namespace.apply(new Mutation.Open(MOUNT, file, namespace.createSession(MOUNT, "", random.between(1_000, 3_000)).id()), null);
+        namespace.apply(
+                new Mutation.Open(MOUNT, file, namespace.createSession(MOUNT, "", random.between(1_000, 3_000)).id()),
+                null);
         opened.add(file);
         Entry entry = namespace.lookupInode(MOUNT, file, 0);
         if (entry.name() != null) {
@@ -230,7 +241,9 @@ final class ContentWorkload implements Workload {
     }
 
     private long oldVersion() {
-        return snapshots.isEmpty() || random.chance(0.3) ? versions.isEmpty() ? 0 : any(versions) : any(List.copyOf(snapshots.keySet()));
+        return snapshots.isEmpty() || random.chance(0.3)
+                ? versions.isEmpty() ? 0 : any(versions)
+                : any(List.copyOf(snapshots.keySet()));
     }
 
     private void changeTree(Namespace namespace) {
@@ -250,8 +263,10 @@ final class ContentWorkload implements Workload {
                 namespace.restoreSubtree(MOUNT, work, oldVersion(), RestoreResult.Missing.REFUSE, _ -> {});
                 count("Restores");
             }
-            case 5 -> namespace.apply(new Mutation.RemoveSubtree(MOUNT, work, FileName.of("d" + random.nextInt(DIRECTORIES))), null);
-            default -> namespace.apply(new Mutation.RemoveSubtree(MOUNT, ROOT, FileName.of("clone" + random.nextInt(clones + 1))), null);
+            case 5 -> namespace.apply(
+                    new Mutation.RemoveSubtree(MOUNT, work, FileName.of("d" + random.nextInt(DIRECTORIES))), null);
+            default -> namespace.apply(
+                    new Mutation.RemoveSubtree(MOUNT, ROOT, FileName.of("clone" + random.nextInt(clones + 1))), null);
         }
     }
 
@@ -271,7 +286,8 @@ final class ContentWorkload implements Workload {
         Map<String, String> files = new TreeMap<>();
         for (Entry entry : namespace.readDirPlus(MOUNT, directory, null, Namespace.MAX_PAGE, version).entries()) {
             if (entry.attributes().isDirectory()) {
-                files(namespace, entry.inode(), version).forEach((path, bytes) -> files.put(entry.name() + "/" + path, bytes));
+                files(namespace, entry.inode(), version)
+                        .forEach((path, bytes) -> files.put(entry.name() + "/" + path, bytes));
             } else {
                 files.put(entry.name().toString(), bytes(namespace, entry.inode(), version));
             }
@@ -297,7 +313,8 @@ final class ContentWorkload implements Workload {
     }
 
     private void audit(Namespace namespace) {
-        List.copyOf(snapshots.keySet()).stream().filter(_ -> random.chance(0.3)).forEach(version -> auditSnapshot(namespace, version));
+        List.copyOf(snapshots.keySet()).stream().filter(_ -> random.chance(0.3))
+                .forEach(version -> auditSnapshot(namespace, version));
         long version = versions.isEmpty() || random.chance(0.7) ? namespace.readVersion() : any(versions);
         versions.add(version);
         files(namespace, random.chance(0.2) ? Namespace.TRASH_INODE : random.chance(0.3) ? ROOT : work, version);
@@ -350,14 +367,17 @@ final class ContentWorkload implements Workload {
         });
         cluster.insist("everything is removed", process -> {
             Namespace namespace = process.namespace();
-            namespace.snapshots(MOUNT).forEach(snapshot -> namespace.retireSnapshot(MOUNT, work, snapshot.readVersion()));
+            namespace.snapshots(MOUNT)
+                    .forEach(snapshot -> namespace.retireSnapshot(MOUNT, work, snapshot.readVersion()));
             namespace.readDir(MOUNT, ROOT, null, Namespace.MAX_PAGE, 0).items()
                     .forEach(item -> namespace.apply(new Mutation.RemoveSubtree(MOUNT, ROOT, item.name()), null));
         });
         for (int seconds = 0; !blobs.stored().isEmpty(); seconds++) {
             if (seconds == MAX_DRAIN_SECONDS) {
-cluster.insist("the leak is described", process -> rule(false, "the release of all blobs", blobs.stored().size() + " are left, and the mount has the rows " + rowCounts(process.runner())));
-}
+                cluster.insist("the leak is described",
+                        process -> rule(false, "the release of all blobs", blobs.stored().size()
+                                + " are left, and the mount has the rows " + rowCounts(process.runner())));
+            }
             cluster.pause(SECOND);
             cluster.insist("the queue is drained", process -> drain(process.namespace()));
         }
@@ -367,7 +387,8 @@ cluster.insist("the leak is described", process -> rule(false, "the release of a
 
     private static Map<String, Integer> rowCounts(TxnRunner runner) {
         Map<String, Integer> counts = new TreeMap<>();
-        PrefixScan.forEach(runner.latest(), Keys.mountPrefix(1), (key, _) -> counts.merge(RowKey.parse(key).getClass().getSimpleName(), 1, Integer::sum));
+        PrefixScan.forEach(runner.latest(), Keys.mountPrefix(1),
+                (key, _) -> counts.merge(RowKey.parse(key).getClass().getSimpleName(), 1, Integer::sum));
         return counts;
     }
 

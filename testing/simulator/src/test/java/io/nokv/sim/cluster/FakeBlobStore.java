@@ -37,8 +37,10 @@ final class FakeBlobStore {
 
     /** @param now a version that was read after the blob was listed as released */
     void delete(BlobId blob, long now) {
-        long ageMillis = (now >>> TxnRunner.LOGICAL_BITS) - (lastSeen.getOrDefault(blob, 0L) >>> TxnRunner.LOGICAL_BITS);
-        rule(ageMillis >= retentionMillis, "the lifetime of blobs", blob + " was in use " + ageMillis + " ms before its release");
+        long ageMillis = (now >>> TxnRunner.LOGICAL_BITS)
+                - (lastSeen.getOrDefault(blob, 0L) >>> TxnRunner.LOGICAL_BITS);
+        rule(ageMillis >= retentionMillis, "the lifetime of blobs",
+                blob + " was in use " + ageMillis + " ms before its release");
         stored.remove(blob);
         deleted.add(blob);
     }

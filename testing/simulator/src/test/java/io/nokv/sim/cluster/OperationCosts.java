@@ -86,10 +86,13 @@ final class OperationCosts {
             long file = change("create", SpreadMount.newFile(directory, name.escaped()));
             record("stat", count(namespace -> namespace.lookup(MOUNT, directory, name, 0).inode(), _ -> {}));
             change("setattr", new Mutation.SetAttr(MOUNT, file, 0600, null, null, null, null, null, null));
-            BlobId blob = cluster.on(home, process -> process.namespace().contents().beginUploads(MOUNT, directory, 1, 0)).blobs().getFirst();
-change("write", new Mutation.WriteContent(MOUNT, file, new ContentChange.Write(List.of(new Extent(0, 1, blob, 0)))));
-change("truncate", new Mutation.WriteContent(MOUNT, file, new ContentChange.Replace(Content.none(0))));
-change("unlink", new Mutation.Unlink(MOUNT, directory, name));
+            BlobId blob = cluster
+                    .on(home, process -> process.namespace().contents().beginUploads(MOUNT, directory, 1, 0)).blobs()
+                    .getFirst();
+            change("write", new Mutation.WriteContent(MOUNT, file,
+                    new ContentChange.Write(List.of(new Extent(0, 1, blob, 0)))));
+            change("truncate", new Mutation.WriteContent(MOUNT, file, new ContentChange.Replace(Content.none(0))));
+            change("unlink", new Mutation.Unlink(MOUNT, directory, name));
             cluster.on(home, process -> process.namespace().apply(SpreadMount.newFile(source, name.escaped()), null));
             change("rename",
                     new Mutation.Rename(MOUNT, source, name, MOUNT, directory, name, Mutation.RenameMode.REPLACE));

@@ -217,21 +217,34 @@ enum PlantedBug {
     SHARED_BLOBS_COUNT_ONCE {
         @Override
         TxnRunner runner(TxnRunner right) {
-            return withTransactions(right, txn -> (_, method, arguments) -> method.getName().equals("add") && RowKey.parse((byte[]) arguments[0]) instanceof ContentKey.Blob && ((List<?>) arguments[1]).size() == 1 ? null : method.invoke(txn, arguments));
+            return withTransactions(right,
+                    txn -> (_, method,
+                            arguments) -> method.getName().equals("add")
+                                    && RowKey.parse((byte[]) arguments[0]) instanceof ContentKey.Blob
+                                    && ((List<?>) arguments[1]).size() == 1 ? null : method.invoke(txn, arguments));
         }
     },
     /** The collector does not wait for the retention window. */
     BLOBS_IGNORE_THE_RETENTION {
         @Override
         TxnRunner runner(TxnRunner right) {
-            return Proxies.of(TxnRunner.class, (_, method, arguments) -> method.getName().equals("retainedFrom") ? right.readVersion() : method.invoke(right, arguments));
+            return Proxies.of(TxnRunner.class,
+                    (_, method, arguments) -> method.getName().equals("retainedFrom")
+                            ? right.readVersion()
+                            : method.invoke(right, arguments));
         }
     },
     /** Deleting a file with many extents forgets their references, so their blobs leak. */
     DROPPED_RANGES_ARE_LOST {
         @Override
         TxnRunner runner(TxnRunner right) {
-            return withTransactions(right, txn -> (_, method, arguments) -> method.getName().equals("put") && RowKey.parse((byte[]) arguments[0]) instanceof ContentKey.Drop && DropRecord.decode((byte[]) arguments[1]) instanceof DropRecord.OfRange ? null : method.invoke(txn, arguments));
+            return withTransactions(right,
+                    txn -> (_, method,
+                            arguments) -> method.getName().equals("put")
+                                    && RowKey.parse((byte[]) arguments[0]) instanceof ContentKey.Drop
+                                    && DropRecord.decode((byte[]) arguments[1]) instanceof DropRecord.OfRange
+                                            ? null
+                                            : method.invoke(txn, arguments));
         }
     },
     /** A move removes the old voter before the new one votes. */
