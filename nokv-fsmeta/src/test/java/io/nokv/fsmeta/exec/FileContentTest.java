@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,6 +93,27 @@ class FileContentTest {
         assertNull(listed.getFirst());
         assertEquals(List.of(remote, remote, Content.none(4)),
                 listed.stream().skip(1).map(ContentPage::content).toList());
+    }
+
+    @Test
+    void unknownBytesDoNotTurnIntoZerosAndTruncatedOnesDoNotReturn() {
+        long unknown = t.fs.file(ROOT, "unknown", 4);
+        assertEquals(Reason.INVALID_ARGUMENT, refusal(() -> t.write(unknown, new Extent(4, 1, a, 0))));
+        long remote = t.file(ROOT, "remote", Content.ofLocation(7, "s3://bucket/key"));
+        t.fs.resize(remote, 0);
+        t.fs.resize(remote, 7);
+        assertEquals(Content.ofExtents(7, List.of()), t.read(remote));
+    }
+
+    @Test
+    void aWriteOverTooManyExtentsInSeparateRangesIsRejected() {
+        long file = t.fs.file(ROOT, "f");
+        for (int i = 0; i < 6; i++) {
+            t.change(file, new ContentChange.Write(sparse(i * 20_000, 10_000, a)));
+        }
+        ContentChange write = new ContentChange.Write(
+                IntStream.range(0, 60).mapToObj(i -> new Extent(i * 2_000L, 1_999, b, 0)).toList());
+        assertEquals(Reason.TOO_LARGE, refusal(() -> t.change(file, write)));
     }
 
     @Test
@@ -183,7 +205,7 @@ class FileContentTest {
     void aLargeFileAgreesWithAnArray() throws Exception {
         Replay.run(FileContentTest.class, "aLargeFileAgreesWithAnArray", random -> {
             int size = 12_000;
-            long file = t.fs.file(ROOT, "f", size);
+            long file = t.file(ROOT, "f", Content.ofExtents(size, List.of()));
             String[] expected = new String[size];
             Set<BlobId> used = new HashSet<>();
             for (int step = 0; step < Tier.size(16, 300); step++) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Extent;
 import io.nokv.fsmeta.api.FileName;
@@ -282,7 +283,8 @@ class FsckTest {
         LocalNamespace namespace = fs.reopen();
         BlobId blob = namespace.contents().beginUploads(NamespaceUnderTest.MOUNT, d, 1, 0).blobs().getFirst();
         fs.apply(new Mutation.WriteContent(NamespaceUnderTest.MOUNT, f,
-                new ContentChange.Write(LongStream.range(0, 40).mapToObj(i -> new Extent(i, 1, blob, 0)).toList())));
+                new ContentChange.Replace(Content.ofExtents(40,
+                        LongStream.range(0, 40).mapToObj(i -> new Extent(i, 1, blob, 0)).toList()))));
         namespace.close();
         assertEquals(Set.of(), kinds());
         broken(t -> damage.accept(t, blob), Kind.CONTENT);

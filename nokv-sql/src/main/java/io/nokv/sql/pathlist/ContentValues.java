@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,17 +49,16 @@ final class ContentValues {
         }
         List<Extent> extents = new ArrayList<>();
         for (Object item : items) {
-            if (!(item instanceof Map<?, ?> map && map.get("offset") instanceof Object offset
-                    && map.get("length") instanceof Object length && map.get("blob") instanceof Object blob
-                    && map.get("blob_offset") instanceof Object blobOffset)) {
+            if (!(item instanceof Map<?, ?> map
+                    && Stream.of("offset", "length", "blob", "blob_offset").map(map::get).allMatch(Objects::nonNull))) {
                 throw InvalidValue.expected(expected, value);
             }
-            long bytes = NumberValues.integer(length, 1, Long.MAX_VALUE, false);
+            long bytes = NumberValues.integer(map.get("length"), 1, Long.MAX_VALUE, false);
             extents.add(new Extent(
-                    NumberValues.integer(offset, extents.isEmpty() ? 0 : extents.getLast().end(),
+                    NumberValues.integer(map.get("offset"), extents.isEmpty() ? 0 : extents.getLast().end(),
                             Long.MAX_VALUE - bytes, false),
-                    bytes, BlobId.parse(Cells.text(blob)),
-                    NumberValues.integer(blobOffset, 0, Long.MAX_VALUE - bytes, false)));
+                    bytes, BlobId.parse(Cells.text(map.get("blob"))),
+                    NumberValues.integer(map.get("blob_offset"), 0, Long.MAX_VALUE - bytes, false)));
         }
         return extents;
     }

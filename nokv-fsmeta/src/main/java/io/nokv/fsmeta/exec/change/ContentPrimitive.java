@@ -111,7 +111,9 @@ final class ContentPrimitive {
         if (newSize < size) {
             edit.clear(newSize, Long.MAX_VALUE);
         }
-        if (newSize != size) {
+        if (newSize == 0 && head.kind() == Content.Kind.LOCATION && size > 0) {
+            head = ContentRecord.of(Content.ofExtents(0, List.of()));
+        } else if (newSize != size) {
             head = new ContentRecord(head.kind(), "", head.location(),
                     Arrays.copyOf(head.data(), (int) Math.min(head.data().length, newSize)), List.of(), List.of());
         }
@@ -131,6 +133,11 @@ final class ContentPrimitive {
     }
 
     private void requireExtents() {
+        if (head.kind() == Content.Kind.NONE && size > 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the " + size + " bytes of inode " + inode + " of mount " + m.reads.mountName
+                            + " are unknown and would read as zeros; replace its content as a whole");
+        }
         if (head.kind() != Content.Kind.EXTENTS && head.kind() != Content.Kind.NONE) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "the content of inode " + inode + " of mount "
                     + m.reads.mountName + " is of kind " + head.kind() + " and has no extents; replace it as a whole");

@@ -3,6 +3,8 @@ package io.nokv.fsmeta.exec.content;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.ContentRecord;
 import io.nokv.fsmeta.record.DropRecord;
@@ -25,6 +27,8 @@ public final class ExtentEdit {
     private static final int MAX_EMBEDDED = Contents.LISTED_EXTENTS;
     /** A range with more rows is left to the collector. */
     private static final int MAX_DELETED_ROWS = 2_048;
+    /** For all ranges of a change together. */
+    private static final int MAX_DELETED_ROWS_IN_ALL = 50_000;
 
     private final BlobReferences references;
     private final Txn txn;
@@ -36,6 +40,7 @@ public final class ExtentEdit {
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
     private final Map<BlobId, Long> netReferences = new TreeMap<>();
     private final List<DropRecord> drops = new ArrayList<>();
+    private int deletedRows;
 
     public ExtentEdit(BlobReferences references, Txn txn, StoredContent before) {
         this.references = references;
@@ -69,6 +74,12 @@ public final class ExtentEdit {
             if (rows.size() > MAX_DELETED_ROWS) {
                 replaceList(from, to);
                 return;
+            }
+            deletedRows += rows.size();
+            if (deletedRows > MAX_DELETED_ROWS_IN_ALL) {
+                throw new NamespaceException(Reason.TOO_LARGE,
+                        "the separate ranges of the write overwrite more than " + MAX_DELETED_ROWS_IN_ALL
+                                + " extents of inode " + inode + "; write fewer ranges at once");
             }
             for (StoredContent.Listed row : rows) {
                 txn.delete(ContentKeys.extent(mount, inode, row.list(), row.extent().end()));

@@ -37,7 +37,10 @@ class ClusterSimTest {
     @Test
     @Tag(Tier.SLOW)
     void blobsAreReleasedNeverEarlyAndAlwaysInTheEnd() {
-        assertHappened(run(Scenario.CONTENTS, "blobsAreReleasedNeverEarlyAndAlwaysInTheEnd", Integer.getInteger("nokv.runs", 20)), "Put",
+        assertHappened(
+                run(Scenario.CONTENTS, "blobsAreReleasedNeverEarlyAndAlwaysInTheEnd",
+                        Integer.getInteger("nokv.runs", 20)),
+                "Put",
                 "Audits", "Released", "Splits");
     }
 
