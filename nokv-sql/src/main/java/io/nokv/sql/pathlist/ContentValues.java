@@ -53,12 +53,14 @@ final class ContentValues {
                     && Stream.of("offset", "length", "blob", "blob_offset").map(map::get).allMatch(Objects::nonNull))) {
                 throw InvalidValue.expected(expected, value);
             }
-            long bytes = NumberValues.integer(map.get("length"), 1, Long.MAX_VALUE, false);
+            long bytes = NumberValues.integer(Objects.requireNonNull(map.get("length")), 1, Long.MAX_VALUE, false);
             extents.add(new Extent(
-                    NumberValues.integer(map.get("offset"), extents.isEmpty() ? 0 : extents.getLast().end(),
+                    NumberValues.integer(Objects.requireNonNull(map.get("offset")),
+                            extents.isEmpty() ? 0 : extents.getLast().end(),
                             Long.MAX_VALUE - bytes, false),
-                    bytes, BlobId.parse(Cells.text(map.get("blob"))),
-                    NumberValues.integer(map.get("blob_offset"), 0, Long.MAX_VALUE - bytes, false)));
+                    bytes, BlobId.parse(Cells.text(Objects.requireNonNull(map.get("blob")))),
+                    NumberValues.integer(Objects.requireNonNull(map.get("blob_offset")), 0, Long.MAX_VALUE - bytes,
+                            false)));
         }
         return extents;
     }
