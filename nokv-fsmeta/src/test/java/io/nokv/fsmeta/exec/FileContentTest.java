@@ -109,7 +109,7 @@ class FileContentTest {
     void aWriteOverTooManyExtentsInSeparateRangesIsRejected() {
         long file = t.fs.file(ROOT, "f");
         for (int i = 0; i < 6; i++) {
-            t.change(file, new ContentChange.Write(sparse(i * 20_000, 10_000, a)));
+            t.change(file, new ContentChange.Write(sparse(i * 20_000L, 10_000, a)));
         }
         ContentChange write = new ContentChange.Write(
                 IntStream.range(0, 60).mapToObj(i -> new Extent(i * 2_000L, 1_999, b, 0)).toList());
