@@ -15,6 +15,7 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryRange;
 import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RowLockRequest;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import java.lang.reflect.InvocationTargetException;
@@ -32,7 +33,8 @@ class AccessControlTest {
     /** What concerns no mount. */
     private static final Set<String> ABOUT_NO_MOUNT = Set.of("readVersion", "safePoint", "mounts", "users", "begin",
             "view", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
-            "withoutTrash", "hasRegions", "storedViews", "contents");
+            "withoutTrash", "hasRegions", "storedViews", "contents", "prepare", "release", "restartAt",
+            "holdsRowLocks");
     private static final Mutation CHANGE = new Mutation.Unlink("m", Namespace.ROOT_INODE, FileName.of("a"));
     private static final Mutation.Rename RENAME = new Mutation.Rename("m", Namespace.ROOT_INODE, FileName.of("a"), "m",
             Namespace.ROOT_INODE, FileName.of("b"), Mutation.RenameMode.REPLACE);
@@ -59,6 +61,10 @@ class AccessControlTest {
         }
         if (type == Change.class) {
             return Change.of(CHANGE);
+        }
+        if (type == RowLockRequest.class) {
+            return new RowLockRequest("m", List.of(Namespace.ROOT_INODE), RowLockRequest.Mode.EXCLUSIVE,
+                    RowLockRequest.Policy.NOWAIT, 1);
         }
         if (type == long.class) {
             return 0L;
@@ -147,7 +153,7 @@ class AccessControlTest {
                         "dropIndex",
                         "snapshotSubtree", "retireSnapshot", "createSession", "setLock", "renewSession",
                         "destroySession",
-                        "txn.apply", "txn.applyAll", "views.put"),
+                        "txn.apply", "txn.applyAll", "txn.lockRows", "views.put"),
                 refusals.keySet());
         assertEquals(Set.of(Reason.NOT_PERMITTED.name()), Set.copyOf(refusals.values()));
     }
