@@ -39,7 +39,7 @@ final class DatasetGuideTest {
     private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|(\\S+)");
     private static final String RUN_SQL = """
             import psycopg, sys
-            with psycopg.connect("host=localhost port=5432 dbname=default", autocommit=True) as db:
+            with psycopg.connect("host=localhost port=8432 dbname=default", autocommit=True) as db:
                 for statement in sys.argv[1:]:
                     rows = db.execute(statement)
                 for row in rows if rows.description else []:
@@ -105,7 +105,7 @@ final class DatasetGuideTest {
     private String local(String code) {
         String postgres = server.postgresAddress();
         return code.replace("localhost:8090", server.grpcAddress()).replace("localhost:8765", server.jdbcAddress())
-                .replace("host=localhost port=5432",
+                .replace("host=localhost port=8432",
                         "host=127.0.0.1 port=" + postgres.substring(postgres.lastIndexOf(':') + 1))
                 .replace("docs/guides/datasets/", Page.root() + "/docs/guides/datasets/")
                 .replace("photos-v1.parquet", directory.resolve("photos-v1.parquet").toString());
