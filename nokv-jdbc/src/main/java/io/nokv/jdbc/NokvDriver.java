@@ -144,7 +144,8 @@ public final class NokvDriver extends UnregisteredDriver {
             }
         }
         throw new SQLException("jdbc:nokv:" + url.kind() + ": needs the embedded database on the class path "
-                + "(artifact io.nokv:nokv-server); this driver alone connects to servers, jdbc:nokv://HOST", "08001");
+                + "(artifact io.nokv:nokv-server); without that artifact, the driver can only connect to servers, with jdbc:nokv://HOST",
+                "08001");
     }
 
     /** Null without a password. */
@@ -155,7 +156,8 @@ public final class NokvDriver extends UnregisteredDriver {
             try {
                 password = Files.readString(Path.of(file)).lines().findFirst().orElse("").stripTrailing();
             } catch (IOException e) {
-                throw new SQLException("connection property 'passwordFile': cannot read " + file, "08001", e);
+                throw new SQLException("connection property 'passwordFile': cannot read " + file
+                        + "; check that the file exists and is readable", "08001", e);
             }
         }
         return password == null ? null : new PasswordLogin(properties.getOrDefault("user", ""), password);

@@ -296,7 +296,7 @@ final class NokvResultSet extends LabeledResultSet {
     @Override
     public <T> T getObject(int column, Class<T> type) throws SQLException {
         if (type == null) {
-            throw new SQLDataException("the class to convert to is missing", "22023");
+            throw new SQLDataException("the class argument of getObject is missing; it must not be null", "22023");
         }
         Object value = convert(column, type);
         return value == null || wasNull() ? null : type.cast(value);

@@ -121,7 +121,8 @@ final class PasswordLogin {
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
             return mac;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has HmacSHA256", e);
+            throw new IllegalStateException(
+                    "a required algorithm is missing from this Java runtime, although every Java has HmacSHA256", e);
         }
     }
 
@@ -129,7 +130,8 @@ final class PasswordLogin {
         try {
             return MessageDigest.getInstance("SHA-256").digest(message);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException(
+                    "a required algorithm is missing from this Java runtime, although every Java has SHA-256", e);
         }
     }
 }

@@ -207,7 +207,8 @@ final class TlsSettings {
     private static final class Anybody implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {
-            throw new UnsupportedOperationException("this is for clients");
+            throw new UnsupportedOperationException(
+                    "this trust manager is used only by clients and cannot verify client certificates");
         }
 
         @Override

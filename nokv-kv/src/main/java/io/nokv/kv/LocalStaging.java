@@ -125,7 +125,8 @@ final class LocalStaging implements SegmentHost, Committer.Segments {
             try {
                 staged.resolveDecided(() -> !closed);
             } catch (NokvException e) {
-                LOG.log(System.Logger.Level.DEBUG, "cannot resolve the segments of a large transaction yet", e);
+                LOG.log(System.Logger.Level.DEBUG,
+                        "cannot apply or discard the staged writes of a finished large transaction yet", e);
             } finally {
                 resolving.release();
             }

@@ -124,7 +124,8 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
             boolean adaptive, long quietNanos) {
         public Compactions {
             if (quietNanos < 0) {
-                throw NokvException.invalid("invalid quiet time of " + quietNanos + " ns");
+                throw NokvException
+                        .invalid("the compaction option quietNanos must not be negative, but is " + quietNanos + " ns");
             }
         }
 

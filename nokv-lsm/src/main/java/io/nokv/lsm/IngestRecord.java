@@ -59,7 +59,8 @@ record IngestRecord(List<TableMeta> tables, Set<Family> replaced, Range range) {
         for (int left = in.varint(Family.values().length); left > 0; left--) {
             Family family = Family.ofCode(in.u8());
             if (family == null) {
-                throw new NokvException(FailureCode.CORRUPTION, "unknown column family in an ingest record");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "the write-ahead log is damaged: unknown column family in an ingest record");
             }
             replaced.add(family);
         }

@@ -115,7 +115,7 @@ final class LsmEngine implements Engine {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new NokvException(FailureCode.IO_ERROR, "cannot release the directory lock", e);
+            throw new NokvException(FailureCode.IO_ERROR, "cannot release the directory lock of the storage engine", e);
         }
     }
 
@@ -282,7 +282,8 @@ final class LsmEngine implements Engine {
         byte[][] pointers = null;
         for (int i = 0; i < sortedKeys.length; i++) {
             if (i > 0 && Arrays.compareUnsigned(sortedKeys[i - 1], sortedKeys[i]) > 0) {
-                throw NokvException.invalid("keys of a multi-get are not in order at " + i);
+                throw NokvException
+                        .invalid("the keys of a multi-get must be sorted, but are out of order at index " + i);
             }
             if (thermos.samples(number + i)) {
                 thermos.read(family, sortedKeys[i]);

@@ -78,7 +78,8 @@ public final class ByteReader {
                 return value;
             }
         }
-        throw new NokvException(FailureCode.CORRUPTION, "varint before offset " + at + " is longer than 64 bits");
+        throw new NokvException(FailureCode.CORRUPTION,
+                "stored or received data is malformed: the varint before offset " + at + " is longer than 64 bits");
     }
 
     /** A {@link #varint} that must lie in {@code [0, max]}. */
@@ -86,7 +87,8 @@ public final class ByteReader {
         long value = varint();
         if (value < 0 || value > max) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "varint " + value + " before offset " + at + " exceeds the maximum of " + max);
+                    "stored or received data is malformed: the varint " + value + " before offset " + at
+                            + " exceeds the maximum of " + max);
         }
         return (int) value;
     }
@@ -127,7 +129,8 @@ public final class ByteReader {
         int significant = u8();
         if (significant > 8) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "invalid ordered integer of " + significant + " bytes before offset " + at);
+                    "stored or received data is malformed: invalid ordered integer of " + significant
+                            + " bytes before offset " + at);
         }
         need(significant);
         long value = 0;

@@ -119,7 +119,8 @@ public final class CounterRecord {
     public CounterRecord(byte[] header, long... slots) {
         if (header.length > 255 || slots.length > MAX_SLOTS) {
             throw NokvException
-                    .invalid("invalid counter record with " + header.length + " header bytes and " + slots.length
+                    .invalid("stored data is damaged: invalid counter record with " + header.length
+                            + " header bytes and " + slots.length
                             + " slots");
         }
         this.header = header.clone();

@@ -8,7 +8,7 @@ public interface Entropy {
     /** Uniform in {@code [0, bound)}; {@code bound} must be positive. */
     default int nextInt(int bound) {
         if (bound <= 0) {
-            throw new IllegalArgumentException("bound must be positive: " + bound);
+            throw new IllegalArgumentException("cannot generate a random number: the bound must be positive: " + bound);
         }
         return (int) Math.unsignedMultiplyHigh(nextLong(), bound);
     }

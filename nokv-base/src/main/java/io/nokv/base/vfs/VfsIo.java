@@ -27,7 +27,7 @@ public final class VfsIo {
         while (from.hasRemaining()) {
             int n = file.write(at, from);
             if (n <= 0) {
-                throw new NokvException(FailureCode.IO_ERROR, file.path() + ": write made no progress at " + at);
+                throw new NokvException(FailureCode.IO_ERROR, file.path() + ": write made no progress at offset " + at);
             }
             at += n;
         }

@@ -68,6 +68,6 @@ final class NokvCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing");
+        throw new ParameterException(spec.commandLine(), "a command is missing; nokv --help lists the commands");
     }
 }

@@ -29,10 +29,11 @@ public record ImportOptions(byte[] source, String mount, byte[] target, boolean 
 
     public ImportOptions {
         if (stepsPerTransaction < 1 || stepsPerTransaction > 5_000) {
-            throw new IllegalArgumentException("steps per transaction: " + stepsPerTransaction);
+            throw new IllegalArgumentException(
+                    "the number of steps per transaction must be between 1 and 5000, not " + stepsPerTransaction);
         }
         if (inFlight < 1) {
-            throw new IllegalArgumentException("transactions in flight: " + inFlight);
+            throw new IllegalArgumentException("invalid number of transactions in flight: " + inFlight);
         }
     }
 

@@ -131,7 +131,8 @@ public final class BucketImport {
     private byte[] relativeKey(S3Object object) {
         if (!object.key().startsWith(source.key())) {
             throw new InputException(
-                    "the listing of " + source + " has the key " + object.key() + " of another prefix");
+                    "the listing of " + source + " has the key " + object.key()
+                            + " of another prefix than the requested one");
         }
         return object.key().substring(source.key().length()).getBytes(UTF_8);
     }

@@ -27,7 +27,7 @@ public interface NamespaceTxn extends NamespaceView {
      * @return the outcomes for the first inodes of the request, at least one
      */
     default List<RowLockRequest.Outcome> lockRows(RowLockRequest request) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this transaction cannot lock rows");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction cannot lock rows");
     }
 
     /** Returns whether the transaction holds a SHARE or EXCLUSIVE lock. */
@@ -42,7 +42,7 @@ public interface NamespaceTxn extends NamespaceView {
      * @throws NamespaceException CONFLICT if a commit since the old version conflicts with the earlier changes
      */
     default void restartAt(int mark) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this transaction cannot change its version");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction cannot change its read version");
     }
 
     /** Invalidates a mark and all later ones, and keeps the changes. A long transaction saves memory by this. */

@@ -32,12 +32,12 @@ public interface NamespaceView extends AutoCloseable {
      * lead through.
      */
     default Entry lookupPath(String mount, byte[] path, boolean followLast, PathFilter filter) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this view cannot filter paths");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace view cannot filter paths");
     }
 
     /** Resolves a path that may be relative, as if the entries that {@code filter} rejects did not exist. */
     default Entry lookupPath(String mount, EntryPath path, PathFilter filter) {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this view cannot filter paths");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace view cannot filter paths");
     }
 
     Attributes getAttr(String mount, long inode);

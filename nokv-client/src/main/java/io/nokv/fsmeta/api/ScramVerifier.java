@@ -146,7 +146,8 @@ public final class ScramVerifier {
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
             return mac;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has HmacSHA256", e);
+            throw new IllegalStateException(
+                    "a required algorithm is missing from this Java runtime, although every Java has HmacSHA256", e);
         }
     }
 
@@ -154,7 +155,8 @@ public final class ScramVerifier {
         try {
             return MessageDigest.getInstance("SHA-256").digest(message);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException(
+                    "a required algorithm is missing from this Java runtime, although every Java has SHA-256", e);
         }
     }
 

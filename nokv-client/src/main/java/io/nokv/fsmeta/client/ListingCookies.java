@@ -48,7 +48,8 @@ public final class ListingCookies {
             long hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(name.bytes())).getLong();
             return Math.max(FIRST, hash & Long.MAX_VALUE);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException(
+                    "a required algorithm is missing from this Java runtime, although every Java has SHA-256", e);
         }
     }
 

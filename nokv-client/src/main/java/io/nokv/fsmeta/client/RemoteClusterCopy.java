@@ -32,7 +32,8 @@ final class RemoteClusterCopy implements ClusterCopy {
         while (true) {
             CopyClusterResponse next = responses.next();
             if (next == null) {
-                throw new NamespaceException(Reason.CLOSED, "the server ended the copy");
+                throw new NamespaceException(Reason.CLOSED,
+                        "the server ended the copy stream before the backup was complete; repeat the backup");
             }
             all = all.concat(next.getContent());
             if (!next.getMore()) {

@@ -55,7 +55,8 @@ final class RemoteCopy implements DatabaseCopy {
     private CopyDatabaseResponse next() {
         CopyDatabaseResponse response = answers.next();
         if (response == null) {
-            throw new NamespaceException(Reason.CLOSED, "the server ended the copy");
+            throw new NamespaceException(Reason.CLOSED,
+                    "the server ended the copy stream before the backup was complete; repeat the backup");
         }
         return response;
     }

@@ -79,7 +79,8 @@ final class StreamWatch implements Watch {
         StreamWatch watch = new StreamWatch(lines, retries, request, patienceNanos);
         try {
             if (!watch.receive(patienceNanos)) {
-                throw new NamespaceException(Reason.TIMEOUT, "the watch was not confirmed before the deadline");
+                throw new NamespaceException(Reason.TIMEOUT,
+                        "cannot start watching: the watch was not confirmed before the deadline");
             }
             watch.opened = true;
             return watch;

@@ -61,7 +61,8 @@ final class MemberReplacement {
     void reconcile(ClusterView view) {
         for (Member member : table.members().present()) {
             if (member.state().departs() && view.isComplete() && hasDeparted(member, view)) {
-                LOG.log(System.Logger.Level.INFO, "node {0} has no replica left and is removed", member.id());
+                LOG.log(System.Logger.Level.INFO, "node {0} has no replica left and is removed from the cluster",
+                        member.id());
                 table.change(all -> member.equals(all.get(member.id()))
                         ? table.write(member.with(State.REMOVED))
                         : new Answer.Done(member.id()));

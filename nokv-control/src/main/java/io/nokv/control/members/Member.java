@@ -103,7 +103,8 @@ public record Member(long id, String address, String directory, State state, Str
         ByteReader in = new ByteReader(stored);
         int format = in.u8();
         if (format < PLAIN || format > WITH_ZONE) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "member " + id + " has unknown format " + format);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                    "the stored record of cluster member " + id + " has unknown format " + format);
         }
         State state = STORED.get(in.varint(STORED.size() - 1));
         Member member = new Member(id, text(in), text(in), state, format >= WITH_NOTE ? text(in) : "",

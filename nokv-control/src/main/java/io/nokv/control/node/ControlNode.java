@@ -253,7 +253,8 @@ public final class ControlNode implements AutoCloseable {
                 clock.errorNanos();
                 isInStep = sendHeartbeat(parts);
             } catch (NokvException e) {
-                LOG.log(System.Logger.Level.DEBUG, "a heartbeat has failed", e);
+                LOG.log(System.Logger.Level.DEBUG,
+                        "sending this node's heartbeat to the root region's leader has failed", e);
             }
             checkRemoval(parts.store);
             // The short pause batches the changes of many regions.

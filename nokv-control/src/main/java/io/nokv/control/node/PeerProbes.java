@@ -104,7 +104,7 @@ final class PeerProbes {
                 if (probe != null && probe.reachesCoordinator() && now.add(voter) && before.contains(voter)) {
                     LOG.log(System.Logger.Level.WARNING,
                             "this node cannot reach the leader of the root region; "
-                                    + "transferring its leaderships to node {0}",
+                                    + "transferring the leadership of the regions that this node leads to node {0}",
                             voter);
                     led.stream().filter(status -> Replicas.voters(status.region()).contains(voter))
                             .forEach(status -> store.transferLeader(status.region().header(), voter));

@@ -104,7 +104,7 @@ final class RegionMeters {
         try {
             meter.sample(status, round, regions, scheduling, clock);
         } catch (NokvException e) {
-            LOG.log(System.Logger.Level.DEBUG, "cannot measure region " + id, e);
+            LOG.log(System.Logger.Level.DEBUG, "cannot measure the size and load of region " + id, e);
             return true;
         }
         if (!before.equals(meter.load())) {

@@ -35,7 +35,9 @@ public record RootEvent(long revision, long recordedAtMillis, Action action, Fac
         ByteReader in = new ByteReader(stored);
         int format = in.u8();
         if (format != FORMAT) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "unknown root event format " + format);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                    "cannot read a cluster metadata event: unknown format " + format
+                            + "; the event is damaged or was written by a newer release");
         }
         long revision = in.varint();
         long millis = in.u64();
@@ -53,7 +55,9 @@ public record RootEvent(long revision, long recordedAtMillis, Action action, Fac
 
     private static <E> E constant(E[] all, int number) {
         if (number >= all.length) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "unknown root event type " + number);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                    "cannot read a cluster metadata event: unknown type " + number
+                            + "; the event is damaged or was written by a newer release");
         }
         return all[number];
     }

@@ -142,7 +142,7 @@ public final class TimestampOracle {
 
     private static void requireOpen(long before) {
         if (before == CLOSED) {
-            throw new NokvException(FailureCode.CLOSED, "the timestamp oracle is closed");
+            throw new NokvException(FailureCode.CLOSED, "cannot get a timestamp: the timestamp oracle is closed");
         }
     }
 

@@ -106,7 +106,7 @@ final class StepRights implements StepGuard {
         switch (step) {
             case MayFail alone -> require(view, alone.mutation(), resolve);
             case Change _,Query.LookupPath _,Query.Require _ -> throw new NamespaceException(Reason.UNSUPPORTED,
-                    "paths and conditions can be checked only inside their transaction");
+                    "cannot check access rights in advance: paths and conditions can be checked only inside their transaction");
             case Query.Lookup query -> {
                 SubtreeView part = seen(view, mount);
                 if (part != null) {

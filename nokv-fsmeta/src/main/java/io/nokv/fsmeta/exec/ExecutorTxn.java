@@ -118,7 +118,8 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
 
     private void undo(int mark) {
         if (mark < 0 || mark >= marks.size()) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "no mark " + mark + " in this transaction");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "cannot roll back: there is no savepoint " + mark + " in this transaction");
         }
         changes.rollbackTo(marks.get(mark).changes);
         marks.subList(mark + 1, marks.size()).clear();

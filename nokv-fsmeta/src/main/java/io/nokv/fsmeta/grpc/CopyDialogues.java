@@ -27,7 +27,8 @@ record CopyDialogues(Namespace namespace) {
                 long file = Integer.toUnsignedLong(request.getFile());
                 if (file >= files.size()) {
                     throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                            "file index " + file + " is out of range; the copy has " + files.size() + " files");
+                            "invalid backup request: file index " + file + " is out of range; the copy has "
+                                    + files.size() + " files");
                 }
                 copy.read(files.get((int) file), content -> client
                         .send(CopyDatabaseResponse.newBuilder().setContent(ByteString.copyFrom(content)).build()));

@@ -56,7 +56,7 @@ record PathCalls(Namespace namespace, ReadCalls reads) {
                         .setDu(reads.du(q.toBuilder().setDirectory(out.getDirectory()).setVersion(version).build())));
             }
             case LISTING_NOT_SET -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "the listing is missing or of a kind unknown to this server");
+                    "invalid request: the type of the listing is missing or of a kind unknown to this server");
         };
     }
 

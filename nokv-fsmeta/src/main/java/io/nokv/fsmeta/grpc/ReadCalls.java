@@ -119,7 +119,8 @@ final class ReadCalls {
 
     ReadDirResponse readDir(ReadDirRequest q) {
         if (q.getWithContent()) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "ReadDir returns no contents; use ReadDirPlus");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "ReadDir returns no contents of files; use ReadDirPlus");
         }
         ReadDirResponse.Builder out = ReadDirResponse.newBuilder();
         String mount = WireRequests.mount(q.getMount());

@@ -86,7 +86,8 @@ public record ContentRecord(Content.Kind kind, String checksum, String location,
             case 1 -> Content.Kind.EXTENTS;
             case 2 -> Content.Kind.LOCATION;
             case 3 -> Content.Kind.INLINE;
-            default -> throw new NokvException(FailureCode.CORRUPTION, "content of unknown kind " + code);
+            default -> throw new NokvException(FailureCode.CORRUPTION,
+                    "the stored content record of a file has the unknown kind " + code);
         };
         String checksum = new String(in.bytes(), StandardCharsets.UTF_8);
         String location = new String(in.bytes(), StandardCharsets.UTF_8);

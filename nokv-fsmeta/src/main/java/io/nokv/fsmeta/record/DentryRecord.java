@@ -53,7 +53,7 @@ public sealed interface DentryRecord {
         int flags = in.u8();
         if ((flags & ~(REMOTE | LOCAL_NUMBER)) != 0) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "invalid directory entry flags " + Integer.toHexString(flags));
+                    "stored metadata is damaged: invalid directory entry flags " + Integer.toHexString(flags));
         }
         long number = in.varint();
         long inode = (flags & LOCAL_NUMBER) != 0 ? Inodes.of(Inodes.group(parent), number) : number;
@@ -64,7 +64,7 @@ public sealed interface DentryRecord {
             FileType type = FileType.ofCode(in.u8());
             if (type == null || type == FileType.DIRECTORY) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "invalid directory entry for inode " + inode + " of type " + type);
+                        "stored metadata is damaged: invalid directory entry for inode " + inode + " of type " + type);
             }
             record = new Remote(inode, type);
         }

@@ -49,7 +49,8 @@ public final class IndexedValue {
                     return value.toBytes();
                 }
                 if (next != ESCAPED) {
-                    throw new NokvException(FailureCode.CORRUPTION, "invalid escape " + next + " in an indexed value");
+                    throw new NokvException(FailureCode.CORRUPTION,
+                            "an extended attribute index is damaged: invalid escape " + next + " in an indexed value");
                 }
             }
             value.u8(b);

@@ -65,7 +65,8 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
         int flags = in.u8();
         FileType type = FileType.ofCode(flags & TYPE_MASK);
         if (type == null || (flags & ~(TYPE_MASK | RDEV | XATTRS | CONTENT)) != 0) {
-            throw new NokvException(FailureCode.CORRUPTION, "invalid inode flags " + Integer.toHexString(flags));
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "stored metadata is damaged: invalid inode flags " + Integer.toHexString(flags));
         }
         int mode = in.varint(07777);
         int uid = unsignedInt(in);
@@ -85,7 +86,8 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
     static int unsignedInt(ByteReader in) {
         long value = in.varint();
         if (value >>> 32 != 0) {
-            throw new NokvException(FailureCode.CORRUPTION, "owner " + value + " is longer than 32 bits");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "a stored inode record is damaged: its uid or gid " + value + " is longer than 32 bits");
         }
         return (int) value;
     }

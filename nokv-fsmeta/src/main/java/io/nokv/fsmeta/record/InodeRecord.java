@@ -81,7 +81,7 @@ public sealed interface InodeRecord {
             long home = in.varint();
             record = new Whole(InodeBody.read(in), links, home);
         } else {
-            throw new NokvException(FailureCode.CORRUPTION, "unknown inode record form " + form);
+            throw new NokvException(FailureCode.CORRUPTION, "a stored inode record has the unknown format " + form);
         }
         ValueHeader.end(in, version);
         return record;
@@ -91,7 +91,8 @@ public sealed interface InodeRecord {
         try {
             return FileName.of(in.raw(in.varint(FileName.MAX_BYTES)));
         } catch (NamespaceException e) {
-            throw new NokvException(FailureCode.CORRUPTION, "invalid name in an inode record: " + e.getMessage());
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "stored metadata is damaged: invalid name in an inode record: " + e.getMessage());
         }
     }
 }

@@ -180,7 +180,8 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
         try {
             return XattrName.of(in.bytes());
         } catch (NamespaceException e) {
-            throw new NokvException(FailureCode.CORRUPTION, "invalid attribute name in an index: " + e.getMessage());
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "a stored mount record is damaged: invalid attribute name in an index: " + e.getMessage());
         }
     }
 }

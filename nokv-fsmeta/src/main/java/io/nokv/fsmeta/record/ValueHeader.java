@@ -38,8 +38,9 @@ final class ValueHeader {
         int magic = in.u8();
         int letter = in.u8();
         if (magic != MAGIC || letter != kind.letter()) {
-            throw new NokvException(FailureCode.CORRUPTION, "invalid record header " + Integer.toHexString(magic) + " "
-                    + Integer.toHexString(letter) + "; expected a " + kind + " record");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "stored metadata is damaged: invalid record header " + Integer.toHexString(magic) + " "
+                            + Integer.toHexString(letter) + "; expected a " + kind + " record");
         }
         int version = in.u8();
         if (version == 0 || version >= FIRST_INCOMPATIBLE && version > known) {

@@ -59,7 +59,7 @@ final class TransactionSpace implements SpillSpace {
         if (usedByAll.addAndGet(bytes) > maxBytesOfAll) {
             usedByAll.addAndGet(-bytes);
             throw new NokvException(FailureCode.TOO_LARGE, "large transactions exceed the " + (maxBytesOfAll >> 20)
-                    + " MiB of heap that a process without a disk has for them; connect to a store, or split the transaction");
+                    + " MiB of heap that a process without a disk can use to buffer them; connect to a node that stores data, or split the transaction");
         }
         used += bytes;
     }

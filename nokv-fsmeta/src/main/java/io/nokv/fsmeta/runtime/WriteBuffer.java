@@ -159,8 +159,9 @@ final class WriteBuffer {
         for (CounterRecord.Delta delta : deltas) {
             record = record.apply(delta);
             if (record == null) {
-                throw NokvException.invalid("delta " + delta + " exceeds the bounds of the record at " + Bytes.show(key)
-                        + ", which this transaction wrote");
+                throw NokvException.invalid(
+                        "the counter update " + delta + " exceeds the bounds of the record at " + Bytes.show(key)
+                                + ", which this transaction wrote");
             }
         }
         return record.encode();
@@ -275,7 +276,8 @@ final class WriteBuffer {
     /** INVALID_ARGUMENT for a mark that was not given, or was rolled back before. */
     void rollbackTo(int mark) {
         if (mark < 0 || mark > mark()) {
-            throw NokvException.invalid("no mark " + mark + " in a transaction of " + mark() + " writes");
+            throw NokvException.invalid(
+                    "cannot roll back: there is no savepoint " + mark + " in a transaction of " + mark() + " writes");
         }
         Invariant.check(!staged, "a staged transaction is not rolled back to a mark");
         if (mark == 0 && spilled != null) {

@@ -69,7 +69,7 @@ public interface Txn extends View, AutoCloseable {
      * @return null, or a written or checked key that has changed between the two versions; the transaction has then not moved
      */
     default byte[] advanceTo(Txn newer) {
-        throw new UnsupportedOperationException("this transaction cannot change its version");
+        throw new UnsupportedOperationException("this type of transaction cannot change its read version");
     }
 
     /** Invalidates all marks, so that the memory for rolling back can be freed. */

@@ -158,7 +158,8 @@ public interface TxnRunner extends AutoCloseable {
      * leader may repeat the numbers of a node that it cannot reach, so the caller must detect duplicates. Only for a {@linkplain #isDistributed distributed} store.
      */
     default long claim(byte[] key, long floor, int count) {
-        throw new UnsupportedOperationException("only a distributed store allocates numbers");
+        throw new UnsupportedOperationException(
+                "only a distributed store can allocate ranges of numbers; this store is not distributed");
     }
 
     /** The arguments of {@link #claim}. */
@@ -174,7 +175,7 @@ public interface TxnRunner extends AutoCloseable {
      * store, where {@link #observe} reports nothing.
      */
     default void awaitChanges(long after, long timeoutNanos) {
-        throw new UnsupportedOperationException("this store reports its commits to observers");
+        throw new UnsupportedOperationException("cannot wait for changes: this store reports its commits to observers");
     }
 
     /** See {@link io.nokv.fsmeta.api.Namespace#copyCluster}. */

@@ -82,7 +82,8 @@ public final class FeedEvents {
     private static void header(ByteReader in) {
         int version = in.u8();
         if (version != VERSION) {
-            throw new NokvException(FailureCode.CORRUPTION, "unknown event format version " + version);
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "an event in the change log has the unknown format version " + version);
         }
     }
 

@@ -78,6 +78,6 @@ public record PagedEvents(int count, long id, boolean removesTrees, BitSet direc
             }
         }
         throw new NokvException(FailureCode.VERSION_TOO_OLD,
-                "the events of the commit at " + version + " have expired");
+                "the change events of the commit at version " + version + " have expired");
     }
 }

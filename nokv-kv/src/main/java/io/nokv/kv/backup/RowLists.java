@@ -78,7 +78,8 @@ public final class RowLists {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException(
+                    "a required algorithm is missing from this Java runtime, although every JDK has SHA-256", e);
         }
     }
 

@@ -115,8 +115,9 @@ public final class ClusterExport implements AutoCloseable {
                 route -> exports.versions(route, request, wanted.least(), header.version(), patience));
         if (page.safePoint().isAfter(wanted.least())
                 && wanted.later().stream().noneMatch(range -> range.version().equals(page.safePoint()))) {
-            throw new NokvException(FailureCode.VERSION_TOO_OLD, "the garbage collection safe point moved to "
-                    + page.safePoint().value() + " while this node was disconnected; repeat the backup");
+            throw new NokvException(FailureCode.VERSION_TOO_OLD,
+                    "the backup failed: the garbage collection safe point moved to "
+                            + page.safePoint().value() + " while this node was disconnected; repeat the backup");
         }
         return page.page();
     }

@@ -180,7 +180,8 @@ final class ClusterStaging implements Decisions {
             try {
                 work.run();
             } catch (NokvException e) {
-                LOG.log(System.Logger.Level.DEBUG, "cannot " + what + " the large transaction " + startTs, e);
+                LOG.log(System.Logger.Level.DEBUG,
+                        "cannot " + what + " the large transaction with start timestamp " + startTs, e);
             }
         }
 

@@ -177,7 +177,8 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         try {
             work.run();
         } catch (NokvException e) {
-            LOG.log(System.Logger.Level.DEBUG, "the task " + name + " is postponed until its next run", e);
+            LOG.log(System.Logger.Level.DEBUG,
+                    "the background task " + name + " failed and is retried at its next scheduled run", e);
         }
     }
 

@@ -147,7 +147,8 @@ final class RegionExports {
         if (value == null) {
             fences(region).safePoints().check(request.safePoint, VersionedKey.userKeyOf(key));
             throw new NokvException(FailureCode.CORRUPTION,
-                    "region " + region.region().id() + " is missing the value of " + Bytes.show(key));
+                    "cannot back up damaged data: region " + region.region().id() + " is missing the value of "
+                            + Bytes.show(key));
         }
         return value;
     }

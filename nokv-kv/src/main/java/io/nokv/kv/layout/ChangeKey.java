@@ -36,7 +36,8 @@ public final class ChangeKey {
             return Bytes.concat(of(commitTs),
                     Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(annotation), DIGEST_BYTES));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException(
+                    "a required algorithm is missing from this Java runtime, although every JDK has SHA-256", e);
         }
     }
 

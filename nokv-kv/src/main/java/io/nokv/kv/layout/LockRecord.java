@@ -69,11 +69,12 @@ public record LockRecord(WriteRecord.Kind kind, byte[] primary, Timestamp startT
         int format = in.u8();
         if (format != FORMAT) {
             throw new NokvException(format > FORMAT ? FailureCode.UNSUPPORTED_VERSION : FailureCode.CORRUPTION,
-                    "unknown lock record format " + format);
+                    "a stored transaction lock record has the unknown format " + format);
         }
         int kind = in.u8();
         if (kind >= KINDS.length || KINDS[kind] == WriteRecord.Kind.ROLLBACK) {
-            throw new NokvException(FailureCode.CORRUPTION, "unknown lock record kind " + kind);
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "a stored transaction lock record has the unknown kind " + kind);
         }
         byte[] primary = in.bytes();
         Timestamp startTs = timestamp(in);
@@ -91,7 +92,8 @@ public record LockRecord(WriteRecord.Kind kind, byte[] primary, Timestamp startT
     private static Timestamp timestamp(ByteReader in) {
         long value = in.varint();
         if (value < 0) {
-            throw new NokvException(FailureCode.CORRUPTION, "lock record with a negative timestamp");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "stored transaction data is damaged: found a lock record with a negative timestamp");
         }
         return new Timestamp(value);
     }

@@ -71,7 +71,8 @@ public record PartRecord(SharedTxn txn, boolean committed, List<byte[]> keys) {
         int format = in.u8();
         if (format != FORMAT) {
             throw new NokvException(format > FORMAT ? FailureCode.UNSUPPORTED_VERSION : FailureCode.CORRUPTION,
-                    "unknown format " + format + " of a cross-region transaction record");
+                    "stored data is damaged or from a newer release: unknown format " + format
+                            + " of a cross-region transaction record");
         }
         boolean committed = in.u8() != 0;
         List<byte[]> stores = read(in);

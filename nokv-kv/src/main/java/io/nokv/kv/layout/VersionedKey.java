@@ -116,7 +116,7 @@ public final class VersionedKey {
     public static long timestampOfTail(long tail) {
         if (tail >= 0) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "not a versioned key: it ends in " + Long.toHexString(tail));
+                    "a stored MVCC key is damaged: its version suffix is invalid: " + Long.toHexString(tail));
         }
         return ~tail;
     }
@@ -228,6 +228,7 @@ public final class VersionedKey {
     }
 
     private static NokvException malformed(byte[] stored) {
-        return new NokvException(FailureCode.CORRUPTION, "not a versioned key: " + Bytes.show(stored));
+        return new NokvException(FailureCode.CORRUPTION,
+                "a stored MVCC key is damaged: it has no valid version suffix: " + Bytes.show(stored));
     }
 }

@@ -32,12 +32,14 @@ public final class WriteHead {
         expiresAtMillis = (head & WriteRecord.EXPIRES) != 0 ? varint() : 0;
         baseTs = kind == Kind.ADD ? commitTsValue - varint() : commitTsValue;
         if (startTs < 0 || baseTs < 0) {
-            throw new NokvException(FailureCode.CORRUPTION, "write record with a negative timestamp");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "stored MVCC data is damaged: found a write record with a negative timestamp");
         }
         isLong = (head & WriteRecord.LONG) != 0;
         boolean hasValue = !isLong && (kind == Kind.PUT || kind == Kind.ADD);
         if (!hasValue && at != end) {
-            throw new NokvException(FailureCode.CORRUPTION, (end - at) + " unexpected bytes after a write record");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    (end - at) + " unexpected bytes after a write record; the stored MVCC data is damaged");
         }
     }
 
@@ -53,7 +55,8 @@ public final class WriteHead {
                 return value;
             }
         }
-        throw new NokvException(FailureCode.CORRUPTION, "invalid number in a write record");
+        throw new NokvException(FailureCode.CORRUPTION,
+                "stored MVCC data is damaged: invalid number in a write record");
     }
 
     public Kind kind() {

@@ -138,11 +138,13 @@ public record WriteRecord(Kind kind, Timestamp commitTs, Timestamp startTs, long
         if (head >>> FORMAT_SHIFT != FORMAT) {
             throw new NokvException(head >>> FORMAT_SHIFT > FORMAT
                     ? FailureCode.UNSUPPORTED_VERSION
-                    : FailureCode.CORRUPTION, "unknown write record format " + (head >>> FORMAT_SHIFT));
+                    : FailureCode.CORRUPTION,
+                    "a stored MVCC write record has the unknown format " + (head >>> FORMAT_SHIFT));
         }
         int ordinal = head & KIND_MASK;
         if (ordinal >= KINDS.length) {
-            throw new NokvException(FailureCode.CORRUPTION, "unknown write record kind " + ordinal);
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "a stored MVCC write record has the unknown kind " + ordinal);
         }
         return KINDS[ordinal];
     }

@@ -136,7 +136,8 @@ final class CommitQueue {
         try {
             if (one.stamp instanceof Stamp.Issued && !commitTs.isAfter(placed)) {
                 // Only a root that answered after its lease had ended can cause this.
-                throw new NokvException(FailureCode.OVERLOADED, "the timestamp of a commit was out of date");
+                throw new NokvException(FailureCode.OVERLOADED,
+                        "cannot commit: the commit timestamp is not later than that of an earlier commit; try again");
             }
             WriteTicket ticket = entry.place(one.stamp);
             guard.lock();

@@ -359,7 +359,7 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         try {
             holding.duty.close();
         } catch (Exception e) {
-            LOG.log(System.Logger.Level.WARNING, "error while stepping down as leader", e);
+            LOG.log(System.Logger.Level.WARNING, "error while stepping down as leader of a region", e);
         }
         // What still waits for a write must not wait for a majority that may never come.
         holding.writes.close(orderly ? SETTLE_NANOS : 0);

@@ -249,7 +249,8 @@ public final class RegionWrites {
                 case OnePhaseCommit.Outcome.RolledBack _ -> new Decision.RolledBack();
                 case OnePhaseCommit.Outcome.Refused(var why) -> new Decision.Ended(new CommitAnswer.Refused(why));
                 case OnePhaseCommit.Outcome.Committed _ ->
-                    throw new NokvException(FailureCode.UNKNOWN_OUTCOME, "a commit arrived twice");
+                    throw new NokvException(FailureCode.UNKNOWN_OUTCOME,
+                            "the same commit request arrived twice at the leader; the outcome of the transaction is unknown");
                 case OnePhaseCommit.Outcome.Ready ready -> {
                     ticket = writer.submit(ChangeLog.note(ready.seal(commitTs), commitTs, writes.annotation()),
                             writes.mutations());

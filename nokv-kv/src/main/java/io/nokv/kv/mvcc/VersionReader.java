@@ -63,7 +63,8 @@ public final class VersionReader {
         byte[] value = engine.get(Family.DEFAULT, VersionedKey.at(userKey, startTs), null);
         if (value == null) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "the stored value of key " + Bytes.show(userKey) + " at version " + commitTs + " is missing");
+                    "the database is damaged: the stored value of key " + Bytes.show(userKey) + " at version "
+                            + commitTs + " is missing");
         }
         return value;
     }

@@ -112,7 +112,8 @@ final class BatchWriter {
             boolean committed = connections.call(batch::resolve,
                     e -> !rolledBack || !error.getSQLState().equals(e.getSQLState()));
             LOG.log(rolledBack ? System.Logger.Level.DEBUG : System.Logger.Level.INFO,
-                    "a batch" + (committed ? " was committed" : " was not committed") + " after the error "
+                    "a batch of transactions" + (committed ? " was committed" : " was not committed")
+                            + " after the error "
                             + PostgresFailure.describe(error));
             return committed;
         } catch (RuntimeException | Error e) {

@@ -76,7 +76,8 @@ final class CommitGroup {
                 yield new Result(request, new CommitAnswer.Committed(commitTs), true);
             }
             case OnePhaseCommit.Outcome.Committed _,OnePhaseCommit.Outcome.Locked _,OnePhaseCommit.Outcome.RolledBack _ ->
-                throw new IllegalStateException("the store has no lock records and no rollback records");
+                throw new IllegalStateException(
+                        "internal error: a commit found a lock, rollback or earlier commit record, which the PostgreSQL store does not use");
         };
     }
 

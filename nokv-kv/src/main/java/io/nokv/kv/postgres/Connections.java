@@ -232,7 +232,7 @@ final class Connections implements AutoCloseable {
         try {
             connection.abort(Runnable::run);
         } catch (SQLException e) {
-            LOG.log(System.Logger.Level.DEBUG, "cannot abort a connection", e);
+            LOG.log(System.Logger.Level.DEBUG, "cannot abort a connection to the PostgreSQL store", e);
         }
     }
 
@@ -241,7 +241,7 @@ final class Connections implements AutoCloseable {
             try {
                 connection.close();
             } catch (SQLException e) {
-                LOG.log(System.Logger.Level.DEBUG, "cannot close a connection", e);
+                LOG.log(System.Logger.Level.DEBUG, "cannot close a connection to the PostgreSQL store", e);
             }
         }
     }

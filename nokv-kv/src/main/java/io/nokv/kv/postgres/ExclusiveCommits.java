@@ -119,7 +119,10 @@ final class ExclusiveCommits implements GroupCommit.Target {
             if (result.rows().isEmpty()) {
                 lease.verify(predecessor, result);
                 // A delayed statement has raised the token, or the histories differ. The lookup distinguishes the two.
-                throw new SQLException("the database is not at " + predecessor, PostgresFailure.SERIALIZATION_FAILURE);
+                throw new SQLException(
+                        "cannot commit: the last commit in the PostgreSQL database is not the expected one, "
+                                + predecessor,
+                        PostgresFailure.SERIALIZATION_FAILURE);
             }
             lease.committed(issued, sentNanos);
         }

@@ -261,7 +261,8 @@ public final class PostgresKv implements LeasedStore {
             }
         } catch (NokvException e) {
             // A successor waits until the lease expires, and starts above every timestamp that was issued.
-            LOG.log(System.Logger.Level.DEBUG, "cannot release the lease", e);
+            LOG.log(System.Logger.Level.DEBUG,
+                    "cannot release this server's lease on the PostgreSQL store during shutdown", e);
         } finally {
             connections.close();
         }

@@ -124,7 +124,8 @@ final class Query {
         Position position;
         try (ResultSet store = statement.getResultSet()) {
             if (!store.next()) {
-                throw new SQLException("the table nokv.store is empty", "55000");
+                throw new SQLException("the table nokv.store is empty; finish restoring the schema nokv in PostgreSQL",
+                        "55000");
             }
             if (store.getBoolean(4)) {
                 // A replica may lag without having lost anything.

@@ -284,7 +284,9 @@ public final class SharedPostgresKv implements LeasedStore {
             background.awaitIdle();
             lease.release();
         } catch (NokvException e) {
-            LOG.log(System.Logger.Level.DEBUG, "cannot release the lease; the other servers evict this one", e);
+            LOG.log(System.Logger.Level.DEBUG,
+                    "cannot release this server's lease on the PostgreSQL store; the other servers will evict this server when the lease expires",
+                    e);
         } finally {
             lease.connections.close();
         }

@@ -41,7 +41,8 @@ final class ChangeLogCopy {
                     writes.write(batch, Durability.FSYNC);
                     batch = new WriteBatch();
                     if (!goesOn.getAsBoolean()) {
-                        throw new NokvException(FailureCode.OVERLOADED, "this node is no longer the leader");
+                        throw new NokvException(FailureCode.OVERLOADED,
+                                "cannot finish copying the change log of a region: this node is no longer the leader");
                     }
                 }
             }

@@ -56,7 +56,8 @@ public class RegionEngine implements Engine {
 
     @Override
     public WriteTicket submit(WriteBatch batch) {
-        throw new UnsupportedOperationException("a replica is written to through the log of its region");
+        throw new UnsupportedOperationException(
+                "cannot write to a replica directly: a replica is written to through the log of its region");
     }
 
     @Override
@@ -109,7 +110,8 @@ public class RegionEngine implements Engine {
 
     @Override
     public long ingest(String directory, Ingest how, WriteBatch beside) {
-        throw NokvException.invalid("files come into a region through the store of regions");
+        throw NokvException
+                .invalid("cannot ingest files into a region directly; use the Raft store that hosts the regions");
     }
 
     @Override

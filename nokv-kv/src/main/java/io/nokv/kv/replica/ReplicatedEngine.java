@@ -96,7 +96,8 @@ public final class ReplicatedEngine extends RegionEngine {
             long token, Runnable onLost) {
         ProposalOutcome outcome = store.propose(region.header(), WriteCommand.begin(token)).await();
         if (!(outcome instanceof ProposalOutcome.Applied(long index, byte[] _))) {
-            throw new NokvException(FailureCode.OVERLOADED, "cannot take over as leader: " + describe(outcome));
+            throw new NokvException(FailureCode.OVERLOADED, "this node cannot take over as leader of region "
+                    + region.id() + ", because its first Raft proposal was not applied: " + describe(outcome));
         }
         return new ReplicatedEngine(engine, store, region, scheduler, token, index, onLost);
     }
@@ -126,7 +127,8 @@ public final class ReplicatedEngine extends RegionEngine {
                 || status.region().epoch().version() > region.epoch().version()
                 || status.state() != RegionStatus.State.SERVING && status.state() != RegionStatus.State.FROZEN) {
             throw new NokvException(FailureCode.OVERLOADED,
-                    "the replica of region " + region.regionId() + " has changed");
+                    "the replica of region " + region.regionId()
+                            + " has changed its leader, key range or state during the request; try again");
         }
     }
 

@@ -52,11 +52,12 @@ final class WriteCommand {
             Family family = Family.ofCode(code / 2);
             if (family == null || !WriteApplier.FAMILIES.contains(family)) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "unknown column family " + code / 2 + " in a replicated write");
+                        "cannot apply a Raft log entry: unknown column family " + code / 2 + " in a replicated write");
             }
             byte[] key = in.bytes();
             if (!KeyRange.ALL.contains(key)) {
-                throw new NokvException(FailureCode.CORRUPTION, "a replicated write has no key");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "cannot apply a Raft log entry: a replicated write has no key");
             }
             if (operation != code) {
                 into.deleteRange(family, key, in.bytes());

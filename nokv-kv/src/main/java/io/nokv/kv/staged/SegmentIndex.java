@@ -59,7 +59,8 @@ final class SegmentIndex {
             Segment next = own == null ? null : own.first(new KeyRange(first, null), false);
             if (next != null && Bytes.ORDER.compare(next.header.first(), first) <= 0) {
                 if (next.unwritten != null) {
-                    throw new NokvException(FailureCode.OVERLOADED, "the same writes are already being staged");
+                    throw new NokvException(FailureCode.OVERLOADED,
+                            "the same writes of a large transaction are already being staged by an earlier request; try again");
                 }
                 continue;
             }

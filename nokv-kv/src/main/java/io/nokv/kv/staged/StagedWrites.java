@@ -209,7 +209,8 @@ public final class StagedWrites {
     SegmentBody bodyForReader(Segment segment, Engine engine) {
         SegmentBody body = segment.body(engine);
         if (retired) {
-            throw new NokvException(FailureCode.OVERLOADED, "the leadership of the region ended during a read");
+            throw new NokvException(FailureCode.OVERLOADED,
+                    "this node's leadership of the region ended during a read; try again");
         }
         return body;
     }

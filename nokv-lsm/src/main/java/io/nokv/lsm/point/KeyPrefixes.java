@@ -65,7 +65,8 @@ public final class KeyPrefixes {
             Family family = Family.ofCode(in.u8());
             PrefixRule rule = new PrefixRule(in.u8(), in.u8(), in.u8() == ESCAPED);
             if (family == null) {
-                throw new NokvException(FailureCode.CORRUPTION, "key prefixes refer to an unknown column family");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "stored engine metadata is damaged: key prefixes refer to an unknown column family");
             }
             read = read.with(family, rule);
         }

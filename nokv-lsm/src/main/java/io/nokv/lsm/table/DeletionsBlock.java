@@ -131,13 +131,15 @@ final class DeletionsBlock {
                     inOrder &= sequences[i] < sequences[i - 1];
                 }
                 if (!inOrder || family == null) {
-                    throw new NokvException(FailureCode.CORRUPTION, "range tombstones are out of order");
+                    throw new NokvException(FailureCode.CORRUPTION,
+                            "an SSTable is damaged: its range tombstones are out of order");
                 }
                 fragments.add(new RangeDeletions.Fragment(from, to, sequences));
                 before = to;
             }
             if (family == null || !read.of(family).isEmpty()) {
-                throw new NokvException(FailureCode.CORRUPTION, "range tombstones refer to an unknown column family");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "an SSTable is damaged: its range tombstones refer to an unknown column family");
             }
             read.byFamily[family.ordinal()] = RangeDeletions.of(fragments);
         }

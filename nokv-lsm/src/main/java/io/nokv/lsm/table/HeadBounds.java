@@ -79,7 +79,8 @@ final class HeadBounds {
             Family family = Family.ofCode(in.u8());
             int tailBytes = in.u8();
             if (family == null || tailBytes == 0 || tailBytes > KeyTails.MAX_BYTES) {
-                throw new NokvException(FailureCode.CORRUPTION, "invalid key tail of " + tailBytes + " bytes");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "an SSTable is damaged: it records an invalid key suffix length of " + tailBytes + " bytes");
             }
             tails = tails.with(family, tailBytes);
             bounds[family.ordinal()] = new long[]{in.u64(), in.u64()};

@@ -31,7 +31,7 @@ final class Partition extends Cached {
         int filterBytes = in.varint(raw.length);
         BloomFilter filter = BloomFilter.of(in.raw(filterBytes));
         if (filter == null) {
-            throw new NokvException(FailureCode.CORRUPTION, "the filter has an invalid size");
+            throw new NokvException(FailureCode.CORRUPTION, "an SSTable is damaged: the filter has an invalid size");
         }
         return new Partition(filter, filterBytes, TableIndex.parse(in, begin, end), identity);
     }

@@ -93,7 +93,8 @@ final class TableIndex {
             }
             byte[] key = in.bytes();
             if (key.length == 0 || before != null && Arrays.compareUnsigned(before, key) > 0) {
-                throw new NokvException(FailureCode.CORRUPTION, "a key out of order in the index");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "an SSTable is damaged: the keys in its index are out of order");
             }
             before = key;
             keyEnds[count] = keys.raw(key).size();
@@ -102,13 +103,14 @@ final class TableIndex {
             details[count] = in.varint(Integer.MAX_VALUE);
             if (bytes < BlockFormat.TRAILER_BYTES || bytes > end - offsets[count]) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "invalid partition size of " + bytes + " bytes in the index");
+                        "an SSTable is damaged: invalid partition size of " + bytes + " bytes in the index");
             }
             offsets[count + 1] = offsets[count] + bytes;
             count++;
         }
         if (offsets[count] != end) {
-            throw new NokvException(FailureCode.CORRUPTION, "the index does not cover its partitions");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "an SSTable is damaged: the partition sizes in its index do not match the stored partitions");
         }
         return new TableIndex(keys.toBytes(), Arrays.copyOf(keyEnds, count), Arrays.copyOf(sequences, count),
                 Arrays.copyOf(offsets, count + 1), Arrays.copyOf(details, count));

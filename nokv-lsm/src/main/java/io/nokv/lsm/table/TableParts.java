@@ -32,14 +32,14 @@ final class TableParts {
             BlockFormat.Place place = new BlockFormat.Place(in.varint(), in.varint(BlockFormat.MAX_RAW_BYTES));
             if (part == null || place.offset() < 0 || at >= 0 && place.offset() != at) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "the sections of the table are invalid or not contiguous");
+                        "an SSTable is damaged: the sections of the table are invalid or not contiguous");
             }
             parts.add(part, place);
             at = place.end();
         }
         if (at != end || !parts.places.containsKey(TablePart.INDEX)
                 || !parts.places.containsKey(TablePart.PROPERTIES)) {
-            throw new NokvException(FailureCode.CORRUPTION, "sections of the table are missing");
+            throw new NokvException(FailureCode.CORRUPTION, "an SSTable is damaged: sections of the table are missing");
         }
         return parts;
     }

@@ -45,7 +45,7 @@ record TableProperties(long rawKeyBytes, long rawValueBytes, Compression compres
         int code = in.u8();
         Compression compression = Compression.ofCode(code);
         if (compression == null) {
-            throw new NokvException(FailureCode.CORRUPTION, "unknown compression code " + code);
+            throw new NokvException(FailureCode.CORRUPTION, "cannot read an SSTable: unknown compression code " + code);
         }
         return new TableProperties(keyBytes, valueBytes, compression, in.varint(Integer.MAX_VALUE),
                 KeyPrefixes.decode(in), HeadBounds.decode(in));

@@ -18,7 +18,8 @@ public record ThermosOptions(int sampleOneIn, int counters, long halfLifeNanos, 
     public ThermosOptions {
         if (sampleOneIn < 0 || Integer.bitCount(sampleOneIn) > 1 || counters < 1 || halfLifeNanos < 1
                 || prefixBytes < 0 || !(writesPerSecond >= 0) || longestDelayNanos < 0) {
-            throw NokvException.invalid("one operation in " + sampleOneIn + ", " + counters + " counters, half life "
+            throw NokvException.invalid("invalid options for hot key detection: sampling of one operation in "
+                    + sampleOneIn + ", " + counters + " counters, half life "
                     + halfLifeNanos + " ns, prefixes of " + prefixBytes + " bytes, " + writesPerSecond
                     + " writes per second, delays of " + longestDelayNanos + " ns");
         }

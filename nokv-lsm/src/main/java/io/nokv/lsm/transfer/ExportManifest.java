@@ -90,7 +90,7 @@ record ExportManifest(Set<Family> families, Range range, long sequence, List<Exp
 
     private static ExportManifest decode(ByteReader in, String path) {
         if (in.u32() != MAGIC) {
-            throw new NokvException(FailureCode.CORRUPTION, "not an export manifest");
+            throw new NokvException(FailureCode.CORRUPTION, "the file is not an export manifest");
         }
         int version = in.u32();
         if (version != VERSION) {
@@ -103,7 +103,7 @@ record ExportManifest(Set<Family> families, Range range, long sequence, List<Exp
         for (int left = in.varint(Family.values().length); left > 0; left--) {
             Family family = Family.ofCode(in.u8());
             if (family == null) {
-                throw new NokvException(FailureCode.CORRUPTION, "unknown column family");
+                throw new NokvException(FailureCode.CORRUPTION, "the export manifest names an unknown column family");
             }
             families.add(family);
         }
@@ -128,7 +128,8 @@ record ExportManifest(Set<Family> families, Range range, long sequence, List<Exp
                     && Arrays.compareUnsigned(table.smallest(), table.largest()) <= 0
                     && (before == null || Arrays.compareUnsigned(before, table.smallest()) < 0);
             if (!inOrder || !holds(table.smallest()) || !holds(table.largest())) {
-                throw new NokvException(FailureCode.CORRUPTION, "the key bounds of " + table.name() + " are invalid");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "the export manifest is damaged: the key bounds of " + table.name() + " are invalid");
             }
             before = table.largest();
         }

@@ -99,13 +99,15 @@ public final class Version {
         for (VersionEdit.Removed r : edit.removed()) {
             if (next.get(r.level()).remove(r.table()) == null) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "cannot drop table " + r.table() + " from level " + r.level() + ", which does not contain it");
+                        "inconsistent manifest edit: cannot drop table " + r.table() + " from level " + r.level()
+                                + ", which does not contain it");
             }
         }
         for (VersionEdit.Added a : edit.added()) {
             TableHandle handle = known.computeIfAbsent(a.table().number(), _ -> new TableHandle(a.table(), obsolete));
             if (next.get(a.level()).put(a.table().number(), handle) != null) {
-                throw new NokvException(FailureCode.CORRUPTION, "table " + a.table().number() + " is added twice");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "inconsistent manifest edit: table " + a.table().number() + " is added twice");
             }
             waiting.remove(a.table().number());
         }
@@ -149,7 +151,8 @@ public final class Version {
             TableMeta after = tables.get(i).meta();
             if (!before.endsBefore(after.smallest())) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "tables " + before.number() + " and " + after.number() + " overlap in level " + level);
+                        "inconsistent manifest edit: tables " + before.number() + " and " + after.number()
+                                + " overlap in level " + level);
             }
         }
     }

@@ -76,23 +76,26 @@ public record VersionEdit(List<Added> added, List<Removed> removed, List<ValueFi
                 Added before = tables.remove(r.table);
                 if (before == null || before.level != r.level) {
                     throw new NokvException(FailureCode.CORRUPTION,
-                            "cannot drop table " + r.table + " from level " + r.level + ", which does not contain it");
+                            "inconsistent manifest edit: cannot drop table " + r.table + " from level " + r.level
+                                    + ", which does not contain it");
                 }
             }
             for (Added a : edit.added) {
                 if (tables.put(a.table.number(), a) != null) {
-                    throw new NokvException(FailureCode.CORRUPTION, "table " + a.table.number() + " is added twice");
+                    throw new NokvException(FailureCode.CORRUPTION,
+                            "inconsistent manifest edit: table " + a.table.number() + " is added twice");
                 }
             }
             for (long number : edit.removedValues) {
                 if (values.remove(number) == null) {
                     throw new NokvException(FailureCode.CORRUPTION,
-                            "cannot drop value file " + number + ", which does not exist");
+                            "inconsistent manifest edit: cannot drop value file " + number + ", which does not exist");
                 }
             }
             for (ValueFileMeta file : edit.addedValues) {
                 if (values.put(file.number(), file) != null) {
-                    throw new NokvException(FailureCode.CORRUPTION, "value file " + file.number() + " is added twice");
+                    throw new NokvException(FailureCode.CORRUPTION,
+                            "inconsistent manifest edit: value file " + file.number() + " is added twice");
                 }
             }
             log = edit.log == null ? log : edit.log;
@@ -171,7 +174,8 @@ public record VersionEdit(List<Added> added, List<Removed> removed, List<ValueFi
     private static byte[] key(ByteReader in) {
         byte[] key = in.bytes();
         if (key.length == 0) {
-            throw new NokvException(FailureCode.CORRUPTION, "a table bound has no column family");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "the manifest is damaged: the first or last key of an SSTable has no column family");
         }
         return key;
     }

@@ -24,7 +24,8 @@ final class MachineVfs extends ForwardingVfs {
     private <T> T powered(Supplier<T> call) {
         synchronized (disk) {
             if (disk.powerCycles() != born) {
-                throw new NokvException(FailureCode.IO_ERROR, "the power of this machine was cut");
+                throw new NokvException(FailureCode.IO_ERROR,
+                        "simulated power failure: the power of this machine was cut");
             }
             return call.get();
         }

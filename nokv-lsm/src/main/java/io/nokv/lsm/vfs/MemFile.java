@@ -30,7 +30,8 @@ final class MemFile implements VfsFile {
             throw new NokvException(FailureCode.CLOSED, path + ": the file is closed");
         }
         if (born != vfs.powerCycles()) {
-            throw new NokvException(FailureCode.IO_ERROR, path + ": opened before the power was cut");
+            throw new NokvException(FailureCode.IO_ERROR, path
+                    + ": the file handle is invalid, because it was opened before the power was cut in the simulation");
         }
         if (toWrite && !writable) {
             throw new NokvException(FailureCode.IO_ERROR, path + ": the file is open read-only");

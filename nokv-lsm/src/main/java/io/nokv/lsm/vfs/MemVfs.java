@@ -120,7 +120,8 @@ public final class MemVfs implements Vfs {
 
     /** As {@link #failWriteback(VfsFile, NokvException)} of every file with dirty pages; whether somebody was told is left to chance. */
     public synchronized void failWritebacks(Entropy entropy) {
-        NokvException cause = new NokvException(FailureCode.IO_ERROR, "writing back failed while no process was there");
+        NokvException cause = new NokvException(FailureCode.IO_ERROR,
+                "simulated I/O error: writing back dirty pages failed while no process was running");
         forEachFile(root, new LinkedHashSet<>(), content -> {
             if (content.isDirty()) {
                 content.failWriteback(cause, entropy.nextInt(2) == 0);

@@ -37,7 +37,8 @@ public record ValueFileMeta(long number, long bytes, Family family, int generati
         long bytes = in.varint();
         Family family = Family.ofCode(in.u8());
         if (family == null) {
-            throw new NokvException(FailureCode.CORRUPTION, "value file " + number + " has an unknown column family");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "the manifest is damaged: value file " + number + " has an unknown column family");
         }
         return new ValueFileMeta(number, bytes, family, in.u8(), ValueShare.decode(in));
     }

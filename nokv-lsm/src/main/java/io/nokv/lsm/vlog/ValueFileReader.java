@@ -108,7 +108,7 @@ final class ValueFileReader {
         long place = place(pointer);
         if (place < ValueFormat.HEADER_BYTES || place + pointer.recordBytes() > recordsEnd
                 || pointer.recordBytes() < ValueFormat.RECORD_HEADER_BYTES) {
-            throw NokvException.corruption(path, place, "a pointer to " + pointer.recordBytes()
+            throw NokvException.corruption(path, place, "an SSTable holds a pointer to " + pointer.recordBytes()
                     + " bytes outside of the file's records");
         }
         byte[] record = new byte[pointer.recordBytes()];

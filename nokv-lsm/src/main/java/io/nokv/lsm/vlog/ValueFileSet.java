@@ -54,12 +54,13 @@ public final class ValueFileSet {
         for (long number : removed) {
             if (next.remove(number) == null) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "cannot drop value file " + number + ", which does not exist");
+                        "inconsistent manifest edit: cannot drop value file " + number + ", which does not exist");
             }
         }
         for (ValueFileMeta meta : added) {
             if (next.put(meta.number(), new ValueFileHandle(meta, obsolete)) != null) {
-                throw new NokvException(FailureCode.CORRUPTION, "value file " + meta.number() + " is added twice");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "inconsistent manifest edit: value file " + meta.number() + " is added twice");
             }
         }
         ValueFileSet set = new ValueFileSet(next, new TreeMap<>(pointedTo));
@@ -73,7 +74,8 @@ public final class ValueFileSet {
             ValueShare there = held.get(pointedTo.origin());
             if (there == null || there.values() < pointedTo.values() || there.bytes() < pointedTo.bytes()) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "tables refer to " + pointedTo.values() + " values of value file " + pointedTo.origin()
+                        "the manifest is inconsistent: tables refer to " + pointedTo.values() + " values of value file "
+                                + pointedTo.origin()
                                 + ", but it has " + (there == null ? 0 : there.values()));
             }
         }

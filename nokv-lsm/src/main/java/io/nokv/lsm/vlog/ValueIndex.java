@@ -46,7 +46,8 @@ final class ValueIndex {
         ByteReader in = new ByteReader(bytes);
         int count = Math.toIntExact(meta.values());
         if (count > bytes.length) {
-            throw new NokvException(FailureCode.CORRUPTION, "the index is too short for " + count + " values");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "a value file is damaged: the index is too short for " + count + " values");
         }
         long[] origins = new long[count];
         long[] offsets = new long[count];

@@ -148,13 +148,15 @@ public final class BatchCodec {
             }
             Family family = Family.ofCode(head >>> 2);
             if (family == null) {
-                throw new NokvException(FailureCode.CORRUPTION, "unknown family " + (head >>> 2) + " in a batch");
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "a write-ahead log record is damaged: unknown column family " + (head >>> 2) + " in a batch");
             }
             switch (head & 3) {
                 case PUT -> visitor.operation(family, in.bytes(), in.bytes());
                 case DELETE -> visitor.operation(family, in.bytes(), null);
                 case DELETE_RANGE -> visitor.rangeDeletion(family, decodeRange(in));
-                default -> throw new NokvException(FailureCode.CORRUPTION, "unknown operation in a batch");
+                default -> throw new NokvException(FailureCode.CORRUPTION,
+                        "a write-ahead log record is damaged: unknown operation in a batch");
             }
         }
         in.end();

@@ -27,7 +27,8 @@ final class Channels {
         this.files = files;
         for (LogConsumer consumer : consumers) {
             if (consumer.channel() < 1 || consumer.channel() > 255 || known.containsKey(consumer.channel())) {
-                throw NokvException.invalid("channel " + consumer.channel() + " of the log for " + consumer.name());
+                throw NokvException.invalid("invalid or duplicate channel number " + consumer.channel()
+                        + " of the write-ahead log for the consumer " + consumer.name());
             }
             known.put(consumer.channel(), new Known(consumer, retention.hold(consumer.name(), Retention.NOTHING)));
         }
@@ -36,7 +37,8 @@ final class Channels {
     /** A record of a channel that nobody here consumes is kept: it is somebody's. */
     void replayed(LogPlace place, byte[] bytes, LogFormat.Frame frame) {
         if (frame.payloadBytes() < LogFormat.STREAM_HEAD_BYTES) {
-            throw new NokvException(FailureCode.CORRUPTION, "a stream record has no header");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "the write-ahead log is damaged: a stream record has no header");
         }
         ByteReader in = new ByteReader(bytes, frame.payloadAt(), LogFormat.STREAM_HEAD_BYTES);
         int channel = in.u8();
@@ -55,7 +57,7 @@ final class Channels {
     LogChannel of(LogConsumer consumer, WriteAheadLog log, GroupCommit commit) {
         Known found = known.get(consumer.channel());
         if (found == null || found.consumer != consumer) {
-            throw NokvException.invalid("the log was not opened for " + consumer.name());
+            throw NokvException.invalid("the write-ahead log was not opened for the consumer " + consumer.name());
         }
         return new End(consumer, found.hold, log, commit);
     }

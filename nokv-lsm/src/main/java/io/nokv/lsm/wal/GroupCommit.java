@@ -86,7 +86,7 @@ final class GroupCommit {
                     "the store rejects writes after this failure: " + cause.getMessage(), cause);
         }
         if (closed) {
-            throw new NokvException(FailureCode.CLOSED, "the log is closed");
+            throw new NokvException(FailureCode.CLOSED, "cannot access the write-ahead log: the log is closed");
         }
     }
 

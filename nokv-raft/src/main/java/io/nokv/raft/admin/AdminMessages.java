@@ -70,7 +70,7 @@ final class AdminMessages {
             case PEER_ROLE_OUTGOING_VOTER -> Peer.Role.OUTGOING_VOTER;
             case PEER_ROLE_DEMOTING_VOTER -> Peer.Role.DEMOTING_VOTER;
             case PEER_ROLE_UNSPECIFIED, UNRECOGNIZED ->
-                throw AdminErrors.of(AdminReason.INVALID_ARGUMENT, "a peer needs a role");
+                throw AdminErrors.of(AdminReason.INVALID_ARGUMENT, "the request must specify the role of each peer");
         };
     }
 

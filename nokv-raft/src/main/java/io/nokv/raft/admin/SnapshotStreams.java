@@ -174,7 +174,8 @@ final class SnapshotStreams {
                 case ImportOutcome.Rejected(String why) -> fail(AdminErrors.of(AdminReason.REJECTED, why));
                 case ImportOutcome.Damaged(String why) -> fail(AdminErrors.of(AdminReason.DAMAGED, why));
                 case ImportOutcome.More _ ->
-                    fail(AdminErrors.of("ImportSnapshot", new IllegalStateException("an import that does not end")));
+                    fail(AdminErrors.of("ImportSnapshot", new IllegalStateException(
+                            "an import of a snapshot does not end when its upload is complete")));
             }
         }
 

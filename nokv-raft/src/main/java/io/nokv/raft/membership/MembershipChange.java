@@ -87,7 +87,8 @@ public sealed interface MembershipChange {
                 yield new EnterJoint(steps, autoLeave);
             }
             case 3 -> new LeaveJoint();
-            default -> throw new NokvException(FailureCode.CORRUPTION, "unknown membership change kind " + kind);
+            default -> throw new NokvException(FailureCode.CORRUPTION,
+                    "cannot decode a Raft entry: unknown membership change kind " + kind);
         };
     }
 
@@ -106,7 +107,8 @@ public sealed interface MembershipChange {
             case 1 -> new Step.AddVoter(id);
             case 2 -> new Step.AddLearner(id);
             case 3 -> new Step.Remove(id);
-            default -> throw new NokvException(FailureCode.CORRUPTION, "unknown membership step kind " + kind);
+            default -> throw new NokvException(FailureCode.CORRUPTION,
+                    "cannot decode a Raft entry: unknown membership step kind " + kind);
         };
     }
 }

@@ -80,7 +80,9 @@ public record RegionDescriptor(long id, KeyRange range, RegionEpoch epoch, List<
         ByteReader in = new ByteReader(bytes);
         int format = in.u8();
         if (format != FORMAT) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "unknown region descriptor format " + format);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                    "stored or received data is damaged or from a newer release: unknown region descriptor format "
+                            + format);
         }
         long id = in.varint();
         byte[] from = in.bytes();

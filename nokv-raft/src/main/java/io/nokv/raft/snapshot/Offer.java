@@ -36,7 +36,8 @@ final class Offer {
     /** What {@code store} is told instead of pieces, or null. */
     NokvException refusal(long store) {
         return released && !takers.containsKey(store)
-                ? new NokvException(FailureCode.FILE_NOT_FOUND, "the snapshot is no longer available")
+                ? new NokvException(FailureCode.FILE_NOT_FOUND,
+                        "cannot send a Raft snapshot: the snapshot is no longer available")
                 : broken;
     }
 }

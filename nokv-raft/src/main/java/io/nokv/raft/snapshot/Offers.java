@@ -178,7 +178,8 @@ final class Offers {
 
     private TransferMessage refusal(Offer offer, long store, long id) {
         NokvException why = offer == null
-                ? new NokvException(FailureCode.FILE_NOT_FOUND, "the snapshot is no longer available")
+                ? new NokvException(FailureCode.FILE_NOT_FOUND,
+                        "cannot send a Raft snapshot: the snapshot is no longer available")
                 : offer.refusal(store);
         return why == null ? null : new TransferMessage.Sorry(id, why.code(), why.getMessage());
     }

@@ -63,7 +63,8 @@ sealed interface TransferMessage {
     static TransferMessage decode(byte[] message) {
         ByteReader in = new ByteReader(message);
         if (in.u8() != SnapshotTransfer.MESSAGE_KIND) {
-            throw new NokvException(FailureCode.CORRUPTION, "not a snapshot transfer message");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "the data received from another store is not a snapshot transfer message");
         }
         int type = in.u8();
         long offer = in.u64();

@@ -113,7 +113,8 @@ public final class RaftLogs implements LogConsumer {
             case RecordCodec.IMAGE -> {
                 Content image = RecordCodec.content(record);
                 if (image.base() == null || image.hardState() == null) {
-                    throw new NokvException(FailureCode.CORRUPTION, "a log image is incomplete");
+                    throw new NokvException(FailureCode.CORRUPTION,
+                            "the Raft log is damaged: a checkpoint record is incomplete, because it lacks the log's start position or the hard state");
                 }
                 remember(log.image(image, in, cache::drop));
             }
@@ -127,7 +128,8 @@ public final class RaftLogs implements LogConsumer {
                 forget(log);
             }
             case RecordCodec.DAMAGED -> log.damaged(RecordCodec.damage(record), in, cache::drop);
-            default -> throw new NokvException(FailureCode.CORRUPTION, "unknown Raft record kind " + kind);
+            default -> throw new NokvException(FailureCode.CORRUPTION,
+                    "the Raft log is damaged or from a newer release: unknown Raft record kind " + kind);
         }
     }
 
@@ -259,8 +261,9 @@ public final class RaftLogs implements LogConsumer {
                 log.ready(anew, new Source(record, null, position), cache::drop);
             }
             if (log.base().index() > appliedIndex) {
-                throw new NokvException(FailureCode.CORRUPTION, "the log of region " + region + " begins after "
-                        + log.base() + ", but its state machine ends at " + appliedIndex);
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "committed Raft entries are missing: the log of region " + region + " begins after "
+                                + log.base() + ", but its state machine ends at " + appliedIndex);
             }
             LogShape shape = log.shape();
             restored = new Restored(log.hardState(), membership, appliedIndex, shape);

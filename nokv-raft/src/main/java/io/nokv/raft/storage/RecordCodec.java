@@ -63,7 +63,8 @@ final class RecordCodec {
     static Content content(ByteReader in) {
         int flags = in.u8();
         if (flags > (HAS_STATE | HAS_BASE | HAS_ENTRIES)) {
-            throw new NokvException(FailureCode.CORRUPTION, "invalid Raft record flags " + flags);
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "the Raft log is damaged: invalid Raft record flags " + flags);
         }
         HardState state = (flags & HAS_STATE) == 0 ? null : EntryCodec.hardState(in);
         Base base = (flags & HAS_BASE) == 0 ? null : base(in);
@@ -71,7 +72,8 @@ final class RecordCodec {
         in.end();
         for (int i = 1; i < entries.size(); i++) {
             if (entries.get(i).index() != entries.getFirst().index() + i) {
-                throw new NokvException(FailureCode.CORRUPTION, "raft entries out of order: " + entries.get(i));
+                throw new NokvException(FailureCode.CORRUPTION,
+                        "the Raft log is damaged: the entries of a record are not consecutive at " + entries.get(i));
             }
         }
         return new Content(state, base, entries);

@@ -197,12 +197,13 @@ final class StoredLog {
     void check() {
         long begins = parts.isEmpty() ? outline.last() + 1 : parts.getFirst().first;
         if (begins != base.index() + 1) {
-            throw new NokvException(FailureCode.CORRUPTION, "the log of region " + region + " begins after " + base
-                    + ", but its first entry is " + begins);
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "damaged Raft data: the log of region " + region + " begins after " + base
+                            + ", but its first entry is " + begins);
         }
         if (hardState.commit() > outline.last() || hardState.term() < termAt(outline.last())) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "the log of region " + region + " ends at index " + outline.last() + " of term "
+                    "damaged Raft data: the log of region " + region + " ends at index " + outline.last() + " of term "
                             + termAt(outline.last()) + ", which is inconsistent with " + hardState);
         }
     }

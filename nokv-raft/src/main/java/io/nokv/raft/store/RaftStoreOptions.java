@@ -52,9 +52,10 @@ public record RaftStoreOptions(int loops, long tickNanos, ReplicaOptions replica
         public Topology {
             if (splitBytes < 0 || splitRequestsPerSecond < 0 || loadTicks < 1 || mergeTicks < 1 || mergeBytes < 0
                     || quietTicks < 1 || splitBytes > 0 && mergeBytes > splitBytes / 2) {
-                throw NokvException.invalid("regions cannot split above " + splitBytes + " bytes or "
+                throw NokvException.invalid("invalid split and merge options: regions cannot split above " + splitBytes
+                        + " bytes or "
                         + splitRequestsPerSecond + " requests/s over " + loadTicks + " ticks and merge up to "
-                        + mergeBytes + " bytes after " + quietTicks + " ticks, within " + mergeTicks);
+                        + mergeBytes + " bytes after " + quietTicks + " ticks, within " + mergeTicks + " ticks");
             }
         }
 

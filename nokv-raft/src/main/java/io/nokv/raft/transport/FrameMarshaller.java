@@ -81,7 +81,7 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
         @Override
         public int drainTo(OutputStream target) throws IOException {
             if (drained || readable != null) {
-                throw new IOException("the frame was taken before");
+                throw new IOException("cannot send a Raft message frame, because it was read or sent before");
             }
             drained = true;
             return writeTo(frame, target);
@@ -145,7 +145,7 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
                     messages.add(content);
                     bytes += content.length;
                 }
-                default -> throw damaged("an unknown field " + tag);
+                default -> throw damaged("it has an unknown field " + tag);
             }
         }
         return new Frame(hello, messages, bytes);
@@ -175,12 +175,12 @@ final class FrameMarshaller implements MethodDescriptor.Marshaller<Frame> {
                 value |= (long) (next & 0x7F) << shift;
                 if (next < 0x80) {
                     if (next < 0 || value > Integer.MAX_VALUE) {
-                        throw damaged("an invalid number");
+                        throw damaged("it contains an invalid number");
                     }
                     return (int) value;
                 }
             }
-            throw damaged("a number without end");
+            throw damaged("it contains a number without a terminating byte");
         }
 
         byte[] bytes(int length) throws IOException {

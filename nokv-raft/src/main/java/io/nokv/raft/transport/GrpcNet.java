@@ -150,7 +150,9 @@ public final class GrpcNet implements Net, AutoCloseable {
     @Override
     public void listen(long node, Inbox listener) {
         if (node != store) {
-            throw NokvException.invalid("this is the network of store " + store + ", not of " + node);
+            throw NokvException
+                    .invalid("cannot listen for the Raft messages of another store: this is the network of store "
+                            + store + ", not of " + node);
         }
         Invariant.check(inbox == null, "one listener per store", store);
         inbox = listener;
@@ -310,7 +312,7 @@ public final class GrpcNet implements Net, AutoCloseable {
                 return (EventLoop) loop;
             }
         }
-        throw new RejectedExecutionException("not on an event loop");
+        throw new RejectedExecutionException("the current thread is not an event loop of the Raft transport");
     }
 
     private void sweep(EventExecutor loop) {

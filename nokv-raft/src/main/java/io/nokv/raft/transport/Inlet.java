@@ -62,8 +62,11 @@ final class Inlet {
                 inbox.received(store, message);
             } catch (RuntimeException e) {
                 counts.dropped(DropReason.LISTENER_FAILED, 1);
-                LOG.log(Level.ERROR, "the listener failed on a message of " + message.length + " bytes from store "
-                        + store, e);
+                LOG.log(Level.ERROR,
+                        "the Raft message listener failed while handling a message of " + message.length
+                                + " bytes from store "
+                                + store,
+                        e);
             }
         }
     }

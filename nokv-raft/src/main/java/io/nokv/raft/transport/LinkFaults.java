@@ -28,8 +28,9 @@ public final class LinkFaults {
         /** INVALID_ARGUMENT when a value cannot be. */
         public Fault {
             if (!(dropShare >= 0 && dropShare <= 1) || delayNanos < 0 || jitterNanos < 0 || bytesPerSecond < 0) {
-                throw NokvException.invalid("no link can lose " + dropShare + " and delay by " + delayNanos + " + "
-                        + jitterNanos + " ns at " + bytesPerSecond + " bytes/s");
+                throw NokvException.invalid(
+                        "invalid injected network fault: drop ratio " + dropShare + ", delay " + delayNanos + " + "
+                                + jitterNanos + " ns at " + bytesPerSecond + " bytes/s");
             }
         }
 

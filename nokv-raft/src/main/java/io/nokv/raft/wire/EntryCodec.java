@@ -41,7 +41,7 @@ public final class EntryCodec {
         int kind = in.u8();
         if (kind >= KINDS.length) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "entry " + term + "/" + index + " has the unknown kind " + kind);
+                    "the Raft entry with term/index " + term + "/" + index + " has the unknown kind " + kind);
         }
         return new Entry(term, index, KINDS[kind], in.bytes());
     }

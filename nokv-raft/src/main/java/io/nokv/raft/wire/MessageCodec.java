@@ -85,7 +85,8 @@ public final class MessageCodec {
     public static Message decode(ByteReader in) {
         int format = in.u8();
         if (format != FORMAT) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "unknown Raft message format " + format);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                    "cannot decode a message from another store: unknown Raft message format " + format);
         }
         int kind = in.u8();
         long from = in.varint();
@@ -109,7 +110,8 @@ public final class MessageCodec {
             case 10 -> new Message.InstallSnapshot(from, to, term, EntryCodec.snapshot(in));
             case 11 -> new Message.TimeoutNow(from, to, term);
             case 12 -> new Message.NewerTerm(from, to, term);
-            default -> throw new NokvException(FailureCode.CORRUPTION, "unknown Raft message kind " + kind);
+            default -> throw new NokvException(FailureCode.CORRUPTION,
+                    "cannot decode a message from another store: unknown Raft message kind " + kind);
         };
     }
 }

@@ -166,7 +166,8 @@ public final class Logins implements Authenticator {
             mac.init(new SecretKeySpec(secret, "HmacSHA256"));
             return Base64.getEncoder().encodeToString(mac.doFinal(text.getBytes(StandardCharsets.UTF_8)));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has HmacSHA256", e);
+            throw new IllegalStateException(
+                    "a required algorithm is missing from this Java runtime, although every Java has HmacSHA256", e);
         }
     }
 }

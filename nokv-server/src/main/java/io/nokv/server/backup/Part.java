@@ -25,7 +25,8 @@ record Part(String name, long bytes, int checksum) {
             return new Part(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content), 0, 16)
                     + suffix, content.length, (int) checksum.getValue());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
+            throw new IllegalStateException(
+                    "a required algorithm is missing from this Java runtime, although every JDK has SHA-256", e);
         }
     }
 

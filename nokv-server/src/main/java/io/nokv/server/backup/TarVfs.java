@@ -180,12 +180,13 @@ final class TarVfs implements Vfs {
 
     @Override
     public void link(String from, String to) {
-        throw new UnsupportedOperationException("backups have no links");
+        throw new UnsupportedOperationException("tar backups do not support hard links");
     }
 
     @Override
     public AutoCloseable lock(String path) {
-        throw new UnsupportedOperationException("the archive is locked as a whole, before it is read");
+        throw new UnsupportedOperationException(
+                "cannot lock a single file in a tar backup; the whole archive is locked before it is read");
     }
 
     @Override
@@ -236,12 +237,12 @@ final class TarVfs implements Vfs {
 
         @Override
         public void truncate(long size) {
-            throw new UnsupportedOperationException("members of an archive keep their size");
+            throw new UnsupportedOperationException("cannot change the size of a file in a tar archive");
         }
 
         @Override
         public void allocate(long size) {
-            throw new UnsupportedOperationException("members of an archive keep their size");
+            throw new UnsupportedOperationException("cannot change the size of a file in a tar archive");
         }
 
         @Override

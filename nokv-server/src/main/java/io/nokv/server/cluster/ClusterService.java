@@ -267,7 +267,7 @@ final class ClusterService extends ClusterNodeImplBase {
                                 .asRuntimeException());
             } catch (RuntimeException e) {
                 LOG.log(host.isClosing() ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
-                        "a membership request failed", e);
+                        "a request to read or change the members of the cluster failed", e);
                 out.onError(Status.INTERNAL.withDescription(e.toString()).asRuntimeException());
             }
         });

@@ -123,11 +123,15 @@ final class GatewayStart {
                             .removeMember(RemoveMemberRequest.newBuilder().setId(old.node()).setAgain(true).build());
                     return;
                 } catch (StatusRuntimeException e) {
-                    LOG.log(System.Logger.Level.DEBUG, "cannot remove the former member at " + other.getAddress(), e);
+                    LOG.log(System.Logger.Level.DEBUG,
+                            "cannot remove the former member record of this gateway through the node at "
+                                    + other.getAddress(),
+                            e);
                 }
             }
             LOG.log(System.Logger.Level.WARNING,
-                    "cannot remove the former member; run: nokv cluster remove " + old.node());
+                    "cannot remove this gateway's former node id from the cluster; run: nokv cluster remove "
+                            + old.node());
         });
     }
 }

@@ -105,7 +105,7 @@ final class Membership implements StoreAddresses, AutoCloseable {
         try {
             keep(stored -> stored.began() && !current.isEmpty() && !closed ? stored.withMembers(current) : stored);
         } catch (NokvException e) {
-            LOG.log(System.Logger.Level.DEBUG, "cannot store the addresses of the members yet", e);
+            LOG.log(System.Logger.Level.DEBUG, "cannot store the addresses of the cluster members yet", e);
         }
     }
 

@@ -172,7 +172,8 @@ final class NodeHealth implements AutoCloseable {
         boolean before = isolated;
         isolated = cutOffNanos >= limitNanos;
         if (isolated && !before && !closed) {
-            LOG.log(System.Logger.Level.WARNING, ISOLATED + "; it rejects requests until it can");
+            LOG.log(System.Logger.Level.WARNING,
+                    ISOLATED + "; it rejects requests until it can reach the cluster again");
             guarded.forEach(servers -> servers.disconnectPostgresClients(isolatedFailure()));
         } else if (before && !isolated) {
             LOG.log(System.Logger.Level.INFO, "this node can reach its cluster again");

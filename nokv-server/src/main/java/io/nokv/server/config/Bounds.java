@@ -9,7 +9,7 @@ package io.nokv.server.config;
 public record Bounds(String field, long whenAbsent, long least, long most) {
     public Bounds {
         if (whenAbsent != 0 && whenAbsent < least || whenAbsent > most) {
-            throw new IllegalArgumentException("the default of " + field + " is out of its bounds");
+            throw new IllegalArgumentException("the default of " + field + " is outside its allowed range");
         }
     }
 

@@ -93,7 +93,7 @@ final class StoreCopy implements DatabaseCopy {
             Timestamp cut = DataDirectory.isOfNode(source.layout) ? ReplicaCut.oneVersion(copy) : Timestamp.MAX;
             if (cut == null) {
                 throw new NokvException(FailureCode.OVERLOADED,
-                        "the regions changed while this node was copied; try again");
+                        "the regions changed while the files of this node were copied for the backup; try again");
             }
             return cut.equals(Timestamp.MAX) ? Math.max(present, ChangeLog.last(copy).value()) : cut.value();
         }

@@ -110,7 +110,8 @@ public final class StoreServer implements AutoCloseable {
             // The active server may run on this machine with the same ports. Serving without the port fails.
             if (!warnedOfPort) {
                 warnedOfPort = true;
-                LOG.log(Level.WARNING, e.getMessage() + "; the probes are unavailable until the port is free");
+                LOG.log(Level.WARNING,
+                        e.getMessage() + "; the HTTP health probes are unavailable until the port is free");
             }
         }
     }

@@ -96,7 +96,8 @@ public enum PostgresType {
             case OID, NAME, CHAR, INTERVAL, JSON, JSONB, INT2VECTOR, OIDVECTOR, REGPROC, REGPROCEDURE, REGCLASS,
                     REGTYPE, REGNAMESPACE, REGROLE ->
                 valueOf(type.name());
-            default -> throw new IllegalArgumentException(type + " is an array type");
+            default ->
+                throw new IllegalArgumentException(type + " is an array type, but a scalar type is required here");
         };
     }
 

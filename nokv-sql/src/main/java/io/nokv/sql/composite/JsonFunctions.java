@@ -193,7 +193,8 @@ final class JsonFunctions {
 
     private static List<?> flat(Object array) {
         if (((ArrayValue) array).dimensions().size() > 1) {
-            throw SqlState.ARRAY_SUBSCRIPT.failure("a JSON path or list of keys must have one dimension");
+            throw SqlState.ARRAY_SUBSCRIPT
+                    .failure("an array that is passed as a JSON path or as a list of keys must be one-dimensional");
         }
         return texts(array);
     }

@@ -62,7 +62,7 @@ public final class FragmentRunner implements RegionScans.Program {
 
     @SuppressWarnings("TypeParameterUnusedInFormals") // It never returns.
     private static <T> T needsSession() {
-        throw new IllegalStateException("the fragment needs its session");
+        throw new IllegalStateException("a query fragment cannot run on a remote node, because it uses session state");
     }
 
     /** Returns the part of the request that is the same for all calls of an execution, or null if a parameter cannot be sent. */

@@ -73,7 +73,7 @@ public final class FunctionScans {
 
     static String path(Object argument) {
         if (argument == null) {
-            throw SqlState.NULL_NOT_ALLOWED.failure("the path is NULL");
+            throw SqlState.NULL_NOT_ALLOWED.failure("the path argument of a table function must not be NULL");
         }
         return (String) argument;
     }

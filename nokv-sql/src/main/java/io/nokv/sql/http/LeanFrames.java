@@ -154,7 +154,8 @@ final class LeanFrames {
             case Double _ -> CodedOutputStream.computeEnumSize(1, Common.Rep.DOUBLE_VALUE) + 9;
             case byte[] b -> CodedOutputStream.computeEnumSize(1, Common.Rep.BYTE_STRING_VALUE)
                     + CodedOutputStream.computeByteArraySize(5, b);
-            default -> throw new IllegalStateException("no wire form for " + cell.getClass().getSimpleName());
+            default -> throw new IllegalStateException(
+                    "cannot encode a JDBC result value of class " + cell.getClass().getSimpleName());
         };
     }
 
@@ -192,7 +193,8 @@ final class LeanFrames {
                 out.writeEnum(1, Common.Rep.BYTE_STRING_VALUE);
                 out.writeByteArray(5, b);
             }
-            default -> throw new IllegalStateException("no wire form for " + cell.getClass().getSimpleName());
+            default -> throw new IllegalStateException(
+                    "cannot encode a JDBC result value of class " + cell.getClass().getSimpleName());
         }
     }
 }

@@ -58,7 +58,7 @@ public final class StatementLocks {
 
     static StatementLocks of(Execution execution) {
         return execution.stateOf(StatementLocks.class, () -> {
-            throw new IllegalStateException("the statement locks rows outside a transaction");
+            throw new IllegalStateException("internal error: the statement tried to lock rows outside a transaction");
         });
     }
 

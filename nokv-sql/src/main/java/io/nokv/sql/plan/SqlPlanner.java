@@ -173,7 +173,8 @@ public final class SqlPlanner {
                 case SessionCommand command -> new PlannedStatement(sql, List.of(), List.of(), null, OuterSlots.NONE,
                         null, null, ControlStatement.of(command), false);
                 case UserStatement _,IndexStatement _,RelationStatement _ ->
-                    throw new IllegalArgumentException("the statement needs no plan");
+                    throw new IllegalArgumentException(
+                            "the statement manages users, indexes, tables or views and needs no plan");
             };
         }
 

@@ -70,7 +70,8 @@ final class TimedConverter extends SqlToRelConverter {
     TimedConverter(ParameterValidator validator, CalciteCatalogReader catalog, RelOptCluster cluster,
             RelBuilderFactory builders, Runnable deadline) {
         super((_, _, _, _) -> {
-            throw SqlState.NOT_SUPPORTED.failure("views are not supported");
+            throw SqlState.NOT_SUPPORTED.failure(
+                    "the planner cannot expand a view in this position; use the view's query as a subquery instead");
         }, validator, catalog, cluster, TypedCall.CONVERTLETS, CONFIG.withRelBuilderFactory(builders));
         this.deadline = deadline;
         this.parameters = validator.parameters();

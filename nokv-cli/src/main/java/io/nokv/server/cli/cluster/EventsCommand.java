@@ -55,7 +55,7 @@ final class EventsCommand extends MemberCommands.OnMembers {
     @Override
     public Integer call() {
         if (after != null && after < 0) {
-            throw new CommandFailure(ExitCode.USAGE, "--after must be a revision of 0 or more");
+            throw new CommandFailure(ExitCode.USAGE, "--after must be an event revision number of 0 or more");
         }
         return withNodes((config, nodes) -> watch(known(config), nodes));
     }

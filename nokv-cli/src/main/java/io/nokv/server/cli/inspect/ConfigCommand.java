@@ -29,7 +29,8 @@ public final class ConfigCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing");
+        throw new ParameterException(spec.commandLine(),
+                "a command is missing; nokv config --help lists the subcommands");
     }
 
     /** {@code nokv config check}. */

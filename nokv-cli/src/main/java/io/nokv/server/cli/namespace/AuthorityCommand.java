@@ -32,7 +32,7 @@ public final class AuthorityCommand extends NamespaceCommand.InMount {
         if (revoked != null) {
             long directory = namespace.lookupPath(mount(), NamespacePath.bytes(revoked), true, 0).inode();
             if (namespace.authorities(mount()).stream().noneMatch(one -> one.directory() == directory)) {
-                throw new CommandFailure(ExitCode.FAILED, revoked + " has no subtree authority of its own");
+                throw new CommandFailure(ExitCode.FAILED, revoked + " has no subtree authority of its own to revoke");
             }
             long era = namespace.changeAuthority(mount(), directory, SubtreeAuthority.Action.SEIZE, "nokv authority", 0)
                     .era();

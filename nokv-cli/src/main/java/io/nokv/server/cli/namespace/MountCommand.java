@@ -94,7 +94,8 @@ public final class MountCommand implements Runnable {
         protected Table ask(Namespace namespace) {
             if (!yes && terminal.interactiveInput() && namespace.mount(name).state() == Mount.State.ACTIVE
                     && !terminal.confirms("Retire mount " + name + "? It will be permanently read-only.")) {
-                throw new CommandFailure(ExitCode.FAILED, "mount " + name + " was not changed");
+                throw new CommandFailure(ExitCode.FAILED,
+                        "mount " + name + " was not changed, because the prompt was not confirmed");
             }
             return table(List.of(namespace.retireMount(name)));
         }
@@ -123,7 +124,8 @@ public final class MountCommand implements Runnable {
         protected Table ask(Namespace namespace) {
             if (!yes && terminal.interactiveInput()
                     && !terminal.confirms("Permanently delete all entries of mount " + name + "?")) {
-                throw new CommandFailure(ExitCode.FAILED, "mount " + name + " was not changed");
+                throw new CommandFailure(ExitCode.FAILED,
+                        "mount " + name + " was not changed, because the prompt was not confirmed");
             }
             return table(List.of(namespace.purgeMount(name)));
         }

@@ -140,7 +140,8 @@ public final class UserCommand implements Runnable {
                 }
                 return line.toString(StandardCharsets.UTF_8).stripTrailing();
             } catch (IOException e) {
-                throw new CommandFailure(ExitCode.FAILED, "the input cannot be read: " + e.getMessage());
+                throw new CommandFailure(ExitCode.FAILED,
+                        "cannot get the password: the input cannot be read: " + e.getMessage());
             }
         }
     }

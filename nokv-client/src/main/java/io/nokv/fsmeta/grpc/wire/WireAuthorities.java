@@ -29,7 +29,8 @@ public final class WireAuthorities {
     /** INVALID_ARGUMENT. */
     public static SubtreeAuthority.Action action(AuthorityAction action) {
         if (action == AuthorityAction.AUTHORITY_ACTION_UNSPECIFIED || action == AuthorityAction.UNRECOGNIZED) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the authority action is missing or unknown");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "invalid subtree authority request: the authority action is missing or unknown");
         }
         return SubtreeAuthority.Action.valueOf(action.name().substring(PREFIX.length()));
     }

@@ -111,8 +111,9 @@ public final class WireContents {
 
     public static Mutation.WriteContent write(WriteContentRequest q) {
         if (q.getReplace().getNext() != 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "the content continues at offset "
-                    + q.getReplace().getNext() + "; clear `next`, and write the further pages, too");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the content to write is only one page of a longer content, which continues at offset "
+                            + q.getReplace().getNext() + "; clear `next`, and also write the remaining pages");
         }
         ContentChange change = switch (q.getChangeCase()) {
             case REPLACE -> new ContentChange.Replace(content(q.getReplace(), Reason.INVALID_ARGUMENT));

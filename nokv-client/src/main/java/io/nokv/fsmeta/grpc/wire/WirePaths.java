@@ -48,7 +48,8 @@ public final class WirePaths {
             case SYMLINKS_UNSPECIFIED -> EntryPath.Symlinks.PARENTS;
             case SYMLINKS_ALL -> EntryPath.Symlinks.ALL;
             case SYMLINKS_NONE -> EntryPath.Symlinks.NONE;
-            case UNRECOGNIZED -> throw invalid("unknown value " + path.getSymlinksValue() + " of symlinks in a path");
+            case UNRECOGNIZED ->
+                throw invalid("unknown value " + path.getSymlinksValue() + " in the field `symlinks` of a path");
         });
     }
 
@@ -73,7 +74,7 @@ public final class WirePaths {
             case EXISTS -> message.getExists() ? Condition.exists() : Condition.absent();
             case INODE -> Condition.inode(message.getInode());
             case VERSION -> Condition.version(message.getVersion());
-            case REQUIREMENT_NOT_SET -> throw invalid("a condition needs one of exists, inode and version");
+            case REQUIREMENT_NOT_SET -> throw invalid("a condition needs one of the fields exists, inode and version");
         };
         if (message.hasDestination() && !message.getDestination()) {
             throw invalid("destination of a condition must be true or unset");
@@ -89,7 +90,8 @@ public final class WirePaths {
     private static void rejectUnknownFields(Message message) {
         if (!message.getUnknownFields().isEmpty()) {
             throw invalid("this server does not know the fields " + message.getUnknownFields().asMap().keySet()
-                    + " of " + message.getDescriptorForType().getName() + "; upgrade it");
+                    + " of " + message.getDescriptorForType().getName()
+                    + "; upgrade it to a release that supports them");
         }
     }
 
@@ -166,7 +168,8 @@ public final class WirePaths {
                 if (!step.hasApply() && WireRequests.ofStep(step, index) instanceof Mutation mutation) {
                     yield mutation;
                 }
-                throw invalid("step " + index + ": apply takes one change, not " + step.getStepCase());
+                throw invalid("step " + index + ": the field `apply` must contain a change operation, not "
+                        + step.getStepCase());
             }
         };
     }

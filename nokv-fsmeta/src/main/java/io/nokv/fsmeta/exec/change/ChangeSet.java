@@ -187,7 +187,7 @@ public final class ChangeSet {
         if (mutation instanceof Mutation.RemoveSubtree r && r.parent() == Inodes.TRASH
                 && shared.isRestoring.test(on(r.mount()).reads)) {
             throw new NamespaceException(Reason.OVERLOADED, "cannot empty the trash of mount " + r.mount()
-                    + " while a restore may need its entries; try again when the restore has finished");
+                    + " while a restore may need the entries in the trash; try again when the restore has finished");
         }
         Identity who = CallContext.current().identity();
         if (who != null) {

@@ -140,7 +140,8 @@ final class ContentPrimitive {
         }
         if (head.kind() != Content.Kind.EXTENTS && head.kind() != Content.Kind.NONE) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "the content of inode " + inode + " of mount "
-                    + m.reads.mountName + " is of kind " + head.kind() + " and has no extents; replace it as a whole");
+                    + m.reads.mountName + " is of kind " + head.kind()
+                    + " and has no extents; replace the whole content instead of a range");
         }
     }
 }

@@ -114,7 +114,7 @@ final class MutationChecks {
     private static void notTrash(long directory) {
         if (Inodes.isTrash(directory)) {
             throw new NamespaceException(Reason.NOT_PERMITTED,
-                    "cannot add or change entries in the trash; they can only be restored or permanently deleted");
+                    "cannot add or change entries in the trash; entries in the trash can only be restored or permanently deleted");
         }
     }
 

@@ -66,7 +66,7 @@ final class PermittedChanges {
             }
             case Mutation.RemoveSubtree r when !may.who.isRoot() -> throw new NamespaceException(Reason.UNSUPPORTED,
                     "cannot remove tree " + r.name() + " in one step as uid " + may.who.uid()
-                            + ": only root can; remove its entries one by one");
+                            + ": only root can do that; remove its entries one by one");
             case Mutation.RemoveSubtree r -> changes.apply(r);
             case Mutation.Open o -> changes.apply(o);
             case Mutation.Close c -> changes.apply(c);

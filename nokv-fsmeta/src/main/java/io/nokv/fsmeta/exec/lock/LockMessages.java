@@ -55,7 +55,8 @@ final class LockMessages implements LockService {
                 }
                 write(out, service.renew(held));
             }
-            default -> throw NokvException.invalid("unknown call " + call + " of the row lock table");
+            default -> throw NokvException.invalid("another node sent the unknown call " + call
+                    + " of the row lock table; check that all nodes run the same release");
         }
         return out.finish();
     }

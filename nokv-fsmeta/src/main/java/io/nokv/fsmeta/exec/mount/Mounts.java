@@ -131,7 +131,8 @@ public final class Mounts {
         byte[] key = Keys.mount(mount);
         View.Versioned row = SettingsRows.mount(view, mount);
         if (row == null) {
-            throw new NamespaceException(Reason.CORRUPTION, "mount " + name + " is registered but has no state row");
+            throw new NamespaceException(Reason.CORRUPTION, "mount " + name
+                    + " is registered but has no state row, so its stored metadata is damaged; run nokv fsck");
         }
         return new State(NamespaceReads.decoded(key, row.value(), MountRecord::decode), row.version());
     }

@@ -109,7 +109,8 @@ final class Allowances {
         } catch (NokvException e) {
             // The caller's own transaction has not been submitted, so its outcome is known.
             throw e.code() == FailureCode.UNKNOWN_OUTCOME
-                    ? new NokvException(FailureCode.OVERLOADED, "cannot refill a quota allowance: " + e.getMessage(), e)
+                    ? new NokvException(FailureCode.OVERLOADED,
+                            "cannot reserve more of a quota for this node: " + e.getMessage(), e)
                     : e;
         } finally {
             mutex.release();

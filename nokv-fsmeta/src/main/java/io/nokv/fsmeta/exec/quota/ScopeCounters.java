@@ -54,8 +54,9 @@ public record ScopeCounters(long mount, long scope, SortedMap<Long, UsageCounter
             SortedMap<Long, UsageCounter> counters = new TreeMap<>();
             for (long group : scope.getValue()) {
                 if (rows.get(at) == null) {
-                    throw new NamespaceException(Reason.CORRUPTION, "the counter in group " + group + " for the usage "
-                            + QuotaScope.describe(scope.getKey()) + " is missing; run nokv fsck");
+                    throw new NamespaceException(Reason.CORRUPTION,
+                            "stored quota data is damaged: the counter in group " + group + " for the usage "
+                                    + QuotaScope.describe(scope.getKey()) + " is missing; run nokv fsck");
                 }
                 counters.put(group, NamespaceReads.decoded(keys.get(at), rows.get(at), UsageCounter::decode));
                 at++;

@@ -84,7 +84,8 @@ public final class PathWalk {
     public static PathWalk of(NamespaceReads reads, PathHints hints, EntryPath path) {
         if (path.start() < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "start " + path.start() + " of a path refers to a step, which is valid only in a transaction");
+                    "the start inode " + path.start()
+                            + " of a path refers to a step, which is valid only in a transaction");
         }
         PathWalk walk = new PathWalk(reads, hints, path.start() == 0 ? Namespace.ROOT_INODE : path.start(),
                 path.bytes(), path.symlinks());
@@ -144,7 +145,8 @@ public final class PathWalk {
             case Missing missing ->
                 refuse(Reason.NOT_FOUND, "there is no entry " + missing.name().escaped() + " on the path");
             case Blocked(Found entry) -> refuse(Reason.NOT_A_DIRECTORY, entry.name().escaped() + " is not a directory");
-            case Reached _ -> throw new IllegalArgumentException("the walk has succeeded");
+            case Reached _ ->
+                throw new IllegalArgumentException("cannot report an error for a path that was resolved successfully");
         };
     }
 

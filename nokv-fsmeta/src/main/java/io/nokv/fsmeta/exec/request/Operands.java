@@ -46,7 +46,7 @@ record Operands(Operand source, @Nullable Operand destination) {
                 throw invalid("the request has both the path " + path
                         + " and an inode or name; leave the inode and name unset");
             } else if (isName && path.name() == null) {
-                throw invalid("path " + path + " has no name that could be created, moved or removed");
+                throw invalid("path " + path + " has no name at its end that could be created, moved or removed");
             } else if (isName && path.symlinks() == EntryPath.Symlinks.ALL) {
                 throw invalid("cannot follow the last symlink of " + path + ": the change applies to the name itself");
             }
@@ -79,7 +79,7 @@ record Operands(Operand source, @Nullable Operand destination) {
         }
         NewInode parents = change.parents();
         if (parents != null && parents.type() != FileType.DIRECTORY) {
-            throw invalid("parents must have the type DIRECTORY, not " + parents.type());
+            throw invalid("the missing parents to create must have the type DIRECTORY, not " + parents.type());
         }
         if (parents != null
                 && (change.mutation() instanceof Mutation.Create ? change.path() : change.toPath()) == null) {

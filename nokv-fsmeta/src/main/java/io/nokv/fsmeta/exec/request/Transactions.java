@@ -93,7 +93,8 @@ public final class Transactions {
         }
         if (leader != asyncLeader) {
             throw new NamespaceException(Reason.VERSION_TOO_OLD,
-                    "leader " + leader + " is no longer current; call sync before sending more asynchronous commits");
+                    "the leader has changed: leader " + leader
+                            + " is no longer current; call sync before sending more asynchronous commits");
         }
         return asynchronous.make(early -> run(steps, subtree, id, early));
     }

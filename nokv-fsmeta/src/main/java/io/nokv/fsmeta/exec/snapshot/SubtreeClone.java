@@ -176,7 +176,7 @@ public final class SubtreeClone {
         }
         if (missing == RestoreResult.Missing.REFUSE) {
             throw new NamespaceException(Reason.NOT_FOUND,
-                    "file " + item.entry.name() + " cannot be brought back: inode "
+                    "file " + item.entry.name() + " cannot be recovered from the snapshot: inode "
                             + item.entry.inode()
                             + " has been deleted and had no content references; skip or recreate missing files");
         }

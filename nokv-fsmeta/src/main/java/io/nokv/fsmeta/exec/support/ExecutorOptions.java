@@ -29,7 +29,8 @@ public record ExecutorOptions(int attempts, long backoffMicros, int groupWindow,
     public ExecutorOptions {
         if (attempts < 1 || backoffMicros < 1 || groupWindow < 1 || trackedDirectories < 1 || requestTtlMillis < 1
                 || watchEvents < 1 || watchBytes < 1 || trashMillis < 0) {
-            throw NokvException.invalid("executor options must be positive");
+            throw NokvException.invalid(
+                    "invalid namespace executor options: all counts, sizes and durations must be positive, and the trash retention must not be negative");
         }
     }
 }

@@ -246,7 +246,8 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
     @Override
     public Promise<ProposalOutcome> propose(RegionHeader header, byte[] command) {
         if (command.length > MOST_COMMAND_BYTES) {
-            throw NokvException.invalid("a command of " + command.length + " bytes is too long");
+            throw NokvException.invalid("cannot replicate a write: a Raft command of " + command.length
+                    + " bytes is too long; the limit is " + MOST_COMMAND_BYTES + " bytes");
         }
         RegionRefusal refusal = admit(header);
         HostedRegion region = table.region(header.regionId());

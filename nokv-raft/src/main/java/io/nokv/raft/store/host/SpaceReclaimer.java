@@ -56,7 +56,7 @@ final class SpaceReclaimer {
                 try {
                     reclaim(changes);
                 } catch (NokvException e) {
-                    LOG.log(System.Logger.Level.DEBUG, "cannot free the space of removed replicas yet", e);
+                    LOG.log(System.Logger.Level.DEBUG, "cannot free the disk space of removed region replicas yet", e);
                 } finally {
                     running = false;
                 }

@@ -110,7 +110,8 @@ final class StoreRecovery {
         RegionRecord record = RegionRecord.decode(stored);
         byte[] applied = engine.get(Family.LOCAL, StoreKeys.applied(id), null);
         if (applied == null) {
-            throw new NokvException(FailureCode.CORRUPTION, "the applied index of region " + id + " is missing");
+            throw new NokvException(FailureCode.CORRUPTION,
+                    "cannot recover the Raft store: the applied index of region " + id + " is missing");
         }
         StoreKeys.Applied at = StoreKeys.Applied.decode(applied);
         HostedRegion region = table.adopt(id);

@@ -163,7 +163,8 @@ public final class Archives {
             scheduler.execute("raft-archive", () -> {
                 try {
                     if (closed.get() || health.isClosed()) {
-                        throw new NokvException(FailureCode.CLOSED, "the export was closed");
+                        throw new NokvException(FailureCode.CLOSED,
+                                "cannot read the region archive: the export was closed");
                     }
                     if (writer == null) {
                         writer = new ArchiveWriter(vfs(), directory, region, PORTION_BYTES);

@@ -150,7 +150,8 @@ final class RegionImporter implements RegionImport {
             RuntimeException failure = null;
             try {
                 if (stage.get() == Stage.OVER || health.isClosed()) {
-                    throw new NokvException(FailureCode.CLOSED, "the import has already finished");
+                    throw new NokvException(FailureCode.CLOSED,
+                            "cannot add data to a region import: the import has already finished");
                 }
                 outcome = step.run();
             } catch (RuntimeException e) {

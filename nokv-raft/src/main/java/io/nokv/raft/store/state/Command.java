@@ -124,7 +124,8 @@ public sealed interface Command {
             case 4 -> new Commit(epoch(in), RegionDescriptor.decode(in.bytes()), in.varint());
             case 5 -> new Refuse(epoch(in), in.varint());
             case 6 -> new Rollback(epoch(in), in.varint());
-            default -> throw new NokvException(FailureCode.CORRUPTION, "unknown region command kind " + kind);
+            default -> throw new NokvException(FailureCode.CORRUPTION,
+                    "cannot decode a Raft entry: unknown region command kind " + kind);
         };
         in.end();
         return command;

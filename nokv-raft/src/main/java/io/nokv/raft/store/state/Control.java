@@ -141,7 +141,8 @@ public sealed interface Control {
             case 9 -> new Alive(in.varint(), in.u64(), in.varint(), in.u64(), in.varint());
             case 10 -> new Wake(in.varint());
             case 11 -> new Sleep(in.varint(), in.varint(), in.varint(), in.varint(), in.varint(), in.varint());
-            default -> throw new NokvException(FailureCode.CORRUPTION, "unknown store message kind " + kind);
+            default -> throw new NokvException(FailureCode.CORRUPTION,
+                    "another store sent a control message of unknown kind " + kind);
         };
         in.end();
         return control;

@@ -94,7 +94,8 @@ public record RegionRecord(RegionDescriptor region, Membership membership, Froze
     static RegionRecord decode(ByteReader in) {
         int format = in.u8();
         if (format != FORMAT) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "unknown region record format " + format);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                    "the stored state record of a region has the unknown format " + format);
         }
         boolean isFrozen = in.u8() != 0;
         RegionDescriptor region = RegionDescriptor.decode(in.bytes());

@@ -24,7 +24,8 @@ public record Tombstone(long peerId, boolean merged, RegionDescriptor last) {
         ByteReader in = new ByteReader(bytes);
         int format = in.u8();
         if (format != FORMAT) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "unknown tombstone format " + format);
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
+                    "the stored tombstone of a removed replica has the unknown format " + format);
         }
         Tombstone tombstone = new Tombstone(in.varint(), in.u8() != 0, RegionDescriptor.decode(in.bytes()));
         in.end();

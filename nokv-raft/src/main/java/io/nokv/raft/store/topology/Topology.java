@@ -68,7 +68,8 @@ public final class Topology {
         boolean votersOnly = region.peers().stream().allMatch(peer -> peer.role() == Role.VOTER);
         if (region.id() <= 0 || !region.epoch().equals(RegionEpoch.FIRST) || !votersOnly
                 || region.peerOn(ownStoreId) == null) {
-            throw NokvException.invalid("store " + ownStoreId + " cannot begin with " + region);
+            throw NokvException.invalid("store " + ownStoreId + " cannot begin with the initial region " + region
+                    + "; the region needs a positive id, the first epoch, only voters, and a peer on this store");
         }
         Promise<Void> done = health.promise();
         apply.step(() -> {

@@ -39,7 +39,7 @@ public final class StatementParser {
      */
     public static ParsedStatement parse(@Nullable String sql, Runnable deadline) {
         if (sql == null) {
-            throw SqlState.SYNTAX_ERROR.failure("the statement is missing");
+            throw SqlState.SYNTAX_ERROR.failure("the statement is missing: the SQL text is null");
         }
         if (sql.length() > MAX_BYTES
                 || (sql.length() > MAX_BYTES / 3 && sql.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES)) {

@@ -107,7 +107,7 @@ final class UserStatementParser {
         SqlParserPos position = in.position();
         Long number = in.integer();
         if (number == null || number >>> Integer.SIZE != 0) {
-            throw in.invalid("expected a number up to 4294967295", position);
+            throw in.invalid("expected a number up to 4294967295 as the uid or gid", position);
         }
         return number.intValue();
     }
