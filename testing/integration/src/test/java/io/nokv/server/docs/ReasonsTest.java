@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
+import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Contents;
 import io.nokv.fsmeta.api.EntryPath;
@@ -228,7 +229,8 @@ class ReasonsTest {
         for (String mount : MOUNTS) {
             for (long inode : inodes) {
                 for (ContentChange change : List.of(new ContentChange.Write(extents), new ContentChange.Truncate(1_000),
-                        new ContentChange.Compact(extents, extents))) {
+                        new ContentChange.Compact(extents, extents),
+                        new ContentChange.Replace(Content.ofExtents(1, extents)))) {
                     change("WriteContent", new Mutation.WriteContent(mount, inode, change));
                 }
                 note("GetContent", () -> contents.read(mount, inode, 0, 0, 1, 0));
