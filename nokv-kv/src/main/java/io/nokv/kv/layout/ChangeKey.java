@@ -37,7 +37,7 @@ public final class ChangeKey {
                     Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(annotation), DIGEST_BYTES));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(
-                    "a required algorithm is missing from this Java runtime, although every JDK has SHA-256", e);
+                    "SHA-256 is not available in this Java runtime; check its security providers", e);
         }
     }
 

@@ -26,7 +26,7 @@ record Part(String name, long bytes, int checksum) {
                     + suffix, content.length, (int) checksum.getValue());
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(
-                    "a required algorithm is missing from this Java runtime, although every JDK has SHA-256", e);
+                    "SHA-256 is not available in this Java runtime; check its security providers", e);
         }
     }
 

@@ -35,7 +35,7 @@ final class ClusterIds {
             return HexFormat.of().formatHex(digest, 0, ID_BYTES);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(
-                    "a required algorithm is missing from this Java runtime, although every JDK has SHA-256", e);
+                    "SHA-256 is not available in this Java runtime; check its security providers", e);
         }
     }
 

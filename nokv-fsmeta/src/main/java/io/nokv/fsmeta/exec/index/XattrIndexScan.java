@@ -81,7 +81,8 @@ public final class XattrIndexScan extends BatchedRows<InodeXattr> {
         Index index = index(reads, attribute);
         if (index == null) {
             throw new NamespaceException(Reason.INDEX_NOT_FOUND,
-                    "mount " + reads.mountName + " has no complete index of attribute " + attribute);
+                    "the index of attribute " + attribute + " in mount " + reads.mountName
+                            + " does not exist or is still being built");
         }
         byte[] prefix = Keys.index(reads.mount, index.id());
         try (XattrIndexScan scan = new XattrIndexScan(reads, index, values,

@@ -79,7 +79,7 @@ public final class RowLocks {
         } catch (NamespaceException e) {
             throw new NokvException(e.reason().retryable() || e.reason() == Reason.CLOSED
                     ? FailureCode.OVERLOADED
-                    : FailureCode.IO_ERROR, "cannot start to use row locks: " + e.getMessage(), e);
+                    : FailureCode.IO_ERROR, "cannot initialize row locking: " + e.getMessage(), e);
         } catch (NokvException e) {
             throw e.code() == FailureCode.CLOSED
                     ? new NokvException(FailureCode.OVERLOADED, "the node is stopping")
