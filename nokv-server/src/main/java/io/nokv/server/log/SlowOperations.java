@@ -7,9 +7,6 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.grpc.SlowCalls;
-import io.nokv.proto.fsmeta.v1.ApplyRequest;
-import io.nokv.proto.fsmeta.v1.ListPathRequest;
-import io.nokv.proto.fsmeta.v1.PathSpec;
 import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -23,6 +20,8 @@ import java.util.regex.Pattern;
  * what it cannot keep up with is counted. Thread-safe.
  */
 public final class SlowOperations implements AutoCloseable {
+    /** The requests that wrap a change or a listing together with a path. */
+    private static final List<String> WRAPPERS = List.of("ApplyRequest", "ListPathRequest");
     private static final System.Logger LOG = System.getLogger("io.nokv.slow");
     private static final int WAITING = 100;
     private static final int MAX_SQL = 1_000;
@@ -100,7 +99,7 @@ public final class SlowOperations implements AutoCloseable {
 
     /** " of data:/runs/7/weights" */
     private String place(Message request) {
-        if (request instanceof ApplyRequest || request instanceof ListPathRequest) {
+        if (WRAPPERS.contains(request.getDescriptorForType().getName())) {
             return placeOfWrapped(request);
         }
         if (valueOf(request, "mount") instanceof String mount) {
@@ -109,35 +108,39 @@ public final class SlowOperations implements AutoCloseable {
         if (request.getDescriptorForType().findFieldByName("steps") instanceof FieldDescriptor steps
                 && request.getField(steps) instanceof List<?> list && !list.isEmpty()) {
             Message first = chosen((Message) list.getFirst());
-            return " of " + Amounts.count(list.size(), "step", "steps") + ", the first" + place(first);
+            return " of " + Amounts.count(list.size(), "step", "steps")
+                    + (first == null ? "" : ", the first" + place(first));
         }
         return "";
     }
 
     /** Describes a change or listing that is wrapped together with its path. */
     private String placeOfWrapped(Message request) {
-        Message inner = chosen(request instanceof ApplyRequest apply ? apply.getChange() : request);
-        return valueOf(request, "path") instanceof PathSpec path && !path.equals(PathSpec.getDefaultInstance())
+        Message inner = chosen(valueOf(request, "change") instanceof Message change ? change : request);
+        if (inner == null) {
+            return "";
+        }
+        return valueOf(request, "path") instanceof Message spec && !spec.getAllFields().isEmpty()
                 && valueOf(inner, "mount") instanceof String mount
-                        ? " of " + mount + ":" + path(mount, path)
+                        ? " of " + mount + ":" + pathOfSpec(mount, spec)
                         : place(inner);
     }
 
-    /** Returns the message in the oneof of {@code wrapper}, or an empty one if it is unset. */
+    /** Returns the message in the oneof of {@code wrapper}, or null if it is unset. */
     private static Message chosen(Message wrapper) {
         FieldDescriptor field = wrapper.getOneofFieldDescriptor(wrapper.getDescriptorForType().getOneofs().getFirst());
-        return field == null ? PathSpec.getDefaultInstance() : (Message) wrapper.getField(field);
+        return field == null ? null : (Message) wrapper.getField(field);
     }
 
-    private String path(String mount, PathSpec path) {
-        String start = path.getStart() == 0 ? "" : path(mount, path.getStart());
-        String rest = NameEscapes.escape(path.getPath().toByteArray());
+    private String pathOfSpec(String mount, Message spec) {
+        String start = valueOf(spec, "start") instanceof Long inode && inode != 0 ? path(mount, inode) : "";
+        String rest = valueOf(spec, "path") instanceof ByteString path ? NameEscapes.escape(path.toByteArray()) : "";
         return start.isEmpty() || rest.isEmpty() || start.equals("/") ? start + rest : start + "/" + rest;
     }
 
     private String path(String mount, Message request) {
-        if (valueOf(request, "path") instanceof PathSpec path) {
-            return path(mount, path);
+        if (valueOf(request, "path") instanceof Message spec) {
+            return pathOfSpec(mount, spec);
         }
         if (valueOf(request, "path") instanceof ByteString path) {
             return NameEscapes.escape(path.toByteArray());

@@ -41,9 +41,10 @@ class StatementsTest {
             assertEquals(List.of(), statements.slow(user -> user.equals("eve")));
 
             String plan = String.join("\n", statements.plan(slow.getFirst().id(), "ada"::equals));
-            assertTrue(plan.contains("entries") && !plan.contains("There is no plan"), plan);
+            assertTrue(plan.contains("entries") && !plan.contains("This statement has no plan"), plan);
             assertNull(statements.plan(slow.getFirst().id(), "eve"::equals));
-            assertTrue(statements.plan(slow.get(1).id(), _ -> true).getFirst().startsWith("There is no plan"));
+            assertTrue(
+                    statements.plan(slow.get(1).id(), _ -> true).getFirst().startsWith("This statement has no plan"));
             assertNull(statements.plan(-1, _ -> true));
         }
     }
