@@ -186,7 +186,7 @@ class ActiveServersTest {
         String store = "\"store\": {\"url\": \"postgresql://nokv@127.0.0.1:1/names\", ";
         Map.of("{\"store\": {\"active\": true}}", "needs \"store.url\"",
                 "{" + store + "\"peerAddress\": \"127.0.0.1:7300\"}}", "needs \"store.active\"",
-                "{" + store + "\"active\": true, \"peerAddress\": \"7300\"}}", "must be a HOST:PORT",
+                "{" + store + "\"active\": true, \"peerAddress\": \"7300\"}}", "must be HOST:PORT",
                 "{" + store + "\"active\": true}, \"listen\": \"0.0.0.0\"}", "they cannot connect to 0.0.0.0")
                 .forEach((json, expected) -> {
                     String message = assertThrows(ConfigException.class, () -> config(json)).getMessage();
