@@ -151,6 +151,7 @@ class RaftAdminTest {
 
     /** A replica comes by a snapshot over the real network, votes, leads, and another goes. */
     @Test
+    @Tag(Tier.SLOW)
     void aRegionMovesToAnotherStore() {
         for (int i = 0; i < 200; i++) {
             put(1, i, "value " + i);

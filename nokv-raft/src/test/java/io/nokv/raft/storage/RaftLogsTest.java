@@ -120,7 +120,7 @@ class RaftLogsTest {
 
     /** Regions nobody speaks to are written anew where the log grows, instead of keeping its beginning. */
     @Test
-    @Tag(Tier.INTEGRATION)
+    @Tag(Tier.SLOW)
     void idleRegionsDoNotKeepTheLog() {
         open(RaftLogOptions.defaults());
         for (int region = 1; region <= 200; region++) {

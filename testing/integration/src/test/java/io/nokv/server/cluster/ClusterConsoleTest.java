@@ -100,6 +100,7 @@ class ClusterConsoleTest {
 
     /** What the rows of a replica are called stays as secret as on the leader. */
     @Test
+    @Tag(Tier.SLOW)
     void countersOfAFollowerHaveNoNames() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
             ClusterNode follower = cluster.follower();

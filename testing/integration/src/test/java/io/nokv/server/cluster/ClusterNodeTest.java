@@ -179,6 +179,7 @@ class ClusterNodeTest {
 
     /** Whoever reads there sees what was acknowledged elsewhere a moment ago, and changes nothing. */
     @Test
+    @Tag(Tier.SLOW)
     void everyNodeAnswersReadsFromItsReplica() throws Exception {
         StringBuilder expected = new StringBuilder("r0");
         create(cluster.follower().grpcAddress(), "r0");

@@ -71,6 +71,7 @@ class LostDisksTest {
     }
 
     @Test
+    @Tag(Tier.SLOW)
     void emptyNodesWaitUntilTheSurvivorIsRecoveredAndThenJoinIt() throws Exception {
         try (TestCluster cluster = new TestCluster(directory)) {
             openAccounts(cluster);
