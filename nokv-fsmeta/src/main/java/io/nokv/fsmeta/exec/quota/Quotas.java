@@ -269,7 +269,9 @@ public final class Quotas {
         List<Long> counting = config.quotas.keySet().stream().filter(config::isCounting).toList();
         if (!counting.isEmpty() && !setting.containsKey(mount)
                 && Mounts.state(view, mount, name).record().state() != Mount.State.RETIRED) {
-            count(view, mount, name, counting);
+            // A call of set that has just returned has completed its count since the view was taken.
+            view = runner.latest();
+            count(view, mount, name, counting.stream().filter(QuotaConfig.load(view, mount, 0)::isCounting).toList());
         }
         return BackgroundRounds.NEVER;
     }
