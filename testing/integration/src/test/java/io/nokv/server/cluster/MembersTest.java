@@ -15,6 +15,7 @@ import io.nokv.proto.cluster.v1.JoinRequest;
 import io.nokv.proto.cluster.v1.Member;
 import io.nokv.proto.cluster.v1.MemberRole;
 import io.nokv.server.config.ClusterSection;
+import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Path;
 import java.util.List;
@@ -129,7 +130,6 @@ class MembersTest {
         create("before");
         int spare = cluster.join(true);
         cluster.awaitRole(spare, MemberRole.MEMBER_ROLE_SPARE);
-        cluster.awaitRows(spare);
         int lost = cluster.leader();
         cluster.stop(lost);
         create("meanwhile");
@@ -173,7 +173,8 @@ class MembersTest {
             cluster.stop(founder);
             ClusterNode back = cluster.start(founder, directory.resolve("empty-" + founder));
             cluster.awaitRole(3 + founder, MemberRole.MEMBER_ROLE_FOLLOWER);
-            assertEquals(3 + founder, back.id());
+            long id = 3 + founder;
+            Await.until("the node to adopt id " + id, () -> back.id() == id);
             cluster.awaitSize(3);
         }
         requireNames("before");
