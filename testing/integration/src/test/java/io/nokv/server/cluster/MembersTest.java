@@ -137,6 +137,7 @@ class MembersTest {
         Member came = cluster.awaitNote(spare);
         assertTrue(came.getNote().startsWith("in the place of node " + lost + ", which was unreachable since"),
                 came::getNote);
+        cluster.awaitSize(3);
         assertEquals(Set.of(1L, 2L, 3L, 4L).stream().filter(id -> id != lost).collect(Collectors.toSet()),
                 cluster.members().keySet());
         String last = cluster.startRefused(lost, directory.resolve("n" + lost));
