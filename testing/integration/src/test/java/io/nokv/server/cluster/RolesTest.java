@@ -115,7 +115,9 @@ class RolesTest {
             embedded.namespace().apply(
                     new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of("b"), NewInode.file(0644)), null);
             assertEquals("2", ask(statement, "SELECT count(*) FROM entries"));
-            assertEquals("3", ask(statement, "SELECT count(*) FROM nodes WHERE role = 'GATEWAY'"));
+            // A gateway that gets no listing from the root region's leader lists only the stores.
+            Await.value("all gateways to be listed",
+                    () -> ask(statement, "SELECT count(*) FROM nodes WHERE role = 'GATEWAY'"), "3"::equals);
             // A change of the users has reached every gateway when it returns.
             embedded.namespace().users().create("admin", null, true, true);
             assertNotNull(other.database().namespace().users().find("admin"));
