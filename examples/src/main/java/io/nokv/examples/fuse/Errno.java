@@ -70,7 +70,7 @@ final class Errno {
         };
     }
 
-    /** Returns the errno of any failure. Of the failures of local files, programs distinguish only a full disk. */
+    /** Returns the errno of any failure. An error of a local file maps to ENOSPC if the disk is full, and otherwise to EIO. */
     static int of(Exception e) {
         return switch (e) {
             case Refusal refusal -> refusal.errno;

@@ -7,7 +7,7 @@ package io.nokv.fsmeta.api;
  * @param missing files that are not what they were, because their inodes are gone or have left the tree
  */
 public record RestoreResult(long changes, long missing) {
-    /** What becomes of a file without content references whose inode is gone, or has been moved out of the tree. */
+    /** The policy for a file without content references whose inode was deleted or moved out of the tree. */
     public enum Missing {
         /** Nothing is restored: NOT_FOUND. */
         REFUSE,

@@ -295,7 +295,7 @@ final class WriteBuffer {
             }
         }
         if (spilled != null && mark < spilledWrites) {
-            // What is left in memory equals the spilled changes, and would hide their rollback.
+            // The changes that remain in memory equal the spilled changes, and would hide their rollback.
             changes.clear();
             changeCount++;
             size -= spilled.undo(mark, spilledWrites);

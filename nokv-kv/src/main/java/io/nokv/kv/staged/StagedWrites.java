@@ -299,7 +299,7 @@ public final class StagedWrites {
     }
 
     /**
-     * Returns the writes that cut each segment of a region at the boundaries of a split. Nobody else writes meanwhile.
+     * Returns the writes that cut each segment of a region at the boundaries of a split. The caller must exclude other writes.
      *
      * @param range the engine keys of the region
      * @param boundaries ascending engine keys

@@ -31,7 +31,7 @@ public record ConsoleClients(AccessControl access, Authenticator logins, Stateme
     }
 
     /**
-     * What the data pages need.
+     * The services that the pages Files, SQL, Trash and Sessions use.
      *
      * @param sql the engine of the client ports, which applies quotas and lists running statements
      */

@@ -22,7 +22,7 @@ final class SqlRuns {
     private static final long MAX_MILLIS = 25_000;
     private static final long CLOSE_SECONDS = 5;
 
-    /** What a run may do. */
+    /** The modes in which the SQL page runs a script. */
     enum Mode {
         READ, WRITE, EXPLAIN
     }

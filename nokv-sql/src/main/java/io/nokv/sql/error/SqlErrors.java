@@ -35,7 +35,7 @@ public final class SqlErrors {
                     + "|Cannot assign|Type mismatch|Operands .* not comparable|must have compatible types",
                     SqlState.DATATYPE_MISMATCH},
             {"is not a temporal table", SqlState.NOT_SUPPORTED},
-            // Words of Calcite for SQL that it parses and does not run.
+            // Calcite's messages for SQL that it can parse but not run.
             {"[Uu]nsupported|not supported|not implemented", SqlState.NOT_SUPPORTED},
             {"does not allow NULLs", SqlState.NOT_NULL_VIOLATION}};
     private static final Pattern[] PATTERNS = new Pattern[MEANINGS.length];

@@ -301,7 +301,7 @@ public class NamespaceReads {
         return entryOf(inode, found);
     }
 
-    /** Works like {@link #entryOf(long)}, for a caller that has read the inode's row. Of a located inode only the place is used. */
+    /** Works like {@link #entryOf(long)}, for a caller that has read the inode's row. If that row points to a directory entry, only its parent and name are used. */
     public Entry entryOf(long inode, FoundInode found) {
         return switch (found.record) {
             case InodeRecord.Located at -> {

@@ -28,7 +28,7 @@ public enum Topic {
     MOVES(9, false),
     /** Never announced. Its mark moves only when the timestamp service restarts, that is, after an outage. Of mount 0. */
     RESTARTS(10, false),
-    /** The first row lock of a leader, other than those of plain changes. Of mount 0. */
+    /** Announced when a leader grants its first explicit row lock. The topic belongs to mount 0. */
     ROW_LOCKS(30, false),
     /** A new snapshot that expires. */
     EXPIRING_SNAPSHOTS(20, true),
