@@ -19,8 +19,10 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
 import io.nokv.fsmeta.exec.read.PrefixScan;
 import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.txn.Txn;
@@ -379,10 +381,26 @@ final class ContentWorkload implements Workload {
                                 + " are left, and the mount has the rows " + rowCounts(process.runner())));
             }
             cluster.pause(SECOND);
+            cluster.insist("the displaced entries are purged", process -> purgeDisplaced(process.namespace()));
             cluster.insist("the queue is drained", process -> drain(process.namespace()));
         }
         cluster.insist("the rows are checked", process -> assertConsistent(process.runner()));
         tally.put("Released", blobs.deletions());
+    }
+
+    /** Purges the entries that a restore has moved to the trash. They would expire only after 24 hours. The rest of the trash must expire by itself. */
+    private static void purgeDisplaced(Namespace namespace) {
+        try {
+            namespace.readDir(MOUNT, Inodes.TRASH, null, Namespace.MAX_PAGE, 0).items().stream()
+                    .filter(item -> item.name().toString().contains(RemoveSubtreePrimitive.DISPLACED))
+                    .forEach(item -> namespace.apply(new Mutation.RemoveSubtree(MOUNT, Inodes.TRASH, item.name()),
+                            null));
+        } catch (NamespaceException e) {
+            // The trash does not exist before the first removal.
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+        }
     }
 
     private static Map<String, Integer> rowCounts(TxnRunner runner) {
