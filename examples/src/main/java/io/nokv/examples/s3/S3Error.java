@@ -1,6 +1,6 @@
 package io.nokv.examples.s3;
 
-/** The errors of S3's REST API that the gateway answers with. {@link #PATH_CONFLICT} is its own. */
+/** The errors of S3's REST API that the gateway answers with. {@link #PATH_CONFLICT} is its own. {@link #NOT_IMPLEMENTED} is S3's response to a feature that a server lacks; ignoring such a header or element could lose data. */
 enum S3Error {
     ACCESS_DENIED("AccessDenied", 403), BAD_DIGEST("BadDigest", 400),
     BUCKET_ALREADY_OWNED_BY_YOU("BucketAlreadyOwnedByYou", 409), BUCKET_NOT_EMPTY("BucketNotEmpty", 409),
