@@ -46,7 +46,8 @@ public final class ChosenRows implements Operator {
             @Override
             public Object[] next() {
                 if (chosen == null) {
-                    List<Object[]> sorted = distinctKeys > 0 ? firstOfEach(x) : best(x, skip + most);
+                    long count = most > Long.MAX_VALUE - skip ? Long.MAX_VALUE : skip + most;
+                    List<Object[]> sorted = distinctKeys > 0 ? firstOfEach(x) : best(x, count);
                     chosen = Cursor.of(cut(sorted, skip, most));
                 }
                 return chosen.next();

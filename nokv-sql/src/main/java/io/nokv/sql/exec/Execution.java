@@ -507,5 +507,10 @@ public final class Execution implements Frame, AutoCloseable {
             view.close();
         }
         budget.close();
+        for (SubQueryMemo memo : memos) {
+            if (memo != null) {
+                memo.close();
+            }
+        }
     }
 }

@@ -177,7 +177,7 @@ public final class RowOperators {
 
                 @Override
                 public Object[] next() {
-                    while (toSkip > 0) {
+                    while (toSkip > 0 && left > 0) {
                         x.tick();
                         if (input.next() == null) {
                             left = 0;

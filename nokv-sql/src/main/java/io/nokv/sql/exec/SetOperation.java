@@ -1,89 +1,129 @@
 package io.nokv.sql.exec;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * INTERSECT and EXCEPT: counts the rows of the right side within the budget and streams the left. NULL equals NULL. With
- * ALL a row of the right side speaks for one of the left, without it for all, and each row comes out once.
+ * INTERSECT and EXCEPT with a hash table. The operator counts the rows of the right input, and streams the left input. NULL equals NULL.
+ *
+ * <p>
+ * EXCEPT without ALL also adds each returned row to the table. It can therefore run out of memory when it is too late to restart. In that case it
+ * continues on disk, and subtracts the table from the remaining left rows.
  */
 public final class SetOperation implements Operator {
+    private static final int ENTRY_BYTES = 80;
+
     private final Operator left;
     private final Operator right;
     private final boolean intersect;
     private final boolean all;
+    private final BinaryOperator<Operator> external;
 
-    /** @param intersect EXCEPT when false */
-    public SetOperation(Operator left, Operator right, boolean intersect, boolean all) {
+    /**
+     * @param intersect false for EXCEPT
+     * @param external creates the same operation on disk; it must open each of its inputs only once
+     */
+    public SetOperation(Operator left, Operator right, boolean intersect, boolean all,
+            BinaryOperator<Operator> external) {
         this.left = left;
         this.right = right;
         this.intersect = intersect;
         this.all = all;
-    }
-
-    private static final class Count {
-        private long left;
+        this.external = external;
     }
 
     @Override
     public Cursor open(Execution x) {
-        Cursor input = left.open(x);
-        return new Cursor() {
-            private Map<RowKey, Count> counts;
+        return new Probe(x);
+    }
 
-            @Override
-            public Object[] next() {
-                if (counts == null) {
-                    counts = new HashMap<>();
-                    try (Cursor rows = right.open(x)) {
-                        for (Object[] row = rows.next(); row != null; row = rows.next()) {
-                            x.tick();
-                            count(row).left++;
-                        }
-                    }
-                }
-                for (Object[] row = input.next(); row != null; row = input.next()) {
-                    x.tick();
-                    if (all ? takes(row) == intersect : isFirst(row)) {
+    private static final class Count {
+        private long unmatched;
+    }
+
+    private final class Probe implements Cursor {
+        private final Execution x;
+        private final Cursor input;
+        private Map<RowKey, Count> counts = new HashMap<>();
+        private long chargedBytes;
+        private boolean built;
+        /** The remaining result after a spill or after closing. */
+        private @Nullable Cursor rest;
+
+        Probe(Execution x) {
+            this.x = x;
+            this.input = left.open(x);
+        }
+
+        @Override
+        public Object @Nullable [] next() {
+            if (rest != null) {
+                return rest.next();
+            }
+            if (!built) {
+                built = true;
+                build();
+            }
+            for (Object[] row = input.next(); row != null; row = input.next()) {
+                x.tick();
+                RowKey key = new RowKey(row);
+                if (all) {
+                    Count count = counts.get(key);
+                    if ((count != null && count.unmatched-- > 0) == intersect) {
                         return row;
                     }
+                } else if (intersect ? counts.remove(key) != null : addIfAbsent(key)) {
+                    return row;
                 }
-                return null;
             }
+            return null;
+        }
 
-            private Count count(Object[] row) {
-                RowKey key = new RowKey(row);
-                Count count = counts.get(key);
-                if (count == null) {
-                    x.budget().charge(MemoryBudget.weight(row) + 80);
-                    count = new Count();
-                    counts.put(key, count);
+        private void build() {
+            try (Cursor rows = right.open(x)) {
+                for (Object[] row = rows.next(); row != null; row = rows.next()) {
+                    x.tick();
+                    counts.computeIfAbsent(new RowKey(row), key -> {
+                        long bytes = MemoryBudget.weight(key.values) + ENTRY_BYTES;
+                        x.budget().charge(bytes);
+                        chargedBytes += bytes;
+                        return new Count();
+                    }).unmatched++;
                 }
-                return count;
             }
+        }
 
-            /** Whether the right side has one more of these. */
-            private boolean takes(Object[] row) {
-                Count count = counts.get(new RowKey(row));
-                return count != null && count.left-- > 0;
+        private boolean addIfAbsent(RowKey key) {
+            if (counts.putIfAbsent(key, new Count()) != null) {
+                return false;
             }
+            long bytes = MemoryBudget.weight(key.values) + ENTRY_BYTES;
+            if (x.budget().tryCharge(bytes)) {
+                chargedBytes += bytes;
+            } else {
+                rest = external.apply(_ -> input, _ -> drainTable()).open(x);
+                // The next call writes the table to disk. Until then, its memory stays reserved for this statement.
+                x.budget().release(chargedBytes);
+            }
+            return true;
+        }
 
-            /** Whether the row belongs to the result and has not come out. */
-            private boolean isFirst(Object[] row) {
-                if (intersect) {
-                    return counts.remove(new RowKey(row)) != null;
-                }
-                Count count = count(row);
-                boolean first = count.left == 0;
-                count.left = 1;
-                return first;
-            }
+        private Cursor drainTable() {
+            List<Object[]> rows = counts.keySet().stream().map(key -> key.values).toList();
+            counts = new HashMap<>();
+            x.budget().shrink();
+            return Cursor.of(rows);
+        }
 
-            @Override
-            public void close() {
-                counts = Map.of();
-                input.close();
+        @Override
+        public void close() {
+            try (Cursor _ = input; Cursor _ = rest) {
+                counts = new HashMap<>();
+                rest = Cursor.empty();
             }
-        };
+        }
     }
 }

@@ -1,9 +1,12 @@
 package io.nokv.sql.exec;
 
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A subquery in an expression: a function of the outer values that its plan names. The plan runs when the value is asked
@@ -20,6 +23,10 @@ public final class SubQuery implements Expr {
     private final Expr[] arguments;
     private final boolean remembered;
     private final SubQueryGroups groups;
+    private final @Nullable SortedPlan onDisk;
+
+    /** A plan that returns the distinct rows of the subquery in {@code order}, in bounded memory. */
+    public record SortedPlan(Operator rows, RowOrder order) {}
 
     /**
      * @param slot where the plan looks for its outer row, which nobody else uses
@@ -27,9 +34,10 @@ public final class SubQuery implements Expr {
      * @param arguments the outer row
      * @param remembered whether a run may serve for later rows with the same arguments
      * @param groups the same answers for all outer rows at once; null where single runs are cheap or it cannot be told
+     * @param onDisk the fallback for an uncorrelated IN subquery that exceeds the memory limit; null for other subqueries
      */
     public SubQuery(Operator plan, int slot, Supplier<SubQueryAnswer.Collector> collector, List<Expr> compared,
-            List<Expr> arguments, boolean remembered, SubQueryGroups groups) {
+            List<Expr> arguments, boolean remembered, SubQueryGroups groups, @Nullable SortedPlan onDisk) {
         this.plan = plan;
         this.slot = slot;
         this.collector = collector;
@@ -37,6 +45,7 @@ public final class SubQuery implements Expr {
         this.arguments = arguments.toArray(Expr[]::new);
         this.remembered = remembered;
         this.groups = groups;
+        this.onDisk = onDisk;
     }
 
     @Override
@@ -56,10 +65,32 @@ public final class SubQuery implements Expr {
             answer = memo.grouped(groups, collector, x);
         }
         if (answer == null) {
-            answer = run(plan, collector.get(), x);
-            memo.put(key, answer);
+            answer = onDisk == null ? runAndCache(memo, key, x) : runOrSpill(onDisk, memo, key, x);
         }
         return answer.of(left);
+    }
+
+    private SubQueryAnswer runAndCache(SubQueryMemo memo, RowKey key, Execution x) {
+        SubQueryAnswer answer = run(plan, collector.get(), x);
+        memo.put(key, answer);
+        return answer;
+    }
+
+    /** Runs the subquery in memory. If memory runs out and the subquery has had no side effects, runs it again on disk. */
+    private SubQueryAnswer runOrSpill(SortedPlan sorted, SubQueryMemo memo, RowKey key, Execution x) {
+        long effects = x.effects();
+        SessionRandom random = x.terms().workspace().random();
+        SessionRandom.State position = random.state();
+        try {
+            return runAndCache(memo, key, x);
+        } catch (SqlFailure e) {
+            if (!e.reason().equals(SqlState.OUT_OF_MEMORY.name()) || x.effects() != effects) {
+                throw e;
+            }
+        }
+        x.budget().shrink();
+        random.restore(position);
+        return memo.spill(key, sorted, x);
     }
 
     private static Object[] all(Expr[] expressions, Object[] row, Execution x) {

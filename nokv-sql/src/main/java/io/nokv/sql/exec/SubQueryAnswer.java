@@ -8,21 +8,32 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.calcite.sql.SqlKind;
+import org.jspecify.annotations.Nullable;
 
 /** What the rows of a subquery come to, as far as its expression asks. */
 public abstract class SubQueryAnswer {
     private final long weight;
 
-    private SubQueryAnswer(long weight) {
+    SubQueryAnswer(long weight) {
         this.weight = weight;
     }
 
     /** The value of the expression for what it has on its left; three-valued where it is a condition. */
-    abstract Object of(Object[] left);
+    abstract @Nullable Object of(Object[] left);
 
     /** Bytes, roughly. */
     long weight() {
         return weight;
+    }
+
+    /** Returns whether two rows are equal in every column where neither is NULL. */
+    static boolean mayEqual(Object[] left, Object[] row) {
+        for (int i = 0; i < left.length; i++) {
+            if (left[i] != null && row[i] != null && !Values.same(left[i], row[i])) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Takes the rows one by one. */
@@ -199,11 +210,7 @@ public abstract class SubQueryAnswer {
         /** Whether a row differs from {@code left} in no column where both are known. */
         private static boolean matches(Object[] left, Iterable<Object[]> rows) {
             for (Object[] row : rows) {
-                boolean differs = false;
-                for (int i = 0; i < left.length; i++) {
-                    differs |= left[i] != null && row[i] != null && !Values.same(left[i], row[i]);
-                }
-                if (!differs) {
+                if (mayEqual(left, row)) {
                     return true;
                 }
             }

@@ -5,6 +5,7 @@ import io.nokv.sql.error.SqlState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a subquery answered in one execution, by its arguments. When it grows past its share of the memory, or somebody
@@ -19,6 +20,7 @@ final class SubQueryMemo {
     private int runs;
     private SubQueryGroups.Table groups;
     private boolean tooLarge;
+    private @Nullable SpilledRowSet spilled;
 
     SubQueryMemo(MemoryBudget budget) {
         this.budget = budget;
@@ -70,6 +72,23 @@ final class SubQueryMemo {
             }
         }
         return all.find(groups, x);
+    }
+
+    /** Stores the result of an uncorrelated IN subquery in temporary files, which exist until {@link #close}. */
+    SubQueryAnswer spill(RowKey arguments, SubQuery.SortedPlan plan, Execution x) {
+        // An earlier attempt may have failed.
+        close();
+        SpilledRowSet rows = new SpilledRowSet(x, plan.order());
+        spilled = rows;
+        rows.load(plan.rows());
+        answers.put(arguments, rows);
+        return rows;
+    }
+
+    void close() {
+        if (spilled != null) {
+            spilled.close();
+        }
     }
 
     private void forget() {

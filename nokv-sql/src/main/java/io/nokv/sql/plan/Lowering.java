@@ -17,7 +17,9 @@ import io.nokv.sql.exec.Sort;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.pgcatalog.SystemRows;
+import io.nokv.sql.spill.ExternalSetOperation;
 import io.nokv.sql.spill.ExternalSort;
+import io.nokv.sql.spill.LimitWithTies;
 import io.nokv.sql.spill.SortedRows;
 import io.nokv.sql.spill.Spilling;
 import io.nokv.sql.unnest.Unnest;
@@ -313,12 +315,14 @@ final class Lowering {
         Expr rows = choice.rows() == null ? null : compiler().compile(choice.rows());
         int keys = choice.distinctKeys();
         Operator chosen = new ChosenRows(input.operator(), order, keys, choice.hasTies(), offset, rows);
+        Operator sorted = keys == 0
+                ? new ExternalSort(input.operator(), order)
+                : SortedRows.firstOfEach(input.operator(), order, keys);
+        Operator external = choice.hasTies() && rows != null
+                ? new LimitWithTies(RowOperators.limit(sorted, offset, null), order, rows)
+                : RowOperators.limit(sorted, offset, rows);
         return new PlanNode("TopN", detail, List.of(input), sort.getRowType(), Math.min(input.rows(), 100),
-                RowOrdering.NONE, choice.hasTies()
-                        ? chosen
-                        : new Spilling(chosen,
-                                RowOperators.limit(SortedRows.firstOfEach(input.operator(), order, keys), offset,
-                                        rows)));
+                RowOrdering.NONE, new Spilling(chosen, external));
     }
 
     private PlanNode lateral(Lateral lateral, ImmutableBitSet needed) {
@@ -375,9 +379,14 @@ final class Lowering {
         PlanNode result = lower(operation.getInput(0));
         for (RelNode input : operation.getInputs().subList(1, operation.getInputs().size())) {
             PlanNode right = lower(input);
+            boolean intersect = operation.kind == SqlKind.INTERSECT;
+            ExternalSetOperation external = new ExternalSetOperation(result.fields(), intersect, operation.all,
+                    !result.ordering().ascending().isEmpty());
+            Operator inMemory = new SetOperation(result.operator(), right.operator(), intersect, operation.all,
+                    external::over);
             result = new PlanNode(name + (operation.all ? "All" : ""), "", List.of(result, right),
-                    operation.getRowType(), result.rows(), result.ordering(), new SetOperation(result.operator(),
-                            right.operator(), operation.kind == SqlKind.INTERSECT, operation.all));
+                    operation.getRowType(), result.rows(), result.ordering(),
+                    new Spilling(inMemory, external.over(result.operator(), right.operator())));
         }
         return result;
     }

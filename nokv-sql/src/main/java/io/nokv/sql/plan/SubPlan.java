@@ -1,11 +1,14 @@
 package io.nokv.sql.plan;
 
+import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.SubQuery;
 import io.nokv.sql.exec.SubQueryAnswer;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.SelfCompiled;
+import io.nokv.sql.spill.SortedRows;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.sql.SqlFunction;
@@ -86,9 +89,13 @@ final class SubPlan extends SqlFunction implements SelfCompiled {
     @Override
     public Expr compile(RexCall call, List<Expr> operands) {
         Lowering.SubPlans plans = lowering.subPlan(this);
+        RowOrder order = SortedRows.byFields(IntStream.range(0, compared));
+        SubQuery.SortedPlan onDisk = form() == SqlKind.IN && operands.size() == compared
+                ? new SubQuery.SortedPlan(SortedRows.firstOfEach(plans.single().operator(), order, compared), order)
+                : null;
         return new SubQuery(plans.single().operator(), slot, collector(), operands.subList(0, compared),
                 operands.subList(compared, operands.size()), !lowering.isPlain(),
-                plans.groups() == null ? null : plans.groups().groups());
+                plans.groups() == null ? null : plans.groups().groups(), onDisk);
     }
 
     private Supplier<SubQueryAnswer.Collector> collector() {

@@ -15,7 +15,7 @@ public final class SortedRows {
     private SortedRows() {}
 
     /** Returns an order in which rows that agree in these fields are adjacent. */
-    static RowOrder byFields(IntStream fields) {
+    public static RowOrder byFields(IntStream fields) {
         return new RowOrder(fields.mapToObj(field -> new RowOrder.Key(field, false, false)).toList());
     }
 

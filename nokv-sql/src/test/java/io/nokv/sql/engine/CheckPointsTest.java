@@ -149,9 +149,10 @@ class CheckPointsTest {
             assertTrue(first.next() != null);
             assertTrue(engine.memory().takenBytes() > 38 * MIB, () -> "taken: " + engine.memory().takenBytes());
             SqlSession other = engine.open(new SessionOptions(NamespaceUnderTest.MOUNT, ""));
-            // A sort would continue on disk; an intersection cannot.
-            String wide = "SELECT a.name || b.name || repeat('x', 100000) FROM entries a, entries b";
-            SqlResult second = other.execute(other.prepare(wide + " INTERSECT " + wide), List.of(), 1, 0, 0);
+            // A sort would continue on disk; a recursive query cannot.
+            String wide = "WITH RECURSIVE t(x) AS (SELECT a.name || b.name || repeat('x', 100000) FROM entries a, entries b"
+                    + " UNION SELECT x FROM t) SELECT x FROM t WHERE char_length(x) = 0";
+            SqlResult second = other.execute(other.prepare(wide), List.of(), 1, 0, 0);
             SqlFailure refused = assertThrows(SqlFailure.class, second::next);
             assertEquals("53200", refused.sqlState());
             assertTrue(refused.getMessage().contains("running statements exceed their shared memory limit of 80 MiB"),

@@ -1,6 +1,7 @@
 package io.nokv.sql.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -170,6 +171,41 @@ final class TemporaryFilesTest {
             }
             assertEquals(table, small.scratch().usedBytes());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT * FROM l EXCEPT SELECT * FROM r", "SELECT * FROM l EXCEPT ALL SELECT * FROM r",
+            "SELECT * FROM l INTERSECT SELECT * FROM r", "SELECT * FROM l INTERSECT ALL SELECT * FROM r",
+            "SELECT * FROM l EXCEPT SELECT * FROM r WHERE k % 50 = 0",
+            "SELECT * FROM l EXCEPT SELECT * FROM r WHERE k % 50 = 0 EXCEPT SELECT * FROM r WHERE k % 50 = 1",
+            "SELECT * FROM l ORDER BY k / 100 OFFSET 300 FETCH FIRST 2500 ROWS WITH TIES",
+            "SELECT * FROM l WHERE t NOT IN (SELECT t FROM r)", "SELECT * FROM l WHERE t IN (SELECT t FROM r)",
+            "SELECT * FROM l WHERE NOT EXISTS (SELECT 1 FROM r WHERE r.t = l.t)",
+            "SELECT k, t || k IN (SELECT t || k FROM r) FROM l", "SELECT k, (k, t) IN (SELECT k, t FROM r) FROM l"})
+    void setOperationsTiesAndSubqueriesSpill(String select) {
+        String rows = "SELECT CASE WHEN i % 401 > 0 THEN n END AS k, repeat(md5(CAST(n AS text)), 32) AS t"
+                + " FROM (SELECT i, ? AS n FROM generate_series(1, 4000) g(i)) s";
+        String query = "WITH l AS (" + rows.replace("?", "i % 3000") + "), r AS ("
+                + rows.replace("?", "500 + i % 2300") + ") " + select;
+        try (NokvSqlEngine small = smallEngine(Long.MAX_VALUE); SqlSession session = session(small)) {
+            assertIterableEquals(sql.rows(query).stream().map(Object::toString).sorted().toList(),
+                    sql.rows(session, query).stream().map(Object::toString).sorted().toList());
+            try (SqlResult abandoned = sql.run(session, query)) {
+                while (small.scratch().usedBytes() == 0) {
+                    assertNotNull(abandoned.next(), "the query ended without spilling");
+                }
+            }
+            assertEquals(0, small.scratch().usedBytes());
+        }
+    }
+
+    @Test
+    void offsetsAndLimitsMayBeTheLargestBigint() {
+        String query = "SELECT i FROM generate_series(1, 3) g(i)";
+        assertEquals(2,
+                sql.rows(query + " ORDER BY i OFFSET 1 FETCH FIRST " + Long.MAX_VALUE + " ROWS WITH TIES").size());
+        assertEquals(List.of(), sql.rows(query + " ORDER BY i OFFSET " + Long.MAX_VALUE + " FETCH FIRST 1 ROW WITH TIES"));
+        assertEquals(List.of(), sql.rows(query + " OFFSET " + Long.MAX_VALUE));
     }
 
     @Test
