@@ -33,6 +33,11 @@ public final class SnapshotVersion {
      * @throws CommandFailure if no snapshot with the label covers the directory, or if the label is ambiguous
      */
     public static long find(Namespace namespace, String mount, String path, long present, String text) {
+        return find(namespace, mount, path, present, text, "nokv snapshot list shows the directory of each snapshot");
+    }
+
+    /** Resolves a version like the overload above. If the label belongs only to other directories, the error ends with {@code remedy}. */
+    public static long find(Namespace namespace, String mount, String path, long present, String text, String remedy) {
         List<SnapshotInfo> labelled = namespace.snapshots(mount).stream().filter(s -> s.label().equals(text)).toList();
         TreeMap<Integer, Set<Long>> byDistance = present == 0
                 ? new TreeMap<>()
@@ -51,7 +56,7 @@ public final class SnapshotVersion {
         }
         if (!labelled.isEmpty()) {
             throw new CommandFailure(ExitCode.FAILED, "SNAPSHOT_NOT_FOUND: no snapshot called " + text + " covers "
-                    + path + " in mount " + mount + "; nokv snapshot list shows the directory of each snapshot");
+                    + path + " in mount " + mount + "; " + remedy);
         }
         return text.matches("[0-9]{1,18}") ? Long.parseLong(text) : ofTime(namespace, mount, text);
     }

@@ -116,7 +116,8 @@ public final class ExportCommand implements Callable<Integer> {
         long version = at.matches("0|[0-9]{17,18}")
                 ? Long.parseLong(at)
                 : SnapshotVersion.find(namespace, mount != null ? mount : where.config().mount(),
-                        path == null ? "/" : path, 0, at);
+                        path == null ? "/" : path, 0, at,
+                        "pass the snapshot's directory with --path (nokv snapshot list shows it)");
         long[] names = {0};
         Trees.export(namespace, mounts, directory, version, node -> {
             next.accept(node);

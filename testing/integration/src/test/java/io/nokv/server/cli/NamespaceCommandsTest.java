@@ -200,6 +200,8 @@ class NamespaceCommandsTest {
         assertEquals("/b/work", json("snapshot", "diff", "/b", "daily").get(0).get("path_before").asText());
         assertEquals(0, json("snapshot", "diff", "/a/inner", "of-a").size());
         assertTrue(run("export", "-", "--path", "/b", "--at", "daily").expect(ExitCode.OK).out().contains("/work"));
+        assertTrue(run("export", "-", "--at", "of-a").expect(ExitCode.FAILED).err()
+                .contains("covers / in mount default; pass the snapshot's directory with --path"));
         json("snapshot", "retire", "/a", "daily");
         assertTrue(
                 run("snapshot", "retire", "/a", "daily").expect(ExitCode.FAILED).err().contains("SNAPSHOT_NOT_FOUND"));
