@@ -72,7 +72,9 @@ record DelimitedLayout(byte delimiter, long headerLine) {
             return 0;
         }
         Row first = sample.rows.getFirst();
-        return header != null || known.isHeader(cells(first)) ? first.line() : 0;
+        // An S3 Inventory has no header, so an object with a key such as "path" must not be mistaken for one.
+        boolean detected = options.format() != InputFormat.S3_INVENTORY && known.isHeader(cells(first));
+        return header != null || detected ? first.line() : 0;
     }
 
     /** Prefers the header with the most columns. A header with one column is easily mistaken for data, so it needs further evidence. */

@@ -141,7 +141,8 @@ final class CopyPathList implements CopyReceiver {
                 InputFile input = spool.open(options, binary, administrator)) {
             if (input.isInventoryManifest()) {
                 throw SqlState.NOT_SUPPORTED.failure("COPY cannot open the files that an S3 Inventory manifest names; "
-                        + "use nokv load, or copy each data file with FORMAT s3_inventory");
+                        + "use nokv load, or copy each data file with FORMAT s3_inventory. For a CSV file, also pass the "
+                        + "manifest's fileSchema, as in (FORMAT s3_inventory, COLUMNS 'Bucket, Key, Size')");
             }
             RowSource rows = postgresRows
                     ? new CopyTextRows(input.stream(), statement.columns(), rowOptions)
