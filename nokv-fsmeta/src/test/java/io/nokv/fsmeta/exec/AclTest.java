@@ -71,6 +71,21 @@ class AclTest {
     }
 
     @Test
+    void writePermissionAllowsSettingTheSizeWithTheCurrentMtime() {
+        long file = fs.file(d, "shared");
+        set(file, PosixAcl.ACCESS, ModelAcls.granting(1001, 0664));
+        Mutation truncate = new Mutation.SetAttr(MOUNT, file, null, null, null, 5L, null, null, null)
+                .with(Mutation.SetAttrOption.MTIME_NOW);
+        assertNull(as(1001, () -> fs.apply(truncate)));
+        assertEquals(Reason.PERMISSION_DENIED, as(2000, () -> fs.apply(truncate)));
+        Mutation backdate = new Mutation.SetAttr(MOUNT, file, null, null, null, 5L, null, 1L, null);
+        assertEquals(Reason.OPERATION_NOT_PERMITTED, as(1001, () -> fs.apply(backdate)));
+        Mutation onlyMtime = new Mutation.SetAttr(MOUNT, file, null, null, null, null, null, null, null)
+                .with(Mutation.SetAttrOption.MTIME_NOW);
+        assertEquals(Reason.OPERATION_NOT_PERMITTED, as(1001, () -> fs.apply(onlyMtime)));
+    }
+
+    @Test
     void aChangeOfModeWithoutIdentityUpdatesTheAclAndItsIndex() {
         fs.namespace().createIndex(MOUNT, "acls", PosixAcl.ACCESS);
         fs.namespace().awaitIndexes();

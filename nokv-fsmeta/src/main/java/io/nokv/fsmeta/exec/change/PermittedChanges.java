@@ -223,8 +223,9 @@ final class PermittedChanges {
         }
         mayChangeOwner(s, before);
         boolean touches = s.has(SetAttrOption.ATIME_NOW) && s.has(SetAttrOption.MTIME_NOW);
+        // As in truncate(2) and write(2), write permission is enough to update the mtime together with the size.
         boolean times = s.atimeNs() != null || s.mtimeNs() != null || s.ctimeNs() != null
-                || s.has(SetAttrOption.ATIME_NOW) || s.has(SetAttrOption.MTIME_NOW);
+                || s.has(SetAttrOption.ATIME_NOW) || (s.has(SetAttrOption.MTIME_NOW) && s.size() == null);
         if (s.mode() != null || times && !touches) {
             may.requireOwner(before);
         }
