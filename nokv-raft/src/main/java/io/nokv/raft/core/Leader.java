@@ -221,6 +221,10 @@ final class Leader implements Role {
                 from.ackRound(reply.round());
                 reads.confirm();
                 replication.poke(message.from(), from);
+                // The successor ignores TimeoutNow while it has an unapplied membership change, and the message may be lost.
+                if (message.from() == successor) {
+                    handOver();
+                }
             }
             case Message.Append _,Message.Heartbeat _,Message.InstallSnapshot _ ->
                 throw new AssertionError("invariant broken: one leader in a term (" + message + ")");

@@ -71,6 +71,17 @@ class ReplicaTest {
         assertEquals(1, node.status().term());
     }
 
+    @Test
+    void aTransferIsRepeatedUntilTheSuccessorCampaigns() {
+        TestNode leader = leader(OPTIONS);
+        leader.replica.transfer(2);
+        leader.work();
+        assertEquals(1, leader.takeSent(Message.TimeoutNow.class).size());
+        leader.tick(OPTIONS.heartbeatTicks());
+        answer(leader, 2);
+        assertEquals(List.of(new Message.TimeoutNow(1, 2, 1)), leader.takeSent(Message.TimeoutNow.class));
+    }
+
     // ---- leases ----------------------------------------------------------------------------------------------
 
     @Test
