@@ -47,7 +47,8 @@ final class ReplicaServer implements AutoCloseable {
     static ReplicaServer start(NodeRegions regions, Engine engine, Topology topology, Ports ports, NokvConfig config,
             ServerTls tls, NodeHealth health) {
         ReplicaServer server = new ReplicaServer(regions, engine, topology, ports, config, tls, health);
-        ports.scheduler().execute("replica-server", server::openAtLast);
+        // The SQL warm-up computes for seconds. On a virtual thread it would hold a carrier that Raft and the heartbeats need.
+        Thread.ofPlatform().daemon().name("nokv-replica-server").start(server::openAtLast);
         return server;
     }
 
