@@ -109,6 +109,8 @@ public final class S3Gateway implements AutoCloseable {
             }
         } else if (environment.containsKey("S3_ACCESS_KEY") && environment.containsKey("S3_SECRET_KEY")) {
             secrets.put(environment.get("S3_ACCESS_KEY"), environment.get("S3_SECRET_KEY"));
+        } else if (environment.containsKey("S3_ACCESS_KEY") || environment.containsKey("S3_SECRET_KEY")) {
+            throw new IOException("only one of S3_ACCESS_KEY and S3_SECRET_KEY is set; set both or neither");
         }
         return secrets;
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.examples.blob.BlobStore;
@@ -139,6 +140,13 @@ class S3RequestsTest {
         etag = etag(send("PUT", "guarded", "anew", "If-None-Match", "*"));
         ok(send("DELETE", "guarded", "", "If-Match", etag, "x-amz-if-match-size", "4"));
         fails("NoSuchKey", send("GET", "guarded", ""));
+    }
+
+    @Test
+    void halfOfAKeyPairDoesNotDisableAuthentication() {
+        for (String variable : List.of("S3_ACCESS_KEY", "S3_SECRET_KEY")) {
+            assertThrows(IOException.class, () -> S3Gateway.secrets(null, Map.of(variable, "value")));
+        }
     }
 
     @Test
