@@ -2,7 +2,6 @@ package io.nokv.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.grpc.StatusRuntimeException;
 import io.nokv.proto.cluster.v1.ListRegionsRequest;
 import io.nokv.proto.cluster.v1.MergeRegionRequest;
 import io.nokv.proto.cluster.v1.SplitMountRequest;
@@ -115,18 +114,7 @@ final class ClusterChecks {
     static void mergeLastRegion(TestCluster cluster) {
         long last = cluster.ask(node -> node.listRegions(ListRegionsRequest.getDefaultInstance())).getRegionsList()
                 .getLast().getId();
-        Await.until("the merge", () -> {
-            try {
-                cluster.ask(node -> node.mergeRegion(MergeRegionRequest.newBuilder().setRegionId(last).build()));
-                return true;
-            } catch (StatusRuntimeException e) {
-                // The leadership moved while the region waited for its transactions.
-                if (!String.valueOf(e.getMessage()).contains("not over yet")) {
-                    throw e;
-                }
-                return false;
-            }
-        });
+        cluster.ask(node -> node.mergeRegion(MergeRegionRequest.newBuilder().setRegionId(last).build()));
     }
 
     /** Returns the nodes that lead the regions, in the order of the regions; 0 for none. */

@@ -38,9 +38,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class EveryScriptTest {
     private static final Path SCRIPTS = Path.of("../../nokv-sql/src/test/resources/sql");
     private static final Pattern ONLY = Pattern.compile(System.getProperty("nokv.scripts", ""));
-    /** What two databases cannot have in common: versions, and the time of now in its forms; and whose clock it is that a version is ahead of. */
+    /** Values that differ between two databases: versions and timestamps. */
     private static final Pattern OWN = Pattern.compile(
-            "\\b\\d{18,19}\\b|\\b20\\d\\d-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(\\.\\d+)?|(store|cluster)'s clock");
+            "\\b\\d{18,19}\\b|\\b20\\d\\d-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(\\.\\d+)?");
     /** How long making the tree took, and whether garbage collection has seen to it yet that the time before it cannot be read. */
     private static final Pattern CHANCE = Pattern.compile("max\\(mtime\\) - min\\(mtime\\)|AS OF TIMESTAMP '202[56]-");
 
@@ -154,7 +154,7 @@ class EveryScriptTest {
             for (String table : List.of("xattrs", "owner_quotas", "quotas")) {
                 statement.execute("DELETE FROM " + table);
             }
-            statement.execute("DROP VIEW IF EXISTS large, total");
+            statement.execute("DROP VIEW IF EXISTS big, large, total");
         }
     }
 
