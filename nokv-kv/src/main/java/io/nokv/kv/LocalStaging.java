@@ -223,7 +223,8 @@ final class LocalStaging implements SegmentHost, Committer.Segments {
             try {
                 ticket.awaitDurable();
             } catch (NokvException e) {
-                LOG.log(System.Logger.Level.DEBUG, "cannot sync staged writes; their transaction will fail", e);
+                LOG.log(System.Logger.Level.DEBUG, "cannot sync the staged writes of a large transaction to disk;"
+                        + " the transaction will fail", e);
             }
         });
     }

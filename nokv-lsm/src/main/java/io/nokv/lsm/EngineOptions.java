@@ -93,7 +93,8 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
             if (slowBytes < 1 || stopBytes <= slowBytes) {
                 throw NokvException.invalid(
                         "invalid storage engine options: the level 0 limits for slowing down writes (" + slowBytes
-                                + " bytes) and for stopping writes (" + stopBytes + " bytes) are inconsistent");
+                                + " bytes) and for stopping writes (" + stopBytes
+                                + " bytes) are inconsistent; both must be positive, and the second must be greater");
             }
         }
 

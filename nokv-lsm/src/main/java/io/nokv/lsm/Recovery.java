@@ -161,11 +161,11 @@ final class Recovery {
     private VersionEdit createNew(TableStore tables, ValueLog values) {
         if (!tables.present().isEmpty()) {
             throw NokvException.corruption(tables.path(tables.present().firstKey()), 0,
-                    "there are tables, but the store's CURRENT file is missing");
+                    "cannot open the store: there are tables, but the store's CURRENT file is missing");
         }
         if (!values.present().isEmpty()) {
             throw NokvException.corruption(values.path(values.present().firstKey()), 0,
-                    "there are value files, but the store's CURRENT file is missing");
+                    "cannot open the store: there are value files, but the store's CURRENT file is missing");
         }
         for (String at = directory; !at.isEmpty();) {
             int slash = at.lastIndexOf('/');

@@ -39,7 +39,7 @@ public interface Actor {
 
         private NamespaceException unknown() {
             return new NamespaceException(Reason.NOT_AUTHENTICATED,
-                    "this server does not make changes on behalf of user " + Principals.name(principal));
+                    "this server does not support running forwarded changes as user " + Principals.name(principal));
         }
     }
 }

@@ -29,7 +29,7 @@ public record EntryPath(long start, byte[] bytes, Symlinks symlinks) {
         Objects.requireNonNull(symlinks, "symlinks");
         if (bytes.length > NamespaceLimits.MAX_PATH_BYTES) {
             throw new NamespaceException(Reason.PATH_TOO_LONG, "path of " + bytes.length
-                    + " bytes exceeds the limit of " + NamespaceLimits.MAX_PATH_BYTES);
+                    + " bytes exceeds the limit of " + NamespaceLimits.MAX_PATH_BYTES + " bytes");
         }
         if ((bytes.length > 0 && bytes[0] == '/') != (start == 0)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "path \"" + NameEscapes.escape(bytes)

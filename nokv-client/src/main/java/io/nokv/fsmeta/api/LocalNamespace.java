@@ -19,7 +19,7 @@ public interface LocalNamespace extends Namespace {
     StoredViews storedViews();
 
     default ColumnIndexes columnIndexes() {
-        throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace has no indexes on columns");
+        throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace does not support indexes on columns");
     }
 
     /** Versions below this are refused. */

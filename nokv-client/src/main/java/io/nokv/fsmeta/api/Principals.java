@@ -32,7 +32,8 @@ public final class Principals {
         try {
             return separator < 0 ? NO_ID : Long.parseLong(principal, separator + 1, principal.length(), 10);
         } catch (NumberFormatException e) {
-            throw new NamespaceException(Reason.NOT_AUTHENTICATED, "malformed principal " + principal, e);
+            throw new NamespaceException(Reason.NOT_AUTHENTICATED,
+                    "authentication failed: invalid user id in the principal " + principal, e);
         }
     }
 }

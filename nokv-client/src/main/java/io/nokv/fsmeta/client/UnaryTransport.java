@@ -56,7 +56,7 @@ final class UnaryTransport implements Transport {
             call.sendMessage(exchange.request());
             call.halfClose();
         } catch (RuntimeException e) {
-            call.cancel("could not be sent", e);
+            call.cancel("the request could not be sent", e);
         }
     }
 

@@ -92,7 +92,8 @@ public final class MemberRequests {
                 () -> views.get().isWhole()
                         ? new Answer.Done(id)
                         : null,
-                () -> new Answer.Later("some regions have not reported yet; try again when all have a leader"));
+                () -> new Answer.Later(
+                        "some regions have not reported their status yet; try again when all have a leader"));
         if (!(known instanceof Answer.Done)) {
             return known;
         }
@@ -217,7 +218,7 @@ public final class MemberRequests {
     /** Waits until {@code isVoter} holds for a member that is getting a replica of the root. */
     public Answer awaitRootVoter(long id, BooleanSupplier isVoter) {
         return tenure.await(options.requestNanos(), () -> isVoter.getAsBoolean() ? new Answer.Done(id) : null,
-                () -> new Answer.Later("node " + id + " has not received the root region yet"));
+                () -> new Answer.Later("node " + id + " has not received its replica of the root region yet"));
     }
 
     private static Answer missing(long id, @Nullable Member member) {

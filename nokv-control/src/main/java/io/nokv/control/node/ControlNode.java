@@ -254,7 +254,7 @@ public final class ControlNode implements AutoCloseable {
                 isInStep = sendHeartbeat(parts);
             } catch (NokvException e) {
                 LOG.log(System.Logger.Level.DEBUG,
-                        "sending this node's heartbeat to the root region's leader has failed", e);
+                        "cannot send this node's heartbeat to the leader of the root region", e);
             }
             checkRemoval(parts.store);
             // The short pause batches the changes of many regions.

@@ -83,7 +83,7 @@ final class OperatorExecutor {
     }
 
     private void run(Operator operator) {
-        String failure = "the region's leader has failed";
+        String failure = "the operator failed unexpectedly on the region's leader";
         try {
             failure = failureOf(carryOut(operator));
             for (int attempt = 1; attempt < ATTEMPTS && !failure.isEmpty(); attempt++) {

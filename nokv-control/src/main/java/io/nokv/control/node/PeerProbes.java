@@ -78,7 +78,8 @@ final class PeerProbes {
                 return;
             }
         }
-        LOG.log(System.Logger.Level.WARNING, "cannot compare the clock with a majority of the nodes yet");
+        LOG.log(System.Logger.Level.WARNING,
+                "cannot compare this node's clock with those of a majority of the nodes yet");
     }
 
     /**

@@ -102,7 +102,7 @@ public final class Rpc {
         } catch (NokvException e) {
             return failure(e);
         } catch (RuntimeException | AssertionError e) {
-            LOG.log(System.Logger.Level.ERROR, "a call from another node failed", e);
+            LOG.log(System.Logger.Level.ERROR, "cannot handle a request from another node", e);
             return failure(new NokvException(FailureCode.INTERNAL, e.toString()));
         }
     }

@@ -15,7 +15,7 @@ public record Timestamp(long value) implements Comparable<Timestamp> {
 
     public Timestamp {
         if (value < 0) {
-            throw new IllegalArgumentException("negative timestamp " + value);
+            throw new IllegalArgumentException("a timestamp must not be negative: " + value);
         }
     }
 

@@ -106,7 +106,8 @@ final class Rights {
     void requireWholeTrees(String what) {
         if (identity() != null) {
             throw new NamespaceException(Reason.UNSUPPORTED, what + " is not supported for user " + name
-                    + ", who has a uid, because this operation cannot enforce POSIX permissions");
+                    + " or any other user with a uid, because it cannot enforce POSIX permissions; log in as a user"
+                    + " without a uid");
         }
     }
 

@@ -252,7 +252,8 @@ final class StepRights implements StepGuard {
         return switch (reason) {
             case QUOTA_EXCEEDED -> "the change would exceed a quota";
             case FENCED ->
-                "the change is blocked by a subtree authority; check the era (fencing token) that the call carries";
+                "the change is blocked by a subtree authority (exclusive write access to a directory tree); send the"
+                        + " authority's current era (fencing token) with the call";
             case CONFLICT -> "the change conflicts with a concurrent change; try again";
             default -> null;
         };

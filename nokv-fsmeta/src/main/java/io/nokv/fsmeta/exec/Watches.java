@@ -26,7 +26,7 @@ final class Watches {
     static void checkWindow(long cursor, int windowEvents) {
         if (cursor < 0 || windowEvents < 1 || windowEvents > MAX_WINDOW_EVENTS) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "invalid cursor " + cursor + " or window of " + windowEvents
+                    "cannot start the watch: invalid cursor " + cursor + " or window of " + windowEvents
                             + " events; the cursor must not be negative, and the window must be between 1 and "
                             + MAX_WINDOW_EVENTS);
         }
@@ -34,7 +34,8 @@ final class Watches {
 
     static void checkCursor(long cursor) {
         if (cursor < 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cursor " + cursor + " is negative");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "invalid watch request: cursor " + cursor
+                    + " is negative");
         }
     }
 

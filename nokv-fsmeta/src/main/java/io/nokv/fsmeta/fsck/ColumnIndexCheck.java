@@ -106,7 +106,8 @@ final class ColumnIndexCheck {
 
     private void requireCurrent(ColumnIndexRows index, long directory, boolean isCurrent) {
         if (!isCurrent && !queues.computeIfAbsent(index.index().id(), _ -> queued(index)).contains(directory)) {
-            report(index, directory, "has no current entry for the directory, and has not queued it");
+            report(index, directory,
+                    "has no current entry for the directory, and the directory is not queued for reindexing");
         }
     }
 

@@ -49,7 +49,8 @@ final class CounterCheck {
             List<Long> found = List.copyOf(counters.getOrDefault(scope, new TreeMap<>()).keySet());
             if (!listed.equals(found)) {
                 context.finding(Kind.USAGE, scope, null,
-                        "usage counters are listed for groups " + listed + " and stored in groups " + found);
+                        "the quota lists usage counters in inode groups " + listed + ", but they are stored in groups "
+                                + found);
             }
         }
     }

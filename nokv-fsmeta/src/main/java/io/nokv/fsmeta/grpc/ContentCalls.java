@@ -96,7 +96,8 @@ final class ContentCalls {
                     .uploads(namespace.contents().beginUploads(mount, q.getNear(), q.getCount(), q.getLeaseMs()));
         }
         if (q.getCount() != 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "BeginUploads takes `count` or `adopt`, not both");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "BeginUploads accepts either the field `count` or `adopt`, not both");
         }
         return WireContents
                 .uploads(namespace.contents().adoptBlobs(mount, WireContents.blobs(q.getAdoptList()), q.getLeaseMs()));

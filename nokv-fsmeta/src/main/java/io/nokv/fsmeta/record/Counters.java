@@ -15,7 +15,8 @@ final class Counters {
         ValueHeader.read(new ByteReader(record.header()), kind);
         if (record.slots() < slots) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    kind + " record has " + record.slots() + " slots, expected " + slots);
+                    "stored metadata is damaged: a " + kind + " record has " + record.slots() + " slots, expected "
+                            + slots);
         }
         return record;
     }

@@ -305,7 +305,7 @@ class BufferedTxn implements Txn {
 
     @Override
     public CommitOutcome commit() {
-        throw new UnsupportedOperationException("this transaction cannot be committed");
+        throw new UnsupportedOperationException("this type of transaction cannot be committed");
     }
 
     @Override

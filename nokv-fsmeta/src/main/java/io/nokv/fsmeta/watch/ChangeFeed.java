@@ -273,7 +273,8 @@ public final class ChangeFeed implements CommitObserver {
     private long begin(long cursor) {
         long now = store.readVersion();
         if (cursor > now) {
-            throw expired("cursor " + cursor + " is ahead of this database, whose latest version is " + now);
+            throw expired("cannot resume the watch: cursor " + cursor
+                    + " is ahead of this database, whose latest version is " + now);
         }
         guarded(() -> {
             if (puller != null && subscribers == 0) {

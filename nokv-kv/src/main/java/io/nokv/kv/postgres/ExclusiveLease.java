@@ -198,9 +198,8 @@ final class ExclusiveLease extends Lease {
     boolean resolve(Connection connection, long batch) throws SQLException {
         Position found = update(connection, "token = greatest(token + 1, ?)", issuedToken.incrementAndGet());
         if (found.batch() != batch && found.batch() != position.batch()) {
-            throw end(connections + " has a different history: its last commit is " + found
-                    + ", which this server did not"
-                    + " see commit", false);
+            throw end(connections + " has a different history than this server expects: its last commit is " + found
+                    + ", which this server did not see commit", false);
         }
         issuedToken.accumulateAndGet(found.token(), Math::max);
         position = found;

@@ -104,8 +104,8 @@ abstract sealed class Lease permits ExclusiveLease, SharedLease {
 
     /** Ends the lease because the database is at {@code found}, which is behind {@code acknowledged}. */
     final NokvException lostCommits(Object found, Object acknowledged) {
-        return end(connections + " has lost commits: it is at " + found + " but had acknowledged " + acknowledged
-                + "; it was restored, or a lagging replica was promoted", false);
+        return end(connections + " has lost commits: its last commit is " + found + ", but it had acknowledged "
+                + acknowledged + "; it was restored, or a lagging replica was promoted", false);
     }
 
     /** Stops notifying the listener. */

@@ -32,8 +32,8 @@ final class Script {
         add(BEGIN).statements.add(SETTINGS);
         sinks.add(row -> {
             if (!row.getString(1).equalsIgnoreCase("read committed")) {
-                throw new SQLException("active servers need the isolation level READ COMMITTED, and the database"
-                        + " uses " + row.getString(1), "0A000");
+                throw new SQLException("servers that share a PostgreSQL store (store.active) need the isolation"
+                        + " level READ COMMITTED, but the database uses " + row.getString(1), "0A000");
             }
         });
         return this;

@@ -17,8 +17,9 @@ public record TableShape(int blockBytes, int bloomBitsPerKey, int partitionBlock
         KeyPrefixes prefixes) {
     public TableShape {
         if (blockBytes < 64 || bloomBitsPerKey < 1 || partitionBlocks < 1) {
-            throw new IllegalArgumentException("blockBytes " + blockBytes + ", bloomBitsPerKey " + bloomBitsPerKey
-                    + ", partitionBlocks " + partitionBlocks);
+            throw new IllegalArgumentException(
+                    "invalid SSTable options (blockBytes must be at least 64, the others at least 1): blockBytes "
+                    + blockBytes + ", bloomBitsPerKey " + bloomBitsPerKey + ", partitionBlocks " + partitionBlocks);
         }
     }
 

@@ -169,7 +169,8 @@ public final class Intake {
                         entry.keyOffset() + entry.keyLength()));
                 if (last != null && Arrays.compareUnsigned(last, key) >= 0 || !manifest.holds(key)
                         || entry.kind() != EntryKind.PUT) {
-                    throw NokvException.corruption(path, 0, "row " + entries + " is invalid or out of place");
+                    throw NokvException.corruption(path, 0, "row " + entries
+                            + " is out of order, outside the exported key ranges, or not a put");
                 }
                 first = first == null ? key : first;
                 last = key;

@@ -94,7 +94,8 @@ public final class Manifest implements AutoCloseable {
         }
         Recovered found = recover(vfs, directory);
         if (found == null || found.number != number) {
-            throw NokvException.corruption(path(directory, CURRENT), 0, "it does not name manifest " + number);
+            throw NokvException.corruption(path(directory, CURRENT), 0,
+                    "the file does not name the active manifest, number " + number);
         }
         String path = path(directory, name(number));
         byte[] bytes = VfsIo.readAll(vfs, path);
@@ -114,7 +115,7 @@ public final class Manifest implements AutoCloseable {
             at = next;
         }
         if (!Arrays.equals(VersionEdit.fold(found.edits).encodeState(), whole.encodeState())) {
-            throw NokvException.corruption(path, 0, "the manifest does not describe the store");
+            throw NokvException.corruption(path, 0, "the manifest does not match the current state of the store");
         }
     }
 

@@ -65,7 +65,8 @@ final class ValueFileReader {
     void verify() {
         ValueIndex index = index();
         if (index.place(index.records()) != recordsEnd) {
-            throw NokvException.corruption(path, recordsEnd, "the index does not end where the records do");
+            throw NokvException.corruption(path, recordsEnd,
+                    "the index of the value file does not match the length of its records");
         }
         for (int first = 0; first < index.records();) {
             int end = first + 1;

@@ -45,7 +45,7 @@ final class Channels {
         int kind = in.u8();
         long stream = in.u64();
         Known to = known.computeIfAbsent(channel, number -> new Known(null,
-                retention.hold("channel " + number + ", which nobody here consumes,", Retention.NOTHING)));
+                retention.hold("channel " + number + ", which has no registered consumer,", Retention.NOTHING)));
         retention.lower(to.hold, place.segment());
         if (to.consumer != null) {
             to.consumer.replayed(place, kind, stream, bytes, frame.payloadAt() + LogFormat.STREAM_HEAD_BYTES,

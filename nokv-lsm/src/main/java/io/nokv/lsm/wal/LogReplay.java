@@ -65,7 +65,8 @@ final class LogReplay {
         List<Long> present = files.segments().stream().filter(number -> number >= firstSegment).toList();
         if (firstSegment == 0 ? !present.isEmpty() : present.isEmpty() || present.getFirst() != firstSegment) {
             throw NokvException.corruption(files.segment(firstSegment), 0,
-                    "the log must begin here, but these segments are present: " + present);
+                    "the write-ahead log does not begin with the expected segment; these segments are present: "
+                            + present);
         }
         if (present.isEmpty()) {
             return new End(0, 0, nextSequence, 0, Bytes.EMPTY);
@@ -80,7 +81,7 @@ final class LogReplay {
         if (header != null) {
             if (header.sequence > wanted) {
                 throw NokvException.corruption(files.segment(firstSegment), 0,
-                        "the log begins with batch " + header.sequence + ", expected " + wanted);
+                        "the write-ahead log begins with batch " + header.sequence + ", expected " + wanted);
             }
             nextSequence = header.sequence;
         }
@@ -106,8 +107,8 @@ final class LogReplay {
             if (nextHeader == null) {
                 if (nextSequence < wanted) {
                     throw NokvException.corruption(files.segment(number), end,
-                            "the log ends before batch " + nextSequence + ", but the tables contain all batches before "
-                                    + wanted);
+                            "the write-ahead log ends before batch " + nextSequence
+                                    + ", but the tables contain all batches before " + wanted);
                 }
                 return new End(number, end, nextSequence, unused, Arrays.copyOfRange(bytes, (int) syncedTo, (int) end));
             }
@@ -209,7 +210,8 @@ final class LogReplay {
             LogFormat.Frame frame = LogFormat.read(bytes, segment, at);
             if (frame != null && frame.syncedTo() > end) {
                 throw NokvException.corruption(files.segment(segment), end,
-                        "unreadable record; the log was synced beyond it (" + frame.syncedTo() + ")");
+                        "unreadable record in a part of the write-ahead log that was already synced (up to offset "
+                                + frame.syncedTo() + ")");
             }
         }
     }

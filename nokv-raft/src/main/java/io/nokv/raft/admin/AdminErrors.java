@@ -34,7 +34,8 @@ final class AdminErrors {
                     ? "this store does not lead region " + r.regionId()
                     : "store " + r.leaderStoreId() + " leads region " + r.regionId(),
                     Map.of(LEADER, Long.toString(r.leaderStoreId())), List.of());
-            case RegionRefusal.EpochMismatch r -> of(AdminReason.EPOCH_MISMATCH, "the region has changed", Map.of(),
+            case RegionRefusal.EpochMismatch r -> of(AdminReason.EPOCH_MISMATCH, "the key range or the replicas of"
+                    + " the region have changed; try again with its current epoch", Map.of(),
                     r.current());
             case RegionRefusal.KeyNotInRegion r -> of(AdminReason.KEY_NOT_IN_REGION,
                     "key " + Bytes.show(r.key()) + " is not in region " + r.region().id());

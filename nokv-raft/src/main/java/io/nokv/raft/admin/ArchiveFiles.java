@@ -100,7 +100,8 @@ final class ArchiveFiles {
             }
             ImportSnapshotResponse response = read(call, patienceNanos);
             if (response == null) {
-                throw failed(Status.UNKNOWN, AdminReason.UNKNOWN_OUTCOME, "the store did not answer");
+                throw failed(Status.UNKNOWN, AdminReason.UNKNOWN_OUTCOME,
+                        "the store did not answer, so the region may or may not have been imported");
             }
             answered = true;
             return AdminMessages.region(response.getRegion());
@@ -108,7 +109,7 @@ final class ArchiveFiles {
             throw new UncheckedIOException(e);
         } finally {
             if (!answered) {
-                call.cancel("the archive was not taken", null);
+                call.cancel("the import of the region archive did not complete", null);
             }
         }
     }

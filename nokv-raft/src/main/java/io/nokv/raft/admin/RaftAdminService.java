@@ -61,7 +61,7 @@ public final class RaftAdminService extends RaftAdminGrpc.RaftAdminImplBase {
     private RaftStore store() {
         RaftStore store = opened.get();
         if (store == null) {
-            throw AdminErrors.of(AdminReason.CLOSED, "the store is being opened");
+            throw AdminErrors.of(AdminReason.CLOSED, "the store is being opened; try again shortly");
         }
         return store;
     }

@@ -146,7 +146,7 @@ final class SnapshotStreams {
             complete = true;
             if (taking == null) {
                 fail(AdminErrors.of(AdminReason.INVALID_ARGUMENT,
-                        "the first message of an import must contain the region's ids"));
+                        "the first message of an import must contain the region id and the peer id"));
                 return;
             }
             // The end may come while the last portion is still being dealt with.

@@ -47,7 +47,7 @@ public record Membership(MemberSet voters, MemberSet outgoing, MemberSet learner
         if (!outgoing.containsAll(learnersNext) || learnersNext.meets(voters)) {
             return "future learners must be outgoing voters: " + learnersNext;
         }
-        return autoLeave && outgoing.isEmpty() ? "only a joint membership can be left" : null;
+        return autoLeave && outgoing.isEmpty() ? "autoLeave requires a joint membership" : null;
     }
 
     /** A group of {@code voters}. */

@@ -12,7 +12,7 @@ public record RaftLogOptions(long cacheBytes, long imageBytes) {
     public RaftLogOptions {
         if (cacheBytes < 0 || imageBytes < 0) {
             throw NokvException.invalid("invalid Raft log options: the cache size (" + cacheBytes
-                    + " bytes) or the image size (" + imageBytes + " bytes) is out of range");
+                    + " bytes) or the image size (" + imageBytes + " bytes) is negative");
         }
     }
 

@@ -114,7 +114,8 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
         }
 
         private void replace() {
-            onLoop(() -> close(Status.ABORTED.withDescription("a newer call carries this lane"), new Metadata()));
+            onLoop(() -> close(Status.ABORTED.withDescription(
+                    "a newer stream from the same store has replaced this one"), new Metadata()));
         }
 
         /** The store is going. */

@@ -158,7 +158,8 @@ public final class ClusterRecovery {
         }
         if (config.cluster().isGateway()) {
             throw NokvException.invalid(
-                    "a gateway cannot become the leader; remove \"cluster.role\" from its configuration first");
+                    "cannot recover the cluster from this node: a gateway cannot become the leader; remove"
+                            + " \"cluster.role\" from its configuration first");
         }
         RaftLogs logs = new RaftLogs(RaftLogOptions.defaults(), ports.scheduler());
         try (Engine node = open(DataDirectory.ENGINE, options.withLog(options.log().withConsumers(List.of(logs))))) {

@@ -73,7 +73,7 @@ public final class GrowingServer implements AutoCloseable {
             return;
         }
         if (config.cluster().isGateway() || config.cluster().isStore()) {
-            throw NokvException.invalid("\"cluster.role\" is set, but " + directory
+            throw NokvException.invalid("cannot start the server: \"cluster.role\" is set, but " + directory
                     + " does not belong to a cluster node; list nodes of an existing cluster in \"cluster.join\"");
         }
         alone = StandaloneServer.start(directory, config);

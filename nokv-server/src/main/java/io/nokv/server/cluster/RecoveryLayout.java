@@ -119,10 +119,10 @@ public record RecoveryLayout(List<RegionDescriptor> regions, Timestamp cut, Time
         for (Interval interval : intervals) {
             if (interval.candidates.stream().noneMatch(one -> one.completeVersion() > 0 && one.isReadableAt(version))) {
                 throw NokvException
-                        .invalid("transactions may be incomplete after the recovery: the surviving replicas of the key "
-                                + "range " + describe(interval.range)
-                                + " cannot be rolled back to the same version as the other regions; "
-                                + "restore a backup, or accept the risk with --keep-later-commits");
+                        .invalid("cannot recover the cluster consistently: the surviving replicas of the key range "
+                                + describe(interval.range) + " cannot be rolled back to the same version as the"
+                                + " other regions; restore a backup, or accept that transactions may be incomplete"
+                                + " with --keep-later-commits");
             }
         }
         return new Timestamp(version);

@@ -165,7 +165,9 @@ final class RootEventsService extends RootEventsImplBase {
     public void watchRootEvents(WatchRootEventsRequest request, StreamObserver<WatchRootEventsResponse> observer) {
         ServerCallStreamObserver<WatchRootEventsResponse> out = (ServerCallStreamObserver<WatchRootEventsResponse>) observer;
         if (request.getAfterRevision() < 0 || request.getPageSize() < 0) {
-            out.onError(Status.INVALID_ARGUMENT.withDescription("after_revision or page_size is out of range")
+            out.onError(Status.INVALID_ARGUMENT.withDescription(
+                    "after_revision and page_size must not be negative, but are " + request.getAfterRevision()
+                    + " and " + request.getPageSize())
                     .asRuntimeException());
         } else if (!subscribers.tryAcquire()) {
             out.onError(Status.RESOURCE_EXHAUSTED
@@ -194,7 +196,8 @@ final class RootEventsService extends RootEventsImplBase {
         boolean isCurrent = catchUp();
         String cluster = ReplicaCopy.clusterId(engine);
         if (cluster.isEmpty()) {
-            throw Status.UNAVAILABLE.withDescription("this node has no replica yet").asRuntimeException();
+            throw Status.UNAVAILABLE.withDescription("this node has no replica of the root region yet; try again, or"
+                    + " use another node").asRuntimeException();
         }
         RootSubscription subscription = new RootSubscription(log, start(request, cluster, isCurrent),
                 request.getPageSize() == 0 ? PAGE_EVENTS : Math.min(request.getPageSize(), PAGE_EVENTS));

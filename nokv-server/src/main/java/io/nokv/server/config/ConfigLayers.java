@@ -51,7 +51,7 @@ public final class ConfigLayers {
         String origin = "file " + file;
         try {
             if (Files.size(file) > MAX_BYTES) {
-                problems.add(file + ": larger than " + MAX_BYTES + " bytes");
+                problems.add(file + ": the configuration file is larger than " + MAX_BYTES + " bytes");
                 return this;
             }
             try (JsonParser parser = ConfigJson.mapper().createParser(Files.readAllBytes(file))) {

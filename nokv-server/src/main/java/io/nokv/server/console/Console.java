@@ -266,7 +266,7 @@ public final class Console implements Pages, AutoCloseable {
             permitted = sums.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS);
             if (!permitted) {
                 throw new NamespaceException(Reason.OVERLOADED,
-                        "the server is busy summing other directories' sizes; try again later");
+                        "the server is busy computing the sizes of other directories; try again later");
             }
             return answer.get();
         } catch (InterruptedException e) {

@@ -44,7 +44,7 @@ final class DataCheck {
         String unknown = DataDirectory.unknownLayout(directory);
         if (unknown != null) {
             return Finding.problem("data", directory + " was written by a newer version of nokv: " + unknown,
-                    "install the version that wrote it, or restore a backup of this one");
+                    "install the version that wrote it, or restore a backup taken with the installed version");
         }
         if (storesRows && !DataDirectory.holdsDatabase(directory)) {
             Optional<String> other = DataDirectory.foreignName(directory);

@@ -54,7 +54,8 @@ final class MachineCheck {
 
     static Finding clock(Instant now, Optional<Boolean> isSynchronized) {
         if (now.isBefore(PAST)) {
-            return Finding.problem("clock", "the system time is " + now + ", which is in the past", "set the clock");
+            return Finding.problem("clock", "the system time is " + now
+                    + ", which is too far in the past to be correct", "set the clock");
         }
         if (!isSynchronized.orElse(true)) {
             return Finding.warning("clock", "the system clock is not synchronized",

@@ -218,7 +218,8 @@ public final class ServerTls implements AutoCloseable {
             List<String> names = Identity.names(shown);
             if (members.get().stream().noneMatch(host -> Identity.covers(names, host))) {
                 throw new CertificateException(
-                        "the certificate is issued for " + names + ", which matches no node of this cluster");
+                        "the peer's TLS certificate is issued for " + names
+                                + ", which matches no node of this cluster");
             }
         }
     }

@@ -126,7 +126,7 @@ public record AuthorityFence(MountChanges m, long era) {
                 at = m.reads.parentOf(at);
             }
             if (passed.size() > Limits.MAX_DEPTH) {
-                throw m.reads.damaged("directory " + directory + " is part of a parent cycle");
+                throw m.reads.damaged("directory " + directory + " is part of a cycle of parent directories");
             }
         }
         if (cache != null && !passed.isEmpty()) {

@@ -115,7 +115,7 @@ public final class ChangeSet {
     public void requireNotTooLarge() {
         if (isTooLarge()) {
             throw new NamespaceException(Reason.TOO_LARGE,
-                    "a transaction writes at most " + maxKeys + " rows"
+                    "a transaction can write at most " + maxKeys + " rows"
                             + (txn.spillable() == null ? " in this store; split it into several" : ""));
         }
     }

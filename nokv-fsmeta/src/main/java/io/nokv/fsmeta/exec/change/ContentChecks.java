@@ -17,9 +17,10 @@ final class ContentChecks {
             case ContentChange.Replace(Content content) -> content(content);
             case ContentChange.Write(List<Extent> extents) -> someExtents(extents);
             case ContentChange.Append(List<Extent> extents) -> someExtents(extents);
-            case ContentChange.Truncate(long size) -> require(size >= 0, "the size must not be negative: " + size);
+            case ContentChange.Truncate(long size) -> require(size >= 0, "the file size must not be negative: "
+                    + size);
             case ContentChange.Punch(long offset, long length) -> require(isRange(offset, length),
-                    "cannot punch " + length + " bytes at offset " + offset + "; " + RANGE_RULE);
+                    "cannot punch a hole of " + length + " bytes at offset " + offset + "; " + RANGE_RULE);
             case ContentChange.Compact(List<Extent> expected, List<Extent> replacement) -> {
                 someExtents(expected);
                 extents(replacement, expected.getFirst().offset(), expected.getLast().end());
@@ -32,7 +33,7 @@ final class ContentChecks {
 
     private static void content(Content content) {
         Content.Kind kind = content.kind();
-        require(content.size() >= 0, "the size must not be negative: " + content.size());
+        require(content.size() >= 0, "the file size must not be negative: " + content.size());
         require(kind == Content.Kind.EXTENTS || content.extents().isEmpty(),
                 "content of kind " + kind + " cannot have extents");
         require(kind == Content.Kind.INLINE || content.data().length == 0,
@@ -44,12 +45,13 @@ final class ContentChecks {
         text("checksum", content.checksum(), Content.MAX_CHECKSUM_BYTES);
         requireAtMost(content.data().length, Content.MAX_INLINE_BYTES, "bytes of inline data; upload a blob instead");
         require(content.data().length <= content.size(),
-                "the size " + content.size() + " is below the " + content.data().length + " bytes of inline data");
+                "the file size " + content.size() + " is less than the " + content.data().length
+                        + " bytes of inline data");
         extents(content.extents(), 0, content.size());
     }
 
     private static void someExtents(List<Extent> extents) {
-        require(!extents.isEmpty(), "the change needs at least one extent");
+        require(!extents.isEmpty(), "this change of a file's content needs at least one extent");
         extents(extents, 0, Long.MAX_VALUE);
     }
 
@@ -77,13 +79,14 @@ final class ContentChecks {
     }
 
     private static void text(String what, String text, int maxBytes) {
-        requireAtMost(text.getBytes(StandardCharsets.UTF_8).length, maxBytes, "bytes of a " + what);
-        require(text.indexOf('\0') < 0, "a " + what + " must not contain NUL");
+        requireAtMost(text.getBytes(StandardCharsets.UTF_8).length, maxBytes, "bytes for a content " + what);
+        require(text.indexOf('\0') < 0, "a content " + what + " must not contain NUL");
     }
 
     private static void requireAtMost(int count, int limit, String what) {
         if (count > limit) {
-            throw new NamespaceException(Reason.TOO_LARGE, count + " exceeds the limit of " + limit + " " + what);
+            throw new NamespaceException(Reason.TOO_LARGE, "the file content is too large for one change: " + count
+                    + " exceeds the limit of " + limit + " " + what);
         }
     }
 

@@ -277,7 +277,7 @@ public final class Effects {
             DirectoryState state = m.reads.requireDirectory(directory).state();
             if (state.subdirectories() + d.subdirectories > NamespaceLimits.MAX_SUBDIRECTORIES) {
                 throw new NamespaceException(Reason.TOO_MANY_LINKS, "directory " + directory + " has "
-                        + state.subdirectories() + " subdirectories, the limit is "
+                        + state.subdirectories() + " subdirectories; no more can be added, because the limit is "
                         + NamespaceLimits.MAX_SUBDIRECTORIES);
             }
         }

@@ -43,8 +43,8 @@ final class LinkPrimitive {
         }
         if (before.links() >= NamespaceLimits.MAX_LINKS) {
             throw new NamespaceException(Reason.TOO_MANY_LINKS,
-                    "inode " + l.inode() + " has " + before.links() + " hard links, the limit is "
-                            + NamespaceLimits.MAX_LINKS);
+                    "inode " + l.inode() + " has " + before.links()
+                            + " hard links; no more can be added, because the limit is " + NamespaceLimits.MAX_LINKS);
         }
         InodeBody body = m.touched(before.body());
         InodeRecord.Whole after = new InodeRecord.Whole(body, before.links() + 1, before.home());

@@ -54,7 +54,7 @@ final class MoveCheck {
         }
         long parent = m.reads.parentOf(path.getLast());
         if (!path.add(parent)) {
-            throw m.reads.damaged("directory " + parent + " is part of a parent cycle");
+            throw m.reads.damaged("directory " + parent + " is part of a cycle of parent directories");
         }
         return other.contains(parent) ? parent : 0;
     }

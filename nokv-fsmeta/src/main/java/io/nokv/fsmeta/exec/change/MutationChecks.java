@@ -38,8 +38,8 @@ final class MutationChecks {
                         || s.has(Mutation.SetAttrOption.MTIME_NOW) && s.mtimeNs() != null;
                 if (twice || s.has(Mutation.SetAttrOption.SIZE_AT_LEAST) && s.size() == null) {
                     throw invalid(
-                            "conflicting SetAttr options: a time cannot be both given and set to now, and SIZE_AT_LEAST "
-                                    + "requires a size");
+                            "conflicting SetAttr options: ATIME_NOW and MTIME_NOW cannot be combined with an"
+                                    + " explicit value for that time, and SIZE_AT_LEAST requires a size");
                 }
             }
             case Mutation.Link l -> {

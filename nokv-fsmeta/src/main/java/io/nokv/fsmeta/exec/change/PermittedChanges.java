@@ -302,7 +302,7 @@ final class PermittedChanges {
         } else if (name.equals(PosixAcl.ACCESS.toString()) || name.equals(PosixAcl.DEFAULT.toString())) {
             may.requireOwner(of);
         } else if (!may.who.isRoot()) {
-            throw may.notPermitted("only root can change attribute " + name);
+            throw may.notPermitted("only root can change the extended attribute " + name);
         }
         return of;
     }

@@ -113,7 +113,8 @@ public final class XattrPrimitive {
         boolean exists = before != null;
         if (exists && s.mode() == Mutation.XattrMode.CREATE) {
             throw new NamespaceException(Reason.ALREADY_EXISTS,
-                    "inode " + s.inode() + " of mount " + m.reads.mountName + " already has an attribute " + s.name());
+                    "inode " + s.inode() + " of mount " + m.reads.mountName + " already has an extended attribute "
+                            + s.name());
         }
         if (!exists && s.mode() == Mutation.XattrMode.REPLACE) {
             throw m.reads.noXattr(s.inode(), s.name());

@@ -117,7 +117,8 @@ public final class ContentReads {
     static void requireBatch(int size) {
         if (size > Namespace.MAX_PAGE) {
             throw new NamespaceException(Reason.TOO_LARGE,
-                    "a batch of " + size + " inodes exceeds the limit of " + Namespace.MAX_PAGE);
+                    "a batch of " + size + " inodes exceeds the limit of " + Namespace.MAX_PAGE
+                            + " inodes; split it into smaller batches");
         }
     }
 }

@@ -43,7 +43,8 @@ public final class UploadLeases {
     public Uploads begin(String name, long near, int count, long leaseMillis) {
         requireCount(count);
         if (near < 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "`near` must be an inode number or 0, not " + near);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the field `near` of a BeginUploads request must be an inode number or 0, not " + near);
         }
         long group = Math.max(Inodes.group(near), Inodes.ROOT_GROUP);
         long end = leaseEnd(leaseMillis);

@@ -146,7 +146,8 @@ public final class ViewTable implements StoredViews {
             byte[] row = ViewRecord.encode(next.apply(reads));
             if (row.length > StoredView.MAX_BYTES) {
                 throw new NamespaceException(Reason.TOO_LARGE,
-                        "view " + name + " takes " + row.length + " bytes; the limit is " + StoredView.MAX_BYTES);
+                        "the stored definition of view " + name + " is " + row.length + " bytes long; the limit is "
+                                + StoredView.MAX_BYTES + " bytes");
             }
             txn.put(Keys.view(reads.mount, name), row);
             return name;

@@ -21,7 +21,7 @@ public final class QuotaScopes {
                 found[found.length - 1] = at;
             }
             if (++depth > Limits.MAX_DEPTH) {
-                throw reads.damaged("directory " + directory + " is part of a parent cycle");
+                throw reads.damaged("directory " + directory + " is part of a cycle of parent directories");
             }
         }
         Arrays.sort(found);

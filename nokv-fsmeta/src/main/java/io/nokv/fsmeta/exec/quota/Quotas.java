@@ -113,7 +113,7 @@ public final class Quotas {
             }
         }
         throw new NamespaceException(Reason.CONFLICT,
-                "the quota with scope " + scope + " is being changed concurrently; try again");
+                "the quota " + QuotaScope.describe(scope) + " is being changed concurrently; try again");
     }
 
     /** Returns the usage, or nothing if the scope has to be counted before its limits hold. */

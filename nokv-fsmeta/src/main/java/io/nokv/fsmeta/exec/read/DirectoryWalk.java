@@ -89,7 +89,7 @@ public final class DirectoryWalk {
                 continue;
             }
             if (levels.size() > Limits.MAX_DEPTH) {
-                throw reads.damaged("directory " + next.inode + " is part of a parent cycle");
+                throw reads.damaged("directory " + next.inode + " is part of a cycle of parent directories");
             }
             return enter(next);
         }

@@ -164,7 +164,7 @@ final class KeyWalk {
             byte[] start = level.startIn(found);
             if (range.directories() != Directories.GROUPS || leaf.key.length <= range.prefix().length) {
                 if (levels.size() > Limits.MAX_DEPTH) {
-                    throw reads.damaged("directory " + found.inode() + " is part of a parent cycle");
+                    throw reads.damaged("directory " + found.inode() + " is part of a cycle of parent directories");
                 }
                 levels.push(new Level(found, found.inode(), leaf.key, start));
                 if (range.directories() == Directories.ALL && start.length == 0) {

@@ -357,7 +357,7 @@ public class NamespaceReads {
 
     public NamespaceException noXattr(long inode, XattrName name) {
         return new NamespaceException(Reason.XATTR_NOT_FOUND,
-                "inode " + inode + " of mount " + mountName + " has no attribute " + name);
+                "inode " + inode + " of mount " + mountName + " has no extended attribute " + name);
     }
 
     /** NOT_FOUND for a missing inode. */
@@ -422,7 +422,7 @@ public class NamespaceReads {
         long at = directory;
         for (int depth = 0; !Inodes.isRoot(at); depth++) {
             if (depth > Limits.MAX_DEPTH) {
-                throw damaged("directory " + directory + " is part of a parent cycle");
+                throw damaged("directory " + directory + " is part of a cycle of parent directories");
             }
             at = parentOf(at);
         }
@@ -461,7 +461,7 @@ public class NamespaceReads {
                 at = name.parent();
             }
             if (names.size() > Limits.MAX_DEPTH) {
-                throw damaged("inode " + inode + " is part of a parent cycle");
+                throw damaged("inode " + inode + " is part of a cycle of parent directories");
             }
         }
         if (at == Inodes.RECLAIMED) {

@@ -173,7 +173,8 @@ public final class PathWalk {
             }
         }
         if (components.size() + rest.size() > NamespaceLimits.MAX_PATH_COMPONENTS) {
-            throw refuse(Reason.PATH_TOO_LONG, "more than " + NamespaceLimits.MAX_PATH_COMPONENTS + " components");
+            throw refuse(Reason.PATH_TOO_LONG, "the path has more than " + NamespaceLimits.MAX_PATH_COMPONENTS
+                    + " components");
         }
         for (int i = components.size() - 1; i >= 0; i--) {
             rest.addFirst(components.get(i));

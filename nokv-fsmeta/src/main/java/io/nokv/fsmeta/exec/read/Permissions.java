@@ -64,8 +64,8 @@ public final class Permissions {
     public static void notForIdentities(String what) {
         Identity who = CallContext.current().identity();
         if (who != null && !who.isRoot()) {
-            throw new NamespaceException(Reason.UNSUPPORTED, what + " is not supported for uid " + who.uid()
-                    + ", because this operation cannot enforce POSIX permissions");
+            throw new NamespaceException(Reason.UNSUPPORTED, what + " cannot enforce POSIX permissions, so it"
+                    + " requires uid 0 or a call without a POSIX identity; this call has uid " + who.uid());
         }
     }
 
@@ -138,7 +138,7 @@ public final class Permissions {
             require(of, READ);
         } else if (isHidden(who, name)) {
             throw new NamespaceException(Reason.XATTR_NOT_FOUND,
-                    "inode " + of.inode() + " of mount " + reads.mountName + " has no attribute " + name);
+                    "inode " + of.inode() + " of mount " + reads.mountName + " has no extended attribute " + name);
         }
     }
 

@@ -24,7 +24,8 @@ public final class ReadViews {
                     : runner.recent(context.maxStalenessMillis());
         }
         if (version < 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "version " + version + " is negative");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "cannot read at the requested version: version "
+                    + version + " is negative");
         }
         try {
             return runner.viewAt(version);

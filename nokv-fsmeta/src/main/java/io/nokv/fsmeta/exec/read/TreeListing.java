@@ -25,8 +25,9 @@ public final class TreeListing {
             int limit) {
         if (limit < 1 || limit > Namespace.MAX_PAGE || xattrs.size() > TreePage.MAX_XATTRS) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "invalid page of " + limit + " keys with " + xattrs.size() + " extended attributes; request 1 to "
-                            + Namespace.MAX_PAGE + " keys and at most " + TreePage.MAX_XATTRS + " attributes");
+                    "cannot list a page of " + limit + " keys with " + xattrs.size()
+                            + " extended attributes; request 1 to " + Namespace.MAX_PAGE + " keys and at most "
+                            + TreePage.MAX_XATTRS + " attributes");
         }
         KeyWalk walk = new KeyWalk(reads, directory, range);
         List<TreePage.Item> items = new ArrayList<>();

@@ -78,7 +78,8 @@ public final class TreeWalk implements Rows<TreeEntry> {
                 byte[] path = below(level.path, entry.name());
                 if (entry.attributes().isDirectory() && (maxDepth == 0 || depth < maxDepth)) {
                     if (depth > Limits.MAX_DEPTH) {
-                        throw reads.damaged("directory " + entry.inode() + " is part of a parent cycle");
+                        throw reads.damaged("directory " + entry.inode()
+                                + " is part of a cycle of parent directories");
                     }
                     levels.push(new Level(entry.inode(), path));
                 }

@@ -42,7 +42,7 @@ public final class WaysUp {
                 at = reads.parentOf(at);
             }
             if (way.size() > Limits.MAX_DEPTH) {
-                throw reads.damaged("directory " + directory + " is part of a parent cycle");
+                throw reads.damaged("directory " + directory + " is part of a cycle of parent directories");
             }
         }
         if (places.size() > MOST_PLACES) {

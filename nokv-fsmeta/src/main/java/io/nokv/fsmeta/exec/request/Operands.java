@@ -81,7 +81,8 @@ record Operands(Operand source, @Nullable Operand destination) {
         }
         NewInode parents = change.parents();
         if (parents != null && parents.type() != FileType.DIRECTORY) {
-            throw invalid("the field `parents` must have the type DIRECTORY, not " + parents.type());
+            throw invalid("the field `parents` (the attributes for missing parent directories) must have the type"
+                    + " DIRECTORY, not " + parents.type());
         }
         if (parents != null
                 && (change.mutation() instanceof Mutation.Create ? change.path() : change.toPath()) == null) {

@@ -176,9 +176,9 @@ public final class SubtreeClone {
         }
         if (missing == RestoreResult.Missing.REFUSE) {
             throw new NamespaceException(Reason.NOT_FOUND,
-                    "file " + item.entry.name() + " cannot be recovered from the snapshot: inode "
-                            + item.entry.inode()
-                            + " has been deleted and had no content references; skip or recreate missing files");
+                    "file " + item.entry.name() + " cannot be recovered from the snapshot: inode " + item.entry.inode()
+                            + " has been deleted and had no content references; use the missing-files option to skip"
+                            + " or recreate missing files");
         }
         missingFiles++;
         return missing == RestoreResult.Missing.SKIP;

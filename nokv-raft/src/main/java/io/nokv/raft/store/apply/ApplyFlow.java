@@ -227,7 +227,7 @@ public final class ApplyFlow {
                 reader.begin();
                 region.ended = true;
                 if (waiting != null) {
-                    waiting.unknown("it could not be applied");
+                    waiting.unknown("the Raft log entry could not be applied");
                 }
                 health.stopped(region.owner, e);
             }

@@ -183,7 +183,7 @@ public final class Topology {
             }
             before = key;
         }
-        return record.membership().isJoint() ? "its members are changing" : null;
+        return record.membership().isJoint() ? "the region's members are changing" : null;
     }
 
     private void split(HostedRegion region, RegionEpoch epoch, List<byte[]> keys, long[] ids, int each,
@@ -218,7 +218,7 @@ public final class Topology {
             RegionRecord other = target == null ? null : target.record();
             String problem = MergeDriver.problem(region.record(), other);
             if (problem == null && region.replica().hasChangeUnderWay()) {
-                problem = "its members are changing";
+                problem = "the region's members are changing";
             }
             if (problem != null) {
                 reject(promise, region.id, problem);
@@ -314,7 +314,8 @@ public final class Topology {
             return;
         }
         if (!keepsAQuorum(region.replica(), change)) {
-            reject(promise, region.id, "too many of the new voters have not received any of the log yet");
+            reject(promise, region.id, "the region would lose its quorum: too many of the new voters have not"
+                    + " received any of the log yet");
             return;
         }
         region.hibernation().busy();
