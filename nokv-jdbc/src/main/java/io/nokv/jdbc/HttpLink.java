@@ -265,7 +265,8 @@ final class HttpLink implements DatabaseLink {
                     (id + "\n" + statementId).getBytes(StandardCharsets.UTF_8), connectMillis);
             return new String(answer, StandardCharsets.US_ASCII).equals("true");
         } catch (IOException e) {
-            throw new LinkFailure("08001", "cannot reach " + server + " to cancel: " + e.getMessage(), e);
+            throw new LinkFailure("08001", "cannot reach " + server + " to cancel the statement: "
+                    + e.getMessage(), e);
         }
     }
 

@@ -120,7 +120,8 @@ final class NokvArray implements java.sql.Array {
     @Override
     public Object[] getArray(long index, int count) throws SQLException {
         if (index < 1 || index > elements.length + 1L || count < 0) {
-            throw new SQLDataException("cannot read " + count + " elements from index " + index + " of an array of "
+            throw new SQLDataException("cannot read " + count + " elements from index " + index
+                    + " of an array of length "
                     + elements.length, "2202E");
         }
         return Arrays.copyOfRange(elements, (int) index - 1, (int) Math.min(index - 1 + count, elements.length));

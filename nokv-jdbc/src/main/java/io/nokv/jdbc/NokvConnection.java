@@ -200,7 +200,7 @@ final class NokvConnection extends RefusingConnection {
     @Override
     public Array createArrayOf(String typeName, Object[] elements) throws SQLException {
         checkOpen();
-        return new NokvArray(this, Errors.given(typeName, "the type of the elements"),
+        return new NokvArray(this, Errors.given(typeName, "the element type name for createArrayOf"),
                 Errors.given(elements, "the array"));
     }
 

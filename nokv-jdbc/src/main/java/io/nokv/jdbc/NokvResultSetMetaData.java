@@ -18,7 +18,8 @@ final class NokvResultSetMetaData extends AvaticaResultSetMetaData {
 
     static void requireColumn(int column, int count) throws SQLException {
         if (column < 1 || column > count) {
-            throw new SQLException("there is no column " + column + "; the result has " + count, "22023");
+            throw new SQLException("there is no column " + column + "; the result has " + count + " column(s),"
+                    + " numbered from 1", "22023");
         }
     }
 

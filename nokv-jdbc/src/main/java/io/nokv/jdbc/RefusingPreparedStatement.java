@@ -22,7 +22,8 @@ abstract class RefusingPreparedStatement extends AvaticaPreparedStatement implem
     protected AvaticaParameter getParameter(int index) throws SQLException {
         int count = getSignature().parameters.size();
         if (index < 1 || index > count) {
-            throw new SQLException("there is no parameter " + index + "; the statement has " + count, "22023");
+            throw new SQLException("there is no parameter " + index + "; the statement has " + count
+                    + " parameter(s), numbered from 1", "22023");
         }
         return super.getParameter(index);
     }

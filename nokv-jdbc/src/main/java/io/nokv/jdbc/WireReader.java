@@ -39,7 +39,7 @@ final class WireReader {
         long value = 0;
         for (int shift = 0; shift < 70; shift += 7) {
             if (at == end) {
-                throw new Malformed("a number is truncated");
+                throw new Malformed("malformed protobuf message: a number is truncated");
             }
             byte b = bytes[at++];
             value |= (long) (b & 0x7F) << shift;
@@ -47,7 +47,7 @@ final class WireReader {
                 return value;
             }
         }
-        throw new Malformed("a number is too long");
+        throw new Malformed("malformed protobuf message: a varint is longer than 10 bytes");
     }
 
     long zigZag() {
@@ -57,7 +57,7 @@ final class WireReader {
 
     double fixed64() {
         if (end - at < 8) {
-            throw new Malformed("a number is truncated");
+            throw new Malformed("malformed protobuf message: a number is truncated");
         }
         long value = 0;
         for (int i = 7; i >= 0; i--) {
@@ -70,7 +70,7 @@ final class WireReader {
     private int length() {
         long length = varint();
         if (length < 0 || length > end - at) {
-            throw new Malformed("a field is longer than its message");
+            throw new Malformed("malformed protobuf message: a field extends past the end of the message");
         }
         return (int) length;
     }

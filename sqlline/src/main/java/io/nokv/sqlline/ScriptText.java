@@ -47,7 +47,8 @@ final class ScriptText {
         if (nul >= 0) {
             String before = text.substring(0, nul);
             throw new ScriptException(
-                    place(name, before, from + before.getBytes(charset).length) + "a NUL character" + CURE);
+                    place(name, before, from + before.getBytes(charset).length) + "a NUL character is not allowed"
+                            + CURE);
         }
         return text;
     }

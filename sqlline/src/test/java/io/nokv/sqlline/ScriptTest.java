@@ -119,10 +119,11 @@ class ScriptTest {
         assertEquals("x, line 1, offset 4: byte 0xC3 is not valid UTF-8",
                 place(new byte[]{'a', 'b', 'c', 'd', (byte) 0xC3}),
                 "cut off in the middle of a character");
-        assertEquals("x, line 1, offset 1: a NUL character", place("ab".getBytes(StandardCharsets.UTF_16LE)));
+        assertEquals("x, line 1, offset 1: a NUL character is not allowed",
+                place("ab".getBytes(StandardCharsets.UTF_16LE)));
         assertEquals("x, line 2, offset 6: byte 0x00 is not valid UTF-16LE",
                 place(new byte[]{(byte) 0xFF, (byte) 0xFE, 'a', 0, '\n', 0, 0, (byte) 0xDC}), "half a character");
-        assertEquals("x, line 1, offset 2: a NUL character",
+        assertEquals("x, line 1, offset 2: a NUL character is not allowed",
                 place(marked(new int[]{0xFF, 0xFE, 0, 0}, "a", Charset.forName("UTF-32LE"))));
     }
 }

@@ -36,7 +36,7 @@ final class LocationPlanner {
         String location = uri(Bytes.concat(Bytes.concat(directory.path(), new byte[]{'/'}), name.bytes()));
         if (location.length() > Content.MAX_LOCATION_BYTES) {
             tally.failed("the location of " + directory.shown(name) + " exceeds " + Content.MAX_LOCATION_BYTES
-                    + " bytes and is left out");
+                    + " bytes and is not recorded");
             return false;
         }
         Content before = inode < 0 ? null : stored.of(inode);

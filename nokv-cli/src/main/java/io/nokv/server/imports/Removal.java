@@ -133,7 +133,7 @@ final class Removal {
                 throw e;
             }
             if (e.reason() != Reason.NOT_FOUND) {
-                tally.failed("not deleted, because it was changed concurrently: " + e.getMessage());
+                tally.failed("an entry was not deleted, because it was changed concurrently: " + e.getMessage());
             }
         }
     }

@@ -36,7 +36,8 @@ public final class ListLoad {
         }
         LoadOptions effective = options;
         if (options.delete() && list.hasUnreadRows()) {
-            notices.accept("nothing is deleted, because rejected rows may name entries that exist");
+            notices.accept("nothing is deleted, because rejected rows may name entries that exist; correct those"
+                    + " rows and repeat the load with --delete");
             effective = options.withoutDelete();
         }
         for (String listed : mounts) {

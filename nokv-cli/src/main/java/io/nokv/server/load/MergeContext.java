@@ -21,7 +21,7 @@ record MergeContext(Namespace namespace, String mount, LoadOptions options, Path
 
     void conflict(PathEntry entry, String cause) {
         synchronized (list) {
-            list.reject(entry, cause + "; --delete replaces it");
+            list.reject(entry, cause + "; pass --delete to replace it");
         }
     }
 

@@ -142,7 +142,7 @@ public final class DatabaseTools implements AutoCloseable {
         }
         out.append(']');
         if (left != null) {
-            out.append(",\"incomplete\":\"").append(left).append("; aggregate or select less\"");
+            out.append(",\"incomplete\":\"").append(left).append("; aggregate, or select fewer rows or columns\"");
         }
         return out.append('}').toString();
     }

@@ -128,11 +128,11 @@ final class EntryChanges {
                 : target == null ? FileType.FILE : FileType.SYMLINK;
         if (type == FileType.SYMLINK && !byPath) {
             throw SqlState.NOT_SUPPORTED
-                    .failure("a symlink requires a target; use INSERT INTO files with the column target");
+                    .failure("a symlink requires a target; use INSERT INTO files with the column \"target\"");
         }
         if ((type == FileType.SYMLINK) != (target != null)) {
             throw SqlState.INVALID_PARAMETER
-                    .failure("column target is required for a symlink and not allowed for other types");
+                    .failure("column \"target\" is required for a symlink and not allowed for other types");
         }
         Integer mode = integer(row, "mode");
         long size = rows.given(row, "size") == null ? 0 : ((Number) rows.given(row, "size")).longValue();
@@ -159,7 +159,7 @@ final class EntryChanges {
         Object text = rows.given(row, "name");
         if (text != null && !FileName.ofEscaped((String) text).equals(name)) {
             throw SqlState.INVALID_PARAMETER
-                    .failure("columns name and name_bytes have different values: " + text + ", " + name);
+                    .failure("columns \"name\" and \"name_bytes\" have different values: " + text + ", " + name);
         }
         return name;
     }
@@ -168,7 +168,8 @@ final class EntryChanges {
         for (String column : Iterables.concat(ATTRIBUTES, List.of("target", "xattrs"))) {
             if (rows.given(row, column) != null) {
                 throw SqlState.NOT_SUPPORTED.failure("cannot set column " + column
-                        + " together with inode: the row is a hard link and shares the attributes of that inode");
+                        + " together with column \"inode\": the row is a hard link and shares the attributes"
+                        + " of that inode");
             }
         }
     }

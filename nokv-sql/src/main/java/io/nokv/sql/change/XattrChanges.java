@@ -75,12 +75,12 @@ final class XattrChanges {
         Object text = rows.given(row, "text");
         if (bytes == null && text == null) {
             throw SqlState.NOT_NULL_VIOLATION
-                    .failure("an extended attribute requires a value; set the column value or text");
+                    .failure("an extended attribute requires a value; set the column \"value\" or \"text\"");
         }
         byte[] encoded = text == null ? (byte[]) bytes : ((String) text).getBytes(StandardCharsets.UTF_8);
         if (bytes != null && !Arrays.equals((byte[]) bytes, encoded)) {
             throw SqlState.INVALID_PARAMETER
-                    .failure("columns value and text have different values; set only one of them");
+                    .failure("columns \"value\" and \"text\" have different values; set only one of them");
         }
         return encoded;
     }

@@ -52,7 +52,7 @@ final class Collector implements Accumulator {
 
     @Override
     public Object result() {
-        throw new AssertionError("the result depends on the session's zone");
+        throw new AssertionError("cannot compute this aggregate's result without the session's time zone");
     }
 
     @Override

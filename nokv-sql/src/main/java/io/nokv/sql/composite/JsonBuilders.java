@@ -109,7 +109,8 @@ final class JsonBuilders {
         int dimensions = pairs.dimensions().size();
         if (pairs.elements().size() % 2 != 0 || dimensions > 2
                 || (dimensions == 2 && pairs.dimensions().getLast().length() != 2)) {
-            throw SqlState.ARRAY_SUBSCRIPT.failure("the array must have an even number of elements, or two columns");
+            throw SqlState.ARRAY_SUBSCRIPT.failure("the array must have an even number of elements, or two columns,"
+                    + " to form the key-value pairs of a JSON object");
         }
         return ofTexts(type, pairs.elements());
     }

@@ -56,7 +56,7 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
         }
         throw SqlState.SNAPSHOT_NOT_FOUND.failure(
                 "mount " + in + " has no snapshot with the label '" + Casts.shorten(text)
-                        + "'; the table snapshots lists them");
+                        + "'; the table \"snapshots\" lists the existing labels");
     }
 
     private static long only(List<SnapshotInfo> snapshots, String label) {

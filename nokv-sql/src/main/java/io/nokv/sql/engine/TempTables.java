@@ -74,7 +74,8 @@ final class TempTables implements AutoCloseable {
         } else if (!memory.tryCharge(bytes)) {
             throw SqlState.OUT_OF_MEMORY
                     .failure("the unique keys of temporary tables need more than the session's limit of "
-                            + (memory.used() >> 20) + " MiB of memory; omit PRIMARY KEY and UNIQUE");
+                            + (memory.used() >> 20) + " MiB of memory; create the tables without PRIMARY"
+                            + " KEY and UNIQUE");
         }
     }
 

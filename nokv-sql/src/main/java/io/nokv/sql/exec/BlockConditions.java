@@ -61,7 +61,7 @@ public final class BlockConditions {
 
         @Override
         default boolean holds(EntryBlock block, int i) {
-            throw new AssertionError("the condition is not bound");
+            throw new AssertionError("a scan condition was evaluated before bind() was called");
         }
     }
 

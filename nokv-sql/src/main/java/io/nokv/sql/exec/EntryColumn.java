@@ -25,7 +25,7 @@ public abstract class EntryColumn {
 
     /** Returns a bound on the cells of a block without reading them. Only for a column that {@link #isBigint}. */
     long bound(EntryBlock block, boolean upper) {
-        throw new AssertionError("the column has no bounds");
+        throw new AssertionError("minimum and maximum bounds are available only for BIGINT columns");
     }
 
     /** The cells of {@code rows}. */

@@ -72,7 +72,7 @@ final class EntrySource implements Source {
 
     @Override
     public Object next() {
-        throw new AssertionError("entries come as rows");
+        throw new AssertionError("next() is not supported by this source; read its entries as rows");
     }
 
     @Override

@@ -35,7 +35,8 @@ final class RangeScanSource implements Source {
         return new RangeScanSource(
                 names.stream().flatMap(name -> values.stream().<Supplier<Rows<?>>>map(range -> () -> {
                     Rows<?> found = view.findXattrs(mount, name, range);
-                    Invariant.check(found != null, "the index of " + name + " was there at this version");
+                    Invariant.check(found != null, "the index on attribute " + name + " is missing at the"
+                            + " read version");
                     return found;
                 })).iterator());
     }

@@ -78,7 +78,7 @@ final class SubtreeSource implements Source {
 
     @Override
     public Object next() {
-        throw new AssertionError("entries come as rows");
+        throw new AssertionError("next() is not supported by this source; read its entries as rows");
     }
 
     @Override

@@ -29,7 +29,7 @@ final class ValueCodec {
         private static final long serialVersionUID = 1;
 
         UnsupportedValueException(Object value) {
-            super("cannot send a value of " + value.getClass());
+            super("cannot send a value of " + value.getClass() + " to another node");
         }
     }
 

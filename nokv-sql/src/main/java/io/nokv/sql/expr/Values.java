@@ -32,7 +32,7 @@ public final class Values {
         if (a instanceof Datum x && b instanceof Datum) {
             return x.type().compare(a, b);
         }
-        throw new AssertionError("values of different families are compared");
+        throw new AssertionError("cannot compare values of incompatible types");
     }
 
     /** NULL equals NULL here: the equality of groups, not of conditions. */

@@ -205,7 +205,7 @@ final class TextFunctions {
         try {
             return MessageDigest.getInstance(algorithm).digest(bytes(value));
         } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has " + algorithm, e);
+            throw new AssertionError("this Java runtime does not provide the digest algorithm " + algorithm, e);
         }
     }
 

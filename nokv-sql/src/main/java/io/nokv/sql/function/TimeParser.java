@@ -39,7 +39,8 @@ final class TimeParser {
                 i = end + 1;
             } else if (Character.isLetterOrDigit(format.charAt(i))) {
                 throw SqlState.NOT_SUPPORTED.failure(
-                        "the pattern at '" + Casts.shorten(format.substring(i)) + "' is not supported; use " + PATTERNS
+                        "the date/time format pattern at '" + Casts.shorten(format.substring(i)) + "' is not"
+                                + " supported; use " + PATTERNS
                                 + ", and put other letters in double quotes");
             } else {
                 parser.at += Character.isLetterOrDigit(text.charAt(parser.at)) ? 0 : 1;

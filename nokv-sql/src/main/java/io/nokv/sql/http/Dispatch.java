@@ -31,7 +31,7 @@ final class Dispatch {
             case Service.TypeInfoRequest r -> service.apply(r);
             case Service.ColumnsRequest r -> service.apply(r);
             case null, default ->
-                throw Failures.of("0A000", "REQUEST_NOT_SUPPORTED", "this request is not supported");
+                throw Failures.of("0A000", "REQUEST_NOT_SUPPORTED", "this type of Avatica request is not supported");
         };
     }
 }

@@ -122,7 +122,7 @@ final class RequestDesk {
                 request = request == null ? codec.decode(envelope.body()) : request;
                 return true;
             } catch (IOException | RuntimeException | Error e) {
-                LOG.debug("undecodable request", e);
+                LOG.debug("cannot decode a JDBC request", e);
                 return false;
             }
         }
@@ -209,7 +209,7 @@ final class RequestDesk {
             int statement = Integer.parseInt(lines[1].trim());
             return context.run(() -> meta.cancel(lines[0].trim(), statement));
         } catch (RuntimeException e) {
-            LOG.debug("cancel found nothing", e);
+            LOG.debug("ignoring a JDBC cancel request that is malformed or matches no statement", e);
             return false;
         }
     }

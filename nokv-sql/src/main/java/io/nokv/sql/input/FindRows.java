@@ -115,7 +115,8 @@ final class FindRows implements RowSource {
             directive = new Directive(time, partRegex);
         }
         if (directive == null) {
-            throw new InputException("the directive %" + letters + " of find is not supported; write times with %T@");
+            throw new InputException("the directive %" + letters + " of find is not supported; remove it from the"
+                    + " -printf format, or use %T@ for the modification time");
         }
         if (!columns.contains(directive.column)) {
             columns.add(directive.column);
@@ -159,7 +160,8 @@ final class FindRows implements RowSource {
         Matcher match = greedy.matcher(new BoundedText(record));
         if (!match.matches()) {
             return Row.malformed(number, Cells.show(record.stripTrailing().getBytes(ISO_8859_1))
-                    + " does not match the format " + format + "; if names contain line breaks, end it with \\0");
+                    + " does not match the format " + format + "; if names contain line breaks, end the"
+                    + " format with \\0");
         }
         if (reluctant != null && isAmbiguous(match, reluctant.matcher(new BoundedText(record)))) {
             return Row.malformed(number, "a name contains the separator of the format " + format

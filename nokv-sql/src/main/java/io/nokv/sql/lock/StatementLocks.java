@@ -152,6 +152,7 @@ public final class StatementLocks {
     private SqlFailure concurrentUpdate(Restart how) {
         restart = how;
         return SqlState.CONFLICT.failure("could not serialize access due to concurrent update; run the transaction"
-                + " again, or read the row with FOR UPDATE in a transaction that does not name REPEATABLE READ");
+                + " again, or read the row with FOR UPDATE in a transaction that does not explicitly request"
+                + " REPEATABLE READ");
     }
 }

@@ -115,7 +115,8 @@ final class MountChecks {
                 .findFirst().orElse(Paths.session(rex));
         if (!sameMountOrRoot(numbers, List.of(Origin.named(new Term.Constant(mount), Version.LATEST)))) {
             requireOnlyMount(operation + " would mix inode numbers of different mounts; "
-                    + "add the column mount to it, or restrict each table to one mount with mount = '...'");
+                    + "include the column \"mount\" in that operation, or restrict each table to one mount with"
+                    + " mount = '...'");
         }
     }
 
@@ -142,7 +143,8 @@ final class MountChecks {
     /** Records a use of inode numbers whose mounts are not known to be the same. */
     void unproved(String use) {
         requireOnlyMount("cannot determine the mount of an inode number in " + use
-                + "; select and compare the column mount with it, as in (mount, inode), or restrict each table to one"
+                + "; select and compare the column \"mount\" together with the inode number, as in (mount, inode),"
+                + " or restrict each table to one"
                 + " mount with mount = '...'");
     }
 }

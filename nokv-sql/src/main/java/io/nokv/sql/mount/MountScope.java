@@ -73,7 +73,7 @@ public final class MountScope extends RelHomogeneousShuttle {
         Analysis analysis = new Analysis(scope.rex, scope.scoped);
         if (scope.facts.isNamedTooLate()) {
             analysis.checks().requireOnlyMount("cannot determine the mounts of a subquery with LIMIT or a window"
-                    + " function; move the condition on the column mount into the subquery");
+                    + " function; move the condition on the column \"mount\" into the subquery");
         }
         Rows result = analysis.relations().rows(tables, RelationOrigins.Context.TOP);
         written.forEach(number -> analysis.write(result, number));

@@ -115,7 +115,7 @@ final class PathLookup {
     /** Returns the error message for a call whose mount cannot be determined. */
     String unknownMount() {
         return "cannot determine the mount for " + shown()
-                + "; compare the column mount with a single value, or use the inode number";
+                + "; compare the column \"mount\" with a single value, or use the inode number";
     }
 
     String shown() {

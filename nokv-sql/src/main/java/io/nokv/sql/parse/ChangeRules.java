@@ -76,7 +76,7 @@ final class ChangeRules {
         };
         if (!allowed) {
             throw SqlState.NOT_PERMITTED.failure("column " + column.name() + " of " + table.tableName()
-                    + " cannot be set; list the columns to insert" + TreeRewriter.at(target));
+                    + " cannot be set; list the columns to insert, and omit this one" + TreeRewriter.at(target));
         }
     }
 

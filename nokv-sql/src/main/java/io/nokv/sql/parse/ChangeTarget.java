@@ -138,8 +138,8 @@ final class ChangeTarget {
 
     List<TableColumn> inserted(@Nullable SqlNodeList list) {
         if (isOfAllMounts()) {
-            throw SqlState.NOT_PERMITTED.failure("cannot insert into a table of all mounts; use INSERT INTO "
-                    + tableName() + ", and set the column mount to choose a mount" + TreeRewriter.at(written));
+            throw SqlState.NOT_PERMITTED.failure("cannot insert into a table that spans all mounts; use INSERT INTO "
+                    + tableName() + ", and set the column \"mount\" to choose a mount" + TreeRewriter.at(written));
         }
         List<TableColumn> columns = list == null ? columns() : named(list);
         if (table != null) {

@@ -198,7 +198,8 @@ final class InsertRewriter {
         }
         Change update = target.change(Change.Verb.UPDATE, target.updated(clause.columns()), false);
         if (target.table() != null && update.given().contains("parent")) {
-            throw SqlState.NOT_SUPPORTED.failure("ON CONFLICT cannot set the column parent; use UPDATE" + at);
+            throw SqlState.NOT_SUPPORTED.failure("ON CONFLICT DO UPDATE cannot set the column \"parent\"; use a"
+                    + " separate UPDATE statement to move the entry" + at);
         }
         return new Change.Conflict(key, update);
     }

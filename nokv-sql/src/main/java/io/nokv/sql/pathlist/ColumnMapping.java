@@ -113,7 +113,8 @@ final class ColumnMapping {
         if (source.format() == InputFormat.JSONL) {
             return -1;
         }
-        throw new InputException(options.name(option) + " names the column \"" + reference + "\", but the file has "
+        throw new InputException(options.name(option) + " names the column \"" + reference + "\", but the file has"
+                + " only the columns "
                 + source.columns());
     }
 

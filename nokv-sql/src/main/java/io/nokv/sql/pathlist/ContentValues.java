@@ -99,21 +99,22 @@ final class ContentValues {
         }
         if (given.size() > 1 || (given.size() == 1 && kind != null && kind != given.getFirst().kind())) {
             throw new InvalidValue(
-                    "a file has only one of \"extents\", \"inline_data\" and \"location\", as its \"content_kind\" says");
+                    "a file can have only one of \"extents\", \"inline_data\" and \"location\", which must match its"
+                            + " \"content_kind\"");
         }
         Content content = (given.isEmpty() ? Content.none(0) : given.getFirst()).withChecksum(checksum);
         if (content.data().length > Content.MAX_INLINE_BYTES
                 || content.size() > entry.get(PathField.SIZE, Long.MAX_VALUE)) {
             throw new InvalidValue(
-                    "the content has " + content.size() + " bytes, which exceeds the \"size\" or the limit of "
-                            + Content.MAX_INLINE_BYTES + " for inline data");
+                    "the content has " + content.size() + " bytes, which exceeds the row's \"size\" or the limit of "
+                            + Content.MAX_INLINE_BYTES + " bytes for inline data");
         }
         return given.isEmpty() && checksum.isEmpty() ? null : content;
     }
 
     private static void requireText(String what, String text, int maxBytes) {
         if (text.getBytes(StandardCharsets.UTF_8).length > maxBytes || text.indexOf('\0') >= 0) {
-            throw new InvalidValue("a \"" + what + "\" has at most " + maxBytes + " bytes and no NUL");
+            throw new InvalidValue("a \"" + what + "\" must have at most " + maxBytes + " bytes and no NUL character");
         }
     }
 

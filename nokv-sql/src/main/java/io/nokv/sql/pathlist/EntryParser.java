@@ -145,7 +145,8 @@ final class EntryParser {
 
     private void read(PathField field, Object value, PathEntry entry) {
         if (!seen.add(field)) {
-            throw new InvalidValue("an earlier column also gives the " + field.label() + "; rename or ignore one");
+            throw new InvalidValue("an earlier column also gives the " + field.label() + "; rename or ignore one of"
+                    + " the two columns");
         }
         switch (field) {
             case PATH, IS_LATEST, IS_DELETE_MARKER -> {}
@@ -296,8 +297,8 @@ final class EntryParser {
         }
         if (xattrs.size() > NamespaceLimits.MAX_XATTRS || bytes > NamespaceLimits.MAX_XATTRS_BYTES) {
             throw new InvalidValue("the row has " + xattrs.size() + " extended attributes of " + bytes
-                    + " bytes, and the limits are " + NamespaceLimits.MAX_XATTRS + " and "
-                    + NamespaceLimits.MAX_XATTRS_BYTES);
+                    + " bytes, and the limits are " + NamespaceLimits.MAX_XATTRS + " attributes and "
+                    + NamespaceLimits.MAX_XATTRS_BYTES + " bytes");
         }
     }
 }

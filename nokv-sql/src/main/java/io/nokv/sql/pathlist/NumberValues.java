@@ -64,7 +64,7 @@ final class NumberValues {
             boolean oneGroup = digits.length() == grouped.group(1).length() - 1 && fraction == null;
             if (oneGroup && (separator.equals(".") || (separator.equals(",") && decimalCommas))) {
                 throw new InvalidValue(Cells.show(text) + " may be " + digits
-                        + " or a fraction; save the file without thousands separators");
+                        + " or a decimal fraction; save the file without thousands separators");
             }
             return fraction != null && fraction.startsWith(separator) ? null : exact(new BigDecimal(digits));
         }
@@ -72,7 +72,8 @@ final class NumberValues {
             BigDecimal number = new BigDecimal(text);
             // R writes round numbers as 1e+05. A spreadsheet writes a capital E, and drops digits.
             if (number.scale() < 0 && text.contains("E")) {
-                throw new InvalidValue(Cells.show(text) + " has lost digits; save the column as plain numbers");
+                throw new InvalidValue(Cells.show(text) + " may have lost digits in scientific notation; save the"
+                        + " column as plain numbers");
             }
             return exact(number);
         }

@@ -57,7 +57,8 @@ final class PathValues {
         }
         if ((format == InputFormat.CSV || format == InputFormat.TSV) && written.length() < 13
                 && TOTAL.matcher(written).matches()) {
-            throw new InvalidValue("the row " + show(written) + " looks like a total; delete it, or write ./" + written
+            throw new InvalidValue("the row " + show(written) + " looks like a total, not a path; delete it,"
+                    + " or write ./" + written
                     + " for a file of this name");
         }
         decoded = decode(written);

@@ -172,7 +172,8 @@ final class TimeValues {
         boolean seconds = text.startsWith("@");
         BigDecimal number = new BigDecimal(seconds ? text.substring(1) : text);
         if (number.scale() < 0 && text.contains("E") && number.precision() <= 6) {
-            throw new InvalidValue(Cells.show(text) + " has lost digits; save the column as plain numbers");
+            throw new InvalidValue(Cells.show(text) + " may have lost digits in scientific notation; save the column"
+                    + " as plain numbers");
         }
         EpochUnit evident = options.epochUnit() == null ? evidentUnit(number) : null;
         EpochUnit actual = seconds || number.signum() == 0 ? EpochUnit.S : evident != null ? evident : unit;

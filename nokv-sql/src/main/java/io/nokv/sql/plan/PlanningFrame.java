@@ -16,7 +16,8 @@ record PlanningFrame(Runnable checkPoint) implements Frame {
     }
 
     private static AssertionError noConstant() {
-        return new AssertionError("an expression that asks its statement is no constant");
+        return new AssertionError("cannot evaluate an expression at planning time: it depends on the"
+                + " running statement");
     }
 
     @Override

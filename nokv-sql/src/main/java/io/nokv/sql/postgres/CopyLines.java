@@ -92,7 +92,8 @@ final class CopyLines implements CopyRows {
             escaped = false;
         }
         if (line.size() >= mostBytes) {
-            throw new SqlFailure("54000", "LIMIT_EXCEEDED", "line " + number() + " of COPY has more than " + mostBytes
+            throw new SqlFailure("54000", "LIMIT_EXCEEDED", "line " + number() + " of COPY exceeds the limit of "
+                    + mostBytes
                     + " bytes", null);
         }
         line.write(c);

@@ -93,7 +93,7 @@ final class CopyRecords implements CopyReceiver {
         for (int i = 0; i < positions.length && known > 0; i++) {
             if (positions[i] == Integer.MAX_VALUE) {
                 throw new InputException("the file has no column \"" + columns.get(i) + "\", only " + source.columns()
-                        + "; use a column list");
+                        + "; use a column list in COPY that names only columns of the file");
             }
         }
         return batches.flush();

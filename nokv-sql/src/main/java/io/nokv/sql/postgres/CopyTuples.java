@@ -54,7 +54,8 @@ final class CopyTuples implements CopyRows {
             throw bad("received copy data after EOF marker");
         }
         if (!ended && data.length - at > mostBytes) {
-            throw new SqlFailure("54000", "LIMIT_EXCEEDED", "row " + number() + " of COPY has more than " + mostBytes
+            throw new SqlFailure("54000", "LIMIT_EXCEEDED", "row " + number() + " of COPY exceeds the limit of "
+                    + mostBytes
                     + " bytes", null);
         }
     }
@@ -79,7 +80,7 @@ final class CopyTuples implements CopyRows {
         }
         int extension = int32(SIGNATURE.length + 4);
         if (extension != 0) {
-            throw bad("invalid COPY file header: an extension of " + extension + " bytes");
+            throw bad("invalid COPY file header: an extension of " + extension + " bytes is not supported");
         }
         at = HEADER_BYTES;
         begun = true;

@@ -250,7 +250,7 @@ final class PortalRunner {
             bytes[0] += MemoryBudget.weight(row);
             if (bytes[0] > MAX_STORED_BYTES) {
                 throw SqlState.OUT_OF_MEMORY.failure("the rows of FETCH exceed " + MAX_STORED_BYTES
-                        + " bytes; use a smaller count, or Execute without a row limit");
+                        + " bytes; use a smaller count, or send the Execute protocol message without a row limit");
             }
             rows.add(row);
         });

@@ -96,7 +96,8 @@ sealed interface Request {
     private static boolean isPortal(MessageReader in) {
         char what = in.letter();
         if (what != 'P' && what != 'S') {
-            throw MessageReader.malformed("'" + what + "' is neither a portal nor a statement");
+            throw MessageReader.malformed("the target of a Describe or Close message must be 'P' (portal) or 'S'"
+                    + " (statement), not '" + what + "'");
         }
         return what == 'P';
     }
@@ -120,7 +121,8 @@ sealed interface Request {
         boolean[] formats = formats(in);
         int count = in.count(4);
         if (formats.length > 1 && formats.length != count) {
-            throw MessageReader.malformed(formats.length + " parameter formats for " + count + " parameters");
+            throw MessageReader.malformed("bind message has " + formats.length + " parameter formats for " + count
+                    + " parameters");
         }
         List<byte[]> values = new ArrayList<>(count);
         boolean[] binary = new boolean[count];

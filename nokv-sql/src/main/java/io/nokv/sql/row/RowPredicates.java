@@ -48,7 +48,8 @@ public final class RowPredicates {
             throw SqlState.NOT_SUPPORTED.failure("a comparison of a row with a subquery is not supported; use IN");
         }
         if (!(row instanceof SqlCall call) || call.getKind() != SqlKind.ROW) {
-            throw SqlState.DATATYPE_MISMATCH.failure("a row can be compared only with a row");
+            throw SqlState.DATATYPE_MISMATCH.failure("a row value such as (a, b) can be compared only with"
+                    + " another row value");
         }
         if (call.operandCount() != other.operandCount()) {
             throw SqlState.SYNTAX_ERROR.failure("unequal number of entries in row expressions");

@@ -57,7 +57,8 @@ final class RowCodec {
                     datum.type().spill(datum, out.writeByte(datum.type().id().ordinal()));
                     end(out, at);
                 }
-                default -> throw new AssertionError("a row has a value of " + value.getClass());
+                default -> throw new AssertionError("cannot serialize a temporary row that contains a value of "
+                        + value.getClass());
             }
         }
         end(out, start);

@@ -118,7 +118,8 @@ public final class RowLog implements AutoCloseable {
 
         private void load(int number) {
             synchronized (RowLog.this) {
-                Invariant.check(!closed && number < size, "a temporary row is read after its end");
+                Invariant.check(!closed && number < size, "cannot read a temporary row: its storage is closed, or"
+                        + " the row number is out of range");
                 int found = Arrays.binarySearch(firstRows, 0, blocks + 1, number);
                 int index = found < 0 ? -found - 2 : found;
                 if (index == blocks) {

@@ -42,7 +42,8 @@ public record ObjectNameType(Column.Type id, int oid) implements DataType {
     public Long parse(String text, ZoneId zone) {
         if (!text.matches("\\d{1,10}")) {
             throw SqlState.INVALID_TEXT
-                    .failure("a parameter of type " + id + " must be an OID; pass a name as text and cast it");
+                    .failure("a parameter of type " + id + " must be an OID; to pass a name instead, bind it as text"
+                            + " and cast it in the statement");
         }
         return Long.valueOf(text);
     }

@@ -144,7 +144,7 @@ final class CallRewriter extends SqlShuttle {
             }
             if (position < 0 || position >= values.length || values[position] != null) {
                 throw SqlState.UNDEFINED_FUNCTION.failure("argument " + (i + 1) + " of " + name.toLowerCase(Locale.ROOT)
-                        + " has an unknown or repeated name; the names are " + names);
+                        + " has an unknown or repeated name; the valid names are " + names);
             }
             values[position] = value;
         }

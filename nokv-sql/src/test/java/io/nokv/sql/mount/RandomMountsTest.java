@@ -34,7 +34,8 @@ final class RandomMountsTest {
     private static final double MAX_REJECTED_SHARE = 0.25;
     private static final double MIN_NONEMPTY_SHARE = 0.3;
     private static final Pattern PARAMETER = Pattern.compile("\\{(\\w+)}");
-    private static final Pattern QUALIFY = Pattern.compile("column mount|is in mount|qualify it|reads one version");
+    private static final Pattern QUALIFY = Pattern
+            .compile("column \"?mount|is in mount|qualify it|reads one version");
 
     private int statements;
     private int steps;

@@ -45,7 +45,8 @@ final class RecoveryFiles {
 
     private static CommandFailure unusable(Path file, String kind) {
         return new CommandFailure(ExitCode.FAILED,
-                file + " is not a " + kind + " written by nokv cluster recover, or it was modified; write it again");
+                file + " is not a " + kind + " written by nokv cluster recover, or it was modified; write it again"
+                        + " with that command");
     }
 
     private static long checksum(JsonNode tree) throws JsonProcessingException {

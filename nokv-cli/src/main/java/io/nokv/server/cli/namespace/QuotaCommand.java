@@ -108,7 +108,8 @@ public final class QuotaCommand implements Runnable {
         @Override
         protected Table ask(Namespace namespace) {
             if (bytes < 0 || inodes < 0) {
-                throw new CommandFailure(ExitCode.USAGE, "a limit must not be negative; use 0 for no limit");
+                throw new CommandFailure(ExitCode.USAGE, (bytes < 0 ? "--bytes" : "--inodes") + " must not be"
+                        + " negative; use 0 for no limit");
             }
             return table(List.of(namespace.setQuota(mount(), scope.find(namespace, mount()), bytes, inodes)));
         }

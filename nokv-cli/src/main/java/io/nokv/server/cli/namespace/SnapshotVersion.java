@@ -89,7 +89,8 @@ public final class SnapshotVersion {
             time = OffsetDateTime.parse(text.replace(' ', 'T')).toInstant();
         } catch (DateTimeParseException e) {
             throw new CommandFailure(ExitCode.FAILED, "SNAPSHOT_NOT_FOUND: mount " + mount + " has no snapshot called "
-                    + text + "; nokv snapshot list shows them. A time needs a zone, as in 2026-01-31T08:30:00Z");
+                    + text + "; nokv snapshot list shows them. If you meant a time, include its zone, as in"
+                    + " 2026-01-31T08:30:00Z");
         }
         if (!time.isAfter(Instant.ofEpochMilli(1))
                 || time.isAfter(Instant.ofEpochMilli((Long.MAX_VALUE >>> TxnRunner.LOGICAL_BITS) - 1))) {

@@ -49,7 +49,8 @@ public final class McpCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         if (seconds < 1 || rows < 1 || bytes < 1 || bytes > Integer.MAX_VALUE) {
             throw new CommandFailure(ExitCode.USAGE,
-                    "invalid option: --timeout, --max-rows and --max-bytes must be at least 1");
+                    "invalid option: --timeout, --max-rows and --max-bytes must be at least 1, and --max-bytes below"
+                            + " 2 GiB; got --timeout " + seconds + ", --max-rows " + rows + ", --max-bytes " + bytes);
         }
         if (url == null) {
             where.requireDatabase();

@@ -89,7 +89,7 @@ public final class Table {
         try {
             return JSON.writeValueAsString(objects);
         } catch (JsonProcessingException e) {
-            throw new AssertionError("numbers and texts have a JSON form", e);
+            throw new AssertionError("cannot encode the output table as JSON", e);
         }
     }
 }

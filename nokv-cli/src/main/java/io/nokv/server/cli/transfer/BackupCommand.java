@@ -72,7 +72,8 @@ public final class BackupCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (keep != null && keep < 1 || rate != null && rate < 1) {
-            throw new CommandFailure(ExitCode.USAGE, "--keep and --rate must be at least 1");
+            throw new CommandFailure(ExitCode.USAGE, "--keep and --rate must be at least 1, but "
+                    + (keep != null && keep < 1 ? "--keep is " + keep : "--rate is " + rate));
         }
         if (list || verify) {
             return look();

@@ -39,7 +39,8 @@ final class WriteArguments {
     LoadOptions options(boolean sync) {
         if (batch < 1 || batch > 5_000 || inFlight < 1 || inFlight > 64) {
             throw new CommandFailure(ExitCode.USAGE,
-                    "--batch must be between 1 and 5000, and --in-flight between 1 and 64");
+                    "--batch must be between 1 and 5000, and --in-flight between 1 and 64; got --batch " + batch
+                            + " and --in-flight " + inFlight);
         }
         return new LoadOptions(sync, delete, dryRun, batch, inFlight);
     }

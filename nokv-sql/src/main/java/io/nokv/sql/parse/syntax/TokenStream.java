@@ -370,7 +370,8 @@ final class TokenStream {
     /** Fails with 54001 if {@code count} exceeds {@code max}. */
     void limit(int count, int max, String what) {
         if (count > max) {
-            throw SqlState.STATEMENT_TOO_COMPLEX.failure("more than " + max + " " + what + locate(position()));
+            throw SqlState.STATEMENT_TOO_COMPLEX.failure("the statement is too complex: it has more than " + max
+                    + " " + what + locate(position()));
         }
     }
 
