@@ -1363,30 +1363,34 @@ class QuotaInfo(_message.Message):
     def __init__(self, mount: _Optional[str] = ..., scope: _Optional[int] = ..., limit_bytes: _Optional[int] = ..., limit_inodes: _Optional[int] = ..., used_bytes: _Optional[int] = ..., used_inodes: _Optional[int] = ...) -> None: ...
 
 class ReadDirPlusResponse(_message.Message):
-    __slots__ = ["entries", "next", "version"]
+    __slots__ = ["entries", "next", "packed_entries", "version"]
     ENTRIES_FIELD_NUMBER: _ClassVar[int]
     NEXT_FIELD_NUMBER: _ClassVar[int]
+    PACKED_ENTRIES_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     entries: _containers.RepeatedCompositeFieldContainer[EntryInfo]
     next: bytes
+    packed_entries: bytes
     version: int
-    def __init__(self, entries: _Optional[_Iterable[_Union[EntryInfo, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ...) -> None: ...
+    def __init__(self, entries: _Optional[_Iterable[_Union[EntryInfo, _Mapping]]] = ..., next: _Optional[bytes] = ..., version: _Optional[int] = ..., packed_entries: _Optional[bytes] = ...) -> None: ...
 
 class ReadDirRequest(_message.Message):
-    __slots__ = ["after", "directory", "limit", "mount", "version", "with_content"]
+    __slots__ = ["accepts_packed", "after", "directory", "limit", "mount", "version", "with_content"]
+    ACCEPTS_PACKED_FIELD_NUMBER: _ClassVar[int]
     AFTER_FIELD_NUMBER: _ClassVar[int]
     DIRECTORY_FIELD_NUMBER: _ClassVar[int]
     LIMIT_FIELD_NUMBER: _ClassVar[int]
     MOUNT_FIELD_NUMBER: _ClassVar[int]
     VERSION_FIELD_NUMBER: _ClassVar[int]
     WITH_CONTENT_FIELD_NUMBER: _ClassVar[int]
+    accepts_packed: bool
     after: bytes
     directory: int
     limit: int
     mount: str
     version: int
     with_content: bool
-    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ..., with_content: bool = ...) -> None: ...
+    def __init__(self, mount: _Optional[str] = ..., directory: _Optional[int] = ..., after: _Optional[bytes] = ..., limit: _Optional[int] = ..., version: _Optional[int] = ..., with_content: bool = ..., accepts_packed: bool = ...) -> None: ...
 
 class ReadDirResponse(_message.Message):
     __slots__ = ["items", "next", "version"]

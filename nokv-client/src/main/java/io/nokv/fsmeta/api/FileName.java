@@ -16,6 +16,15 @@ public final class FileName implements Comparable<FileName> {
 
     /** NAME_TOO_LONG or INVALID_NAME, naming the bytes, when they cannot be a name. Copies. */
     public static FileName of(byte[] bytes) {
+        return validated(bytes.clone());
+    }
+
+    /** Returns the name in {@code array[from, to)}, with the same checks as {@link #of(byte[])}. */
+    public static FileName ofRange(byte[] array, int from, int to) {
+        return validated(Arrays.copyOfRange(array, from, to));
+    }
+
+    private static FileName validated(byte[] bytes) {
         if (bytes.length > MAX_BYTES) {
             throw new NamespaceException(Reason.NAME_TOO_LONG,
                     "name of " + bytes.length + " bytes exceeds the limit of " + MAX_BYTES + " bytes: "
@@ -33,7 +42,7 @@ public final class FileName implements Comparable<FileName> {
         if (bytes[0] == '.' && (bytes.length == 1 || bytes.length == 2 && bytes[1] == '.')) {
             throw new NamespaceException(Reason.INVALID_NAME, "\".\" and \"..\" cannot be used as entry names");
         }
-        return new FileName(bytes.clone());
+        return new FileName(bytes);
     }
 
     /** The UTF-8 form of {@code text}. */

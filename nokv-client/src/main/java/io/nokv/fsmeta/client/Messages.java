@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.NamePage;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.grpc.wire.PackedEntries;
 import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
@@ -53,7 +54,7 @@ final class Messages {
 
     static ReadDirRequest readDir(String mount, long directory, FileName after, int limit,
             long version) {
-        return ReadDirRequest.newBuilder().setMount(mount).setDirectory(directory)
+        return ReadDirRequest.newBuilder().setAcceptsPacked(true).setMount(mount).setDirectory(directory)
                 .setAfter(WireValues.name(after)).setLimit(limit).setVersion(version).build();
     }
 
@@ -110,7 +111,7 @@ final class Messages {
     }
 
     private static DirPage dirPage(long directory, ReadDirPlusResponse response, long version) {
-        List<Entry> entries = new ArrayList<>(response.getEntriesCount());
+        List<Entry> entries = PackedEntries.decode(directory, response.getPackedEntries());
         for (EntryInfo entry : response.getEntriesList()) {
             entries.add(WireValues.pageEntry(directory, entry));
         }

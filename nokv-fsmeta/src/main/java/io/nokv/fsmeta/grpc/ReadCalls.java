@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.TreePage;
 import io.nokv.fsmeta.api.Xattr;
+import io.nokv.fsmeta.grpc.wire.PackedEntries;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireTrees;
@@ -43,6 +44,7 @@ import io.nokv.proto.fsmeta.v1.ReadDirRequest;
 import io.nokv.proto.fsmeta.v1.ReadDirResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -155,29 +157,46 @@ final class ReadCalls {
             return new ContentCalls(namespace, maxPageBytes).readDirPlus(q);
         }
         ReadDirPlusResponse.Builder out = ReadDirPlusResponse.newBuilder();
+        if (q.getAcceptsPacked()) {
+            PackedEntries packed = new PackedEntries();
+            readEntries(q, out, entry -> packed.add(entry, maxPageBytes));
+            return out.setPackedEntries(packed.finish()).build();
+        }
+        int[] bytes = {0};
+        readEntries(q, out, entry -> {
+            EntryInfo info = WireValues.pageEntry(entry);
+            bytes[0] += info.getSerializedSize() + FRAME_BYTES;
+            boolean fits = out.getEntriesCount() == 0 || bytes[0] <= maxPageBytes;
+            if (fits) {
+                out.addEntries(info);
+            }
+            return fits;
+        });
+        return out.build();
+    }
+
+    /** Passes the entries of a page to {@code add} until it returns false, and sets the page's version and continuation. */
+    private void readEntries(ReadDirRequest q, ReadDirPlusResponse.Builder out, Predicate<Entry> add) {
         String mount = WireRequests.mount(q.getMount());
         int left = pageLimit(q.getLimit());
         FileName after = WireValues.nameOrNull(q.getAfter());
         long version = q.getVersion();
-        int bytes = 0;
         while (true) {
             DirPage page = namespace.readDirPlus(mount, q.getDirectory(), after, Math.min(left, PAGE_PIECE), version);
             version = page.version();
             out.setVersion(version);
             for (Entry entry : page.entries()) {
-                EntryInfo info = WireValues.pageEntry(entry);
-                int size = info.getSerializedSize() + FRAME_BYTES;
-                if (bytes > 0 && bytes + size > maxPageBytes) {
-                    return out.setNext(WireValues.name(after)).build();
+                if (!add.test(entry)) {
+                    out.setNext(WireValues.name(after));
+                    return;
                 }
-                bytes += size;
-                out.addEntries(info);
                 after = entry.name();
             }
             left -= page.entries().size();
             after = page.next();
             if (after == null || left <= 0) {
-                return out.setNext(WireValues.name(after)).build();
+                out.setNext(WireValues.name(after));
+                return;
             }
         }
     }

@@ -48,7 +48,11 @@ public sealed interface DentryRecord {
     }
 
     static DentryRecord decode(byte[] value, long parent) {
-        ByteReader in = new ByteReader(value);
+        return decode(new ByteReader(value), parent);
+    }
+
+    /** Decodes all remaining bytes of {@code in}. */
+    static DentryRecord decode(ByteReader in, long parent) {
         int version = ValueHeader.read(in, RowKind.DENTRY);
         int flags = in.u8();
         if ((flags & ~(REMOTE | LOCAL_NUMBER)) != 0) {

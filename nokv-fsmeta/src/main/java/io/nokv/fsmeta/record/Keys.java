@@ -10,7 +10,6 @@ import io.nokv.fsmeta.api.QuotaScope;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.api.XattrName;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 
 /** Builds the keys of the package's drawing; {@link RowKey#parse} reads them back. */
 public final class Keys {
@@ -164,7 +163,7 @@ public final class Keys {
     /** The name in the key of a dentry whose kind prefix has {@code prefixBytes}. CORRUPTION when it is none. */
     public static FileName nameOfDentry(byte[] key, int prefixBytes) {
         try {
-            return FileName.of(Arrays.copyOfRange(key, prefixBytes, key.length));
+            return FileName.ofRange(key, prefixBytes, key.length);
         } catch (NamespaceException e) {
             throw new NokvException(FailureCode.CORRUPTION, "key " + Bytes.show(key) + ": " + e.getMessage());
         }

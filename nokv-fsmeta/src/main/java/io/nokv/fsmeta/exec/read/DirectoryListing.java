@@ -1,6 +1,9 @@
 package io.nokv.fsmeta.exec.read;
 
+import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.codec.KeyValues;
+import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -16,10 +19,15 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Pages of one directory: one scan of its D rows, and one further read for what is not embedded. */
 public final class DirectoryListing {
+    /** A listing reads this many rows one by one, and then runs of rows. A small directory thus allocates no buffer. */
+    private static final int SINGLE_ROWS = 8;
+    private static final int RUN_ROWS = 48;
+
     /** @param more whether the directory goes on after them */
     public record Page(List<Found> dentries, boolean more) {}
 
@@ -36,21 +44,26 @@ public final class DirectoryListing {
             throw reads.notADirectory(directory);
         }
         byte[] prefix = Keys.kindPrefix(reads.mount, Inodes.group(directory), RowKind.DENTRY);
-        int prefixBytes = prefix.length;
         byte[] from = Bytes.concat(prefix, start);
         byte[] end = Keys.kindEnd(reads.mount, Inodes.group(directory), RowKind.DENTRY);
         List<Found> dentries = new ArrayList<>(Math.min(limit, Limits.BATCH));
         boolean more = false;
+        KeyValues run = null;
         try (View.Rows rows = reads.view.scan(from, end, false)) {
             while (rows.next()) {
                 if (dentries.size() == limit) {
                     more = true;
                     break;
                 }
-                byte[] key = rows.key();
-                FileName name = Keys.nameOfDentry(key, prefixBytes);
-                DentryRecord record = NamespaceReads.decoded(key, rows.value(), v -> DentryRecord.decode(v, directory));
-                dentries.add(new Found(directory, name, record, rows.version()));
+                dentries.add(decode(directory, prefix, rows.key(), rows.value(), rows.version()));
+                if (dentries.size() >= SINGLE_ROWS) {
+                    run = run == null ? new KeyValues(RUN_ROWS) : run;
+                    run.clear(limit - dentries.size());
+                    rows.take(prefix, run);
+                    for (int i = 0; i < run.count(); i++) {
+                        dentries.add(decode(directory, prefix, run, i));
+                    }
+                }
             }
         }
         if (dentries.isEmpty()) {
@@ -59,17 +72,31 @@ public final class DirectoryListing {
         return new Page(dentries, more);
     }
 
+    private static Found decode(long directory, byte[] prefix, byte[] key, byte[] value, long version) {
+        return new Found(directory, Keys.nameOfDentry(key, prefix.length),
+                NamespaceReads.decoded(key, value, v -> DentryRecord.decode(v, directory)), version);
+    }
+
+    private static Found decode(long directory, byte[] prefix, KeyValues run, int i) {
+        int from = run.valueFrom()[i];
+        int to = run.valueTo()[i];
+        try {
+            return new Found(directory, FileName.ofRange(run.keys(), run.keyFrom()[i], run.keyTo()[i]),
+                    DentryRecord.decode(new ByteReader(run.values(), from, to - from), directory), run.versions()[i]);
+        } catch (NokvException | NamespaceException _) {
+            // Decodes the damaged row again, so that the error names its key.
+            return decode(directory, prefix,
+                    Bytes.concat(prefix, Arrays.copyOfRange(run.keys(), run.keyFrom()[i], run.keyTo()[i])),
+                    Arrays.copyOfRange(run.values(), from, to), run.versions()[i]);
+        }
+    }
+
     /** The last entry of an existing directory; null when it is empty. */
     static Found last(NamespaceReads reads, long directory) {
         byte[] prefix = Keys.kindPrefix(reads.mount, Inodes.group(directory), RowKind.DENTRY);
         byte[] end = Keys.kindEnd(reads.mount, Inodes.group(directory), RowKind.DENTRY);
         try (View.Rows rows = reads.view.scan(prefix, end, true)) {
-            if (!rows.next()) {
-                return null;
-            }
-            byte[] key = rows.key();
-            return new Found(directory, Keys.nameOfDentry(key, prefix.length),
-                    NamespaceReads.decoded(key, rows.value(), v -> DentryRecord.decode(v, directory)), rows.version());
+            return rows.next() ? decode(directory, prefix, rows.key(), rows.value(), rows.version()) : null;
         }
     }
 

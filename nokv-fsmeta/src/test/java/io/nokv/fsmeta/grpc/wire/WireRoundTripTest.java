@@ -3,7 +3,9 @@ package io.nokv.fsmeta.grpc.wire;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
@@ -25,6 +27,7 @@ import io.nokv.proto.fsmeta.v1.InodeInfo;
 import io.nokv.proto.fsmeta.v1.MountInfo;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Each direction of the translation undoes the other, for values from all over their ranges. */
@@ -63,6 +66,27 @@ class WireRoundTripTest {
                 assertEquals(there.inodeRemoved(), back.inodeRemoved());
                 same(there.entry(), back.entry());
                 same(there.replaced(), back.replaced());
+            }
+        });
+    }
+
+    @Test
+    void packedEntriesAreDecodedUpToTheSizeLimit() {
+        check(() -> {
+            for (int i = 0; i < ROUNDS / 10; i++) {
+                int maxBytes = random.nextInt(4_000);
+                PackedEntries packed = new PackedEntries();
+                List<Entry> accepted = Stream.generate(() -> new Entry(7, name(), entry().attributes()))
+                        .takeWhile(entry -> packed.add(entry, maxBytes)).toList();
+                ByteString bytes = packed.finish();
+                assertTrue(accepted.size() == 1 || bytes.size() <= maxBytes);
+                List<Entry> decoded = PackedEntries.decode(7, bytes);
+                assertEquals(accepted.size(), decoded.size());
+                for (int k = 0; k < decoded.size(); k++) {
+                    same(accepted.get(k), decoded.get(k));
+                }
+                assertThrows(NamespaceException.class,
+                        () -> PackedEntries.decode(7, bytes.substring(0, bytes.size() - 1)));
             }
         });
     }

@@ -1,0 +1,92 @@
+package io.nokv.fsmeta.grpc.wire;
+
+import com.google.protobuf.ByteString;
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.api.NamespaceException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The encoder and decoder of {@code ReadDirPlusResponse.packed_entries}, whose format {@code fsmeta.proto} defines. Not thread-safe. */
+public final class PackedEntries {
+    private static final Attributes ZERO = new Attributes(0, FileType.FILE, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, null);
+    private static final int INITIAL_BYTES = 1 << 10;
+
+    private final ByteWriter out = new ByteWriter(INITIAL_BYTES);
+    private Attributes previous = ZERO;
+    /** The length without a rejected entry. */
+    private int length;
+
+    /** Appends an entry. Returns false if it is not the first and would exceed {@code maxBytes}; the page then ends before it. */
+    public boolean add(Entry entry, int maxBytes) {
+        Attributes a = entry.attributes();
+        out.bytes(entry.name().bytes()).signedVarint(a.inode() - previous.inode()).varint(a.type().code())
+                .varint(Integer.toUnsignedLong(a.mode())).varint(Integer.toUnsignedLong(a.uid()))
+                .varint(Integer.toUnsignedLong(a.gid())).varint(a.linkCount()).varint(a.size()).varint(a.rdev())
+                .signedVarint(a.atimeNs() - previous.atimeNs()).signedVarint(a.mtimeNs() - previous.mtimeNs())
+                .signedVarint(a.ctimeNs() - previous.ctimeNs()).signedVarint(a.createdNs() - previous.createdNs())
+                .signedVarint(a.version() - previous.version());
+        byte[] target = a.target();
+        if (target == null) {
+            out.varint(0);
+        } else {
+            out.varint(target.length + 1L).raw(target);
+        }
+        if (length > 0 && out.size() > maxBytes) {
+            return false;
+        }
+        previous = a;
+        length = out.size();
+        return true;
+    }
+
+    /** Returns the accepted entries. */
+    public ByteString finish() {
+        return WireValues.wrap(out.finish()).substring(0, length);
+    }
+
+    /**
+     * Decodes the entries of a page of {@code directory}.
+     *
+     * @throws NamespaceException if the bytes are malformed
+     */
+    public static List<Entry> decode(long directory, ByteString packed) {
+        List<Entry> entries = new ArrayList<>();
+        ByteReader in = new ByteReader(packed.toByteArray());
+        Attributes last = ZERO;
+        try {
+            while (in.remaining() > 0) {
+                FileName name = FileName.of(in.bytes());
+                last = readAttributes(in, last);
+                entries.add(new Entry(directory, name, last));
+            }
+        } catch (NokvException e) {
+            throw NamespaceException.of(e);
+        }
+        return entries;
+    }
+
+    private static Attributes readAttributes(ByteReader in, Attributes previous) {
+        long inode = previous.inode() + in.signedVarint();
+        FileType type = WireValues.fileType(in.varint(Integer.MAX_VALUE));
+        int mode = (int) in.varint();
+        int uid = (int) in.varint();
+        int gid = (int) in.varint();
+        long linkCount = in.varint();
+        long size = in.varint();
+        long rdev = in.varint();
+        long atimeNs = previous.atimeNs() + in.signedVarint();
+        long mtimeNs = previous.mtimeNs() + in.signedVarint();
+        long ctimeNs = previous.ctimeNs() + in.signedVarint();
+        long createdNs = previous.createdNs() + in.signedVarint();
+        long version = previous.version() + in.signedVarint();
+        int targetBytes = in.varint(Integer.MAX_VALUE) - 1;
+        return new Attributes(inode, type, mode, uid, gid, linkCount, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs,
+                version, targetBytes < 0 ? null : in.raw(targetBytes));
+    }
+}
