@@ -77,6 +77,8 @@ public final class EntryBlock {
     /** The fields whose columns a window has not yet decoded, as a bit for each ordinal. */
     private int undecoded;
 
+    private boolean boundsRejected;
+
     /** @param fields which columns it has beside the names */
     public EntryBlock(int capacity, Collection<Field> fields) {
         for (Field field : fields) {
@@ -105,6 +107,7 @@ public final class EntryBlock {
         firstNameTo = from + 1;
         count = rows;
         undecoded = -1;
+        boundsRejected = false;
         names = columns.names();
         nameFrom = columns.nameOffsets();
         nameTo = nameFrom;
@@ -147,6 +150,15 @@ public final class EntryBlock {
         return shown == null ? Long.MAX_VALUE : shown.max(field);
     }
 
+    /** Notes that the reader wants no entry between {@link #min} and {@link #max}. The producer may then omit other blocks with these bounds. */
+    public void rejectBounds() {
+        boundsRejected = true;
+    }
+
+    public boolean areBoundsRejected() {
+        return boundsRejected;
+    }
+
     /** Returns the i-th entry. The block must have the inode and the type. The attributes that it lacks are 0, and the target is null. */
     public Entry entry(int i, long parent, FileName name) {
         return new Entry(parent, name,
@@ -162,9 +174,21 @@ public final class EntryBlock {
         return numbers[field.ordinal()] == null ? 0 : number(field, i);
     }
 
+    /** Returns a new block that holds only the i-th entry. */
+    public EntryBlock copyOf(int i) {
+        EntryBlock copy = new EntryBlock(1, Set.of());
+        copy.add(names, nameFrom(i), nameTo(i));
+        for (Field field : Field.values()) {
+            if (numbers[field.ordinal()] != null) {
+                copy.numbers[field.ordinal()] = new long[]{number(field, i)};
+            }
+        }
+        return copy;
+    }
+
     /** Returns a copy of the i-th name. */
     public FileName name(int i) {
-        return FileName.of(Arrays.copyOfRange(names, nameFrom(i), nameTo(i)));
+        return FileName.ofRange(names, nameFrom(i), nameTo(i));
     }
 
     /** In it the name of entry i begins at {@link #nameFrom} and ends before {@link #nameTo}. */

@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Rows, pulled one by one. One thread at a time. */
 public interface Cursor extends AutoCloseable {
@@ -25,12 +26,12 @@ public interface Cursor extends AutoCloseable {
         throw new AssertionError("these rows are no entries");
     }
 
-    /** Returns the row of one of the entries that {@link #nextEntries} returned last, by its place in their block. */
-    default Object[] rowAt(int place) {
+    /** Returns the row of one of the entries that {@link #nextEntries} returned last, by its place in their block. It can be built until the cursor closes. */
+    default Supplier<Object[]> rowAt(int place) {
         throw new AssertionError("these rows are no entries");
     }
 
-    /** Allows {@link #nextEntries} to leave out the blocks that a predicate accepts. Must be called before the first row. */
+    /** Allows {@link #nextEntries} to leave out the blocks that a predicate accepts by their minima and maxima. Must be called before the first row. */
     default void skipBlocks(Predicate<EntryBlock> unwanted) {}
 
     /**

@@ -128,7 +128,7 @@ final class EntrySource implements Source {
             }
             if (block != null) {
                 reached = block.count() - 1;
-                if (parentOf(reached) <= lastParent) {
+                if (lastParent == Long.MAX_VALUE || parentOf(reached) <= lastParent) {
                     return selected;
                 }
                 selected.endBehind(lastParent);
@@ -199,6 +199,7 @@ final class EntrySource implements Source {
         }
         seen += block.count();
         if (unwanted != null && unwanted.test(block)) {
+            block.rejectBounds();
             selected.chooseNone(block);
         } else {
             selected.choose(block, conditions);

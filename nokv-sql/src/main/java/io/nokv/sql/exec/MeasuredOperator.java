@@ -153,8 +153,9 @@ public final class MeasuredOperator implements Operator {
         }
 
         @Override
-        public Object[] rowAt(int place) {
-            return step(() -> input.rowAt(place));
+        public Supplier<Object[]> rowAt(int place) {
+            Supplier<Object[]> row = input.rowAt(place);
+            return () -> step(row::get);
         }
 
         @Override

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A scan of all entries of a mount in key order, in place of a walk from its root. A row is built only when it is requested. */
@@ -71,7 +72,7 @@ final class MountEntries implements Cursor {
             at = 0;
         }
         x.tick();
-        return current == null ? null : rowAt(current.places()[at++]);
+        return current == null ? null : plan.rows.row(x, tree, current.block(), current.places()[at++]);
     }
 
     @Override
@@ -109,8 +110,9 @@ final class MountEntries implements Cursor {
     }
 
     @Override
-    public Object[] rowAt(int place) {
-        return plan.rows.row(x, tree, Objects.requireNonNull(current).block(), place);
+    public Supplier<Object[]> rowAt(int place) {
+        EntryBlock entry = Objects.requireNonNull(current).block().copyOf(place);
+        return () -> plan.rows.row(x, tree, entry, 0);
     }
 
     @Override

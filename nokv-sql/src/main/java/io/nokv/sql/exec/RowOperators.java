@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Operators that look at one row at a time. */
 public final class RowOperators {
@@ -112,8 +113,9 @@ public final class RowOperators {
             }
 
             @Override
-            public Object[] rowAt(int place) {
-                return projected(input.rowAt(place));
+            public Supplier<Object[]> rowAt(int place) {
+                Supplier<Object[]> row = input.rowAt(place);
+                return () -> projected(row.get());
             }
 
             private Object[] projected(Object[] row) {
@@ -149,8 +151,9 @@ public final class RowOperators {
                     }
 
                     @Override
-                    public Object[] rowAt(int place) {
-                        return projected(input.rowAt(place));
+                    public Supplier<Object[]> rowAt(int place) {
+                        Supplier<Object[]> row = input.rowAt(place);
+                        return () -> projected(row.get());
                     }
 
                     private Object[] projected(Object[] row) {

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /** Sorts in memory within the budget; with a limit keeps only the rows that can be in the answer. Stable. */
@@ -95,12 +96,13 @@ public final class Sort implements Operator {
     /** Makes rows of the entries that may be among the best. */
     private void addEntries(Cursor cursor, Best best, Execution x) {
         long[] cells = {};
-        RowOrder.Key first = order.keys().getFirst();
-        boolean descending = first.descending();
-        // Of equal rows those that came first stay.
-        boolean tiesCount = order.keys().size() > 1;
-        LongPredicate isTooLate = value -> best.isFull()
-                && (value == best.last ? !tiesCount : value < best.last == descending);
+        boolean descending = order.keys().getFirst().descending();
+        TopCandidates candidates = best.candidates;
+        LongPredicate isTooLate = candidates::excludes;
+        Consumer<Object[]> keep = row -> {
+            x.tick();
+            best.add(row, x.budget());
+        };
         cursor.skipBlocks(block -> isTooLate.test(firstKey.bound(block, descending)));
         for (EntryRows rows = cursor.nextEntries(); rows != null; rows = cursor.nextEntries()) {
             int count = rows.count();
@@ -110,12 +112,14 @@ public final class Sort implements Operator {
             long cutoff = cutoff(cells, count, isTooLate, best.count, descending);
             for (int i = 0; i < count; i++) {
                 if (!isTooLate.test(cells[i]) && (descending ? cells[i] >= cutoff : cells[i] <= cutoff)) {
-                    x.tick();
-                    best.add(cursor.rowAt(rows.places()[i]), x.budget());
-                    best.last = best.isFull() ? (Long) best.worst()[first.field()] : 0;
+                    candidates.add(cells[i], cursor.rowAt(rows.places()[i]));
                 }
             }
+            if (candidates.needsFlush()) {
+                candidates.flush(keep);
+            }
         }
+        candidates.flush(keep);
     }
 
     /** Returns a value that the first {@code wanted} entries of a block do not exceed. It bounds the rows built for sorted input. */
@@ -137,11 +141,11 @@ public final class Sort implements Operator {
         private final PriorityQueue<Numbered> worstFirst = new PriorityQueue<>((a, b) -> compare(b, a));
         /** Of the next row: equal ones are in its order. */
         private long number;
-        /** Of entries: what the worst of {@link #count} rows is ordered by first. */
-        private long last;
+        private final TopCandidates candidates;
 
         Best(int count) {
             this.count = count;
+            this.candidates = new TopCandidates(count, order.keys().getFirst().descending(), order.keys().size() > 1);
         }
 
         private int compare(Numbered a, Numbered b) {

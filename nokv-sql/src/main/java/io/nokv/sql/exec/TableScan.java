@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -331,8 +332,9 @@ public final class TableScan implements Operator {
         }
 
         @Override
-        public Object[] rowAt(int place) {
-            return ((EntrySource) source).rowAt(place);
+        public Supplier<Object[]> rowAt(int place) {
+            Object[] row = ((EntrySource) source).rowAt(place);
+            return () -> row;
         }
 
         @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A walk of a tree that turns into a scan in key order if the tree is a whole mount and the consumer {@linkplain Cursor#ignoreOrder ignores the order}. */
@@ -84,7 +85,7 @@ final class WalkOrScan implements Operator {
         }
 
         @Override
-        public Object[] rowAt(int place) {
+        public Supplier<Object[]> rowAt(int place) {
             return rows.rowAt(place);
         }
 

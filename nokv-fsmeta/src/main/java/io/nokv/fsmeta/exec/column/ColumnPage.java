@@ -50,6 +50,9 @@ final class ColumnPage implements EntryBlock.Columns {
         if (group <= groups[0]) {
             return 0;
         }
+        if (group > groups[groups.length - 1]) {
+            return groups.length;
+        }
         int found = Arrays.binarySearch(groups, group);
         return found < 0 ? -found - 1 : found;
     }

@@ -45,6 +45,10 @@ final class PageBlocks implements Rows<EntryBlock> {
 
     @Override
     public @Nullable EntryBlock next() {
+        if (block.areBoundsRejected()) {
+            // All blocks of a page have the same bounds.
+            page = null;
+        }
         while (true) {
             if (page != null && row < rowEnd) {
                 int count = Math.min(MAX_BLOCK_ROWS, rowEnd - row);
