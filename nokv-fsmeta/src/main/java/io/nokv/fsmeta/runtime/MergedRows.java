@@ -1,9 +1,11 @@
 package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.codec.KeyValues;
 import io.nokv.base.codec.Slice;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.runtime.WriteBuffer.Change;
+import java.util.Arrays;
 import java.util.Map;
 
 /**
@@ -79,6 +81,20 @@ final class MergedRows implements View.Rows {
             if (value != null) {
                 return true;
             }
+        }
+    }
+
+    /** Reads a run of stored rows if the transaction has changed nothing in the rest of the range. */
+    @Override
+    public void take(byte[] prefix, KeyValues into) {
+        if (own != null || ownAsOf != buffer.changeCount() || storedEnded) {
+            into.truncate(0);
+            return;
+        }
+        stored.take(prefix, into);
+        int last = into.count() - 1;
+        if (last >= 0) {
+            position = Bytes.concat(prefix, Arrays.copyOfRange(into.keys(), into.keyFrom()[last], into.keyTo()[last]));
         }
     }
 

@@ -14,6 +14,7 @@ import io.nokv.sql.pgcatalog.CatalogNames;
 import java.time.ZoneId;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state that all statements of a session share. It starts their executions, and chooses the version that they read. */
@@ -112,11 +113,13 @@ final class SessionContext {
     }
 
     private Execution.Terms terms(long timeoutMillis, boolean locks) {
-        SqlFailure effectsRefused = transaction.isReadOnly()
-                ? SqlState.READ_ONLY_TRANSACTION.failure("cannot create or retire snapshots in a read-only transaction")
+        Supplier<SqlFailure> effectsRefused = transaction.isReadOnly()
+                ? () -> SqlState.READ_ONLY_TRANSACTION
+                        .failure("cannot create, retire, restore or clone a snapshot in a read-only transaction")
                 : transaction.inBlock() || locks
-                        ? SqlState.ACTIVE_TRANSACTION
-                                .failure("cannot create or retire snapshots inside a transaction block")
+                        ? () -> SqlState.ACTIVE_TRANSACTION
+                                .failure(
+                                        "cannot create, retire, restore or clone a snapshot inside a transaction block or a statement that locks rows")
                         : null;
         return new Execution.Terms(options.mount(), options.user(), options.zone(), options.ofPostgres(),
                 Math.max(0, timeoutMillis) * 1_000_000L, engine.memory(), effectsRefused, longScan(), this::topology,

@@ -49,7 +49,8 @@ public final class Execution implements Frame, AutoCloseable {
      */
     public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, long timeoutNanos,
             SharedMemory memory,
-            SqlFailure effectsRefused, int longScan, Supplier<Topology> topology, Map<String, String> settings,
+            Supplier<SqlFailure> effectsRefused, int longScan, Supplier<Topology> topology,
+            Map<String, String> settings,
             BooleanSupplier administers, Backend backend, ObjectNames objectNames, Workspace workspace) {}
 
     private final LocalNamespace namespace;
@@ -343,7 +344,7 @@ public final class Execution implements Frame, AutoCloseable {
     /** Runs a function with an effect, once per execution and operator however often the operator is opened. */
     <T> T once(Operator function, boolean constant, Supplier<T> effect) {
         if (terms.effectsRefused() != null) {
-            throw terms.effectsRefused();
+            throw terms.effectsRefused().get();
         }
         effects += constant ? 0 : 1;
         return constant ? stateOf(function, effect) : effect.get();
