@@ -32,6 +32,14 @@ final class SessionPlans {
         this.cancelled = cancelled;
     }
 
+    boolean hasStoredView(String name) {
+        try {
+            return stored.apply(name) != null;
+        } catch (NamespaceException e) {
+            throw SqlErrors.of(e);
+        }
+    }
+
     void setDialect(Dialect dialect) {
         this.dialect = dialect;
     }
