@@ -39,6 +39,7 @@ final class Growth {
     private final int[] files;
     private final Retries retries = new Retries();
     private final Recorder micros = new Recorder(3);
+    private final Histogram changing = new Histogram(3);
     /** The files that the watch has reported, as DIRECTORY/NAME. */
     private final Set<String> watched = ConcurrentHashMap.newKeySet();
     private final LongAdder repeatedEvents = new LongAdder();
@@ -65,7 +66,7 @@ final class Growth {
                     load.runFor(seconds);
                     Histogram steady = micros.getIntervalHistogram();
                     reshape(load, gateway, maxStores);
-                    isFast = report(steady, micros.getIntervalHistogram());
+                    isFast = report(steady);
                 }
                 long deadline = System.nanoTime() + WATCH_NANOS;
                 while (watched.size() < IntStream.of(files).sum() && System.nanoTime() - deadline < 0) {
@@ -83,17 +84,27 @@ final class Growth {
             load.completed();
         }
         System.out.println(maxStores + " stores: " + cluster.awaitBalance());
+        endPhase("growing");
         for (StoreProcess victim : List.of(cluster.stores().get(1), gateway)) {
             victim.kill();
             load.runFor(DOWN_SECONDS);
             victim.restart();
+            endPhase(victim.equals(gateway) ? "killing the gateway" : "killing a store");
         }
-        System.out.println("a store and the gateway were killed and have restarted");
         while (cluster.stores().size() > minStores) {
             cluster.removeLast();
             load.completed();
         }
         System.out.println(minStores + " stores: " + cluster.awaitBalance());
+        endPhase("shrinking");
+    }
+
+    private void endPhase(String name) {
+        Histogram phase = micros.getIntervalHistogram();
+        changing.add(phase);
+        System.out.printf(Locale.ROOT, "  %s: %,d creates, median %.1f ms, p90 %.1f ms, p99 %.1f ms%n", name,
+                phase.getTotalCount(), (double) phase.getValueAtPercentile(50) / 1e3,
+                (double) phase.getValueAtPercentile(90) / 1e3, (double) phase.getValueAtPercentile(99) / 1e3);
     }
 
     private void create(NamespaceClient client, int number) {
@@ -121,7 +132,7 @@ final class Growth {
         }
     }
 
-    private static boolean report(Histogram steady, Histogram changing) {
+    private boolean report(Histogram steady) {
         double ratio = (double) changing.getValueAtPercentile(99) / (double) steady.getValueAtPercentile(99);
         System.out.printf(Locale.ROOT,
                 "p99 of creates: %.1f ms steady, %.1f ms during the changes, %.2f times; slowest %.0f ms%n",
