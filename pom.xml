@@ -60,12 +60,14 @@
     <test.skipIntegration>false</test.skipIntegration>
     <!-- The profile coverage puts the JaCoCo agent here. -->
     <coverage.agent/>
-    <test.jvmArgs>-Xmx1g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -Dfile.encoding=UTF-8 --enable-native-access=ALL-UNNAMED --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djunit.jupiter.extensions.autodetection.enabled=true</test.jvmArgs>
+    <test.jvmArgs>-Xmx${test.heap} -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -Dfile.encoding=UTF-8 --enable-native-access=ALL-UNNAMED --add-exports=java.base/jdk.internal.vm=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Djunit.jupiter.extensions.autodetection.enabled=true</test.jvmArgs>
     <!-- The profile linux sets this. -->
     <test.systemJvmArgs/>
     <!-- Most tests are over before the optimizing compiler pays: modules whose tests compute for long use the second value. -->
     <test.compilerLevel>1</test.compilerLevel>
     <test.computingCompilerLevel>4</test.computingCompilerLevel>
+    <test.heap>1g</test.heap>
+    <test.simulatorHeap>1g</test.simulatorHeap>
     <test.order>alphabetical</test.order>
     <!-- JVMs that share the test classes of a module. Each pays for its own warm-up; modules whose tests often wait use the second value. -->
     <test.forks>2</test.forks>
@@ -364,6 +366,8 @@
         <test.excludedGroups/>
         <test.timeout>1d</test.timeout>
         <test.seeds/>
+        <!-- SimulatedScaleTest keeps the disks and memtables of 100 stores in one heap. -->
+        <test.simulatorHeap>6g</test.simulatorHeap>
       </properties>
     </profile>
     <profile>

@@ -19,6 +19,7 @@
     <test.compilerLevel>${test.computingCompilerLevel}</test.compilerLevel>
     <!-- It runs beside testing/integration, which takes longer. -->
     <test.forks>1</test.forks>
+    <test.heap>${test.simulatorHeap}</test.heap>
   </properties>
 
   <dependencies>

@@ -225,7 +225,7 @@ class SchedulingTest {
                 && region.getHealth() == RegionHealth.REGION_HEALTH_HEALTHY));
         cluster.remove((int) lost);
         assertTrue(cluster.remove(added.get(0).intValue()).contains("was removed"));
-        assertEquals("node " + added.get(1) + " has no replica",
+        assertEquals("node " + added.get(1) + " is drained and has no replicas",
                 run("drain " + added.get(1) + " --replicas").expect(0).out().strip());
         over.set(true);
         List<String> expected = List.of(Integer.toString(created.join() + 2 * directories.size()));
