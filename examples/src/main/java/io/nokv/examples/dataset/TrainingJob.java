@@ -52,10 +52,19 @@ public final class TrainingJob {
             System.err.println("arguments: HOST PORT JDBC-URL DATASET-PATH CHECKPOINTS-PATH CONTENTS-DIRECTORY EPOCHS");
             System.exit(2);
         }
-        String mount = arguments[2].substring(arguments[2].lastIndexOf('/') + 1);
+        String mount = mountOf(arguments[2]);
         try (NamespaceClient client = NamespaceClient.connect(arguments[0], Integer.parseInt(arguments[1]))) {
             new TrainingJob(client, arguments[2], mount, Path.of(arguments[5]), System.out).run(arguments[3],
                     arguments[4], Integer.parseInt(arguments[6]), () -> {});
+        }
+    }
+
+    private static String mountOf(String url) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url);
+                PreparedStatement statement = connection.prepareStatement("SELECT current_catalog");
+                ResultSet row = statement.executeQuery()) {
+            row.next();
+            return row.getString(1);
         }
     }
 
