@@ -78,7 +78,7 @@ final class ListArguments {
     }
 
     @Option(names = "--escaped", negatable = true, description = "Reads \\xNN as a byte, as in SQL results; --no-escaped reads it literally. Default: on "
-            + "only for JSON Lines and for Parquet files that NoKV wrote.")
+            + "for JSON Lines, NoKV's Parquet files and dumps of the table files.")
     void escaped(boolean value) {
         values.put("escaped", Boolean.toString(value));
     }
