@@ -16,10 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class FeedPuller {
     /** The longest wait for a commit. Cursors of idle watches advance at this interval. */
     private static final long WAIT_NANOS = 1_000_000_000L;
-    /** A pull calls every store. The pause after it grows with its duration, so that a large or busy cluster is read in larger batches. */
-    private static final int PAUSE_PER_PULL = 8;
-    private static final long MIN_PAUSE_NANOS = 2_000_000L;
-    private static final long MAX_PAUSE_NANOS = 200_000_000L;
+    /** The pause between pulls, so that a busy store is read in batches. */
+    private static final long BATCH_NANOS = 2_000_000L;
     private static final long RETRY_NANOS = 100_000_000L;
     /** After failing for this long, or at once on an isolated node, watchers receive the failure, so that their clients resume on another node. */
     private static final long MAX_OUTAGE_NANOS = 10_000_000_000L;
@@ -48,13 +46,11 @@ final class FeedPuller {
             while (feed.isWatched()) {
                 try {
                     store.awaitChanges(feed.guarded(feed::newest), WAIT_NANOS);
-                    long began = ports.clock().monotonicNanos();
                     if (feed.isWatched()) {
                         pull(store.readVersion());
                     }
                     healthyAt = ports.clock().monotonicNanos();
-                    ports.scheduler()
-                            .pause(Math.clamp(PAUSE_PER_PULL * (healthyAt - began), MIN_PAUSE_NANOS, MAX_PAUSE_NANOS));
+                    ports.scheduler().pause(BATCH_NANOS);
                 } catch (NokvException e) {
                     if (e instanceof NodeIsolated || ports.clock().monotonicNanos() - healthyAt > MAX_OUTAGE_NANOS) {
                         feed.fail(NamespaceException.of(e));
