@@ -19,7 +19,8 @@ public record TableShape(int blockBytes, int bloomBitsPerKey, int partitionBlock
         if (blockBytes < 64 || bloomBitsPerKey < 1 || partitionBlocks < 1) {
             throw new IllegalArgumentException(
                     "invalid SSTable options (blockBytes must be at least 64, the others at least 1): blockBytes "
-                    + blockBytes + ", bloomBitsPerKey " + bloomBitsPerKey + ", partitionBlocks " + partitionBlocks);
+                            + blockBytes + ", bloomBitsPerKey " + bloomBitsPerKey + ", partitionBlocks "
+                            + partitionBlocks);
         }
     }
 

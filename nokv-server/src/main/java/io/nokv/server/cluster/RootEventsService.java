@@ -167,7 +167,7 @@ final class RootEventsService extends RootEventsImplBase {
         if (request.getAfterRevision() < 0 || request.getPageSize() < 0) {
             out.onError(Status.INVALID_ARGUMENT.withDescription(
                     "after_revision and page_size must not be negative, but are " + request.getAfterRevision()
-                    + " and " + request.getPageSize())
+                            + " and " + request.getPageSize())
                     .asRuntimeException());
         } else if (!subscribers.tryAcquire()) {
             out.onError(Status.RESOURCE_EXHAUSTED

@@ -204,7 +204,8 @@ final class TemporaryFilesTest {
         String query = "SELECT i FROM generate_series(1, 3) g(i)";
         assertEquals(2,
                 sql.rows(query + " ORDER BY i OFFSET 1 FETCH FIRST " + Long.MAX_VALUE + " ROWS WITH TIES").size());
-        assertEquals(List.of(), sql.rows(query + " ORDER BY i OFFSET " + Long.MAX_VALUE + " FETCH FIRST 1 ROW WITH TIES"));
+        assertEquals(List.of(),
+                sql.rows(query + " ORDER BY i OFFSET " + Long.MAX_VALUE + " FETCH FIRST 1 ROW WITH TIES"));
         assertEquals(List.of(), sql.rows(query + " OFFSET " + Long.MAX_VALUE));
     }
 
