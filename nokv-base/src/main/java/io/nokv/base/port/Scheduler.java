@@ -22,6 +22,11 @@ public interface Scheduler {
         execute(name, work);
     }
 
+    /** As {@link #execute}, for work that spends most of its time in system calls. Other tasks keep running while it is blocked there. */
+    default void executeBlocking(String name, Runnable work) {
+        execute(name, work);
+    }
+
     /**
      * A check point of work that takes long: the calling flow may be suspended for some milliseconds, so that other work of
      * {@link #executeLong} has its turn. Costs as much as reading the clock; nobody calls it who holds what others need.

@@ -3,12 +3,15 @@ package io.nokv.base.system;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.port.Waiter;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -21,6 +24,9 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     private final ExecutorService pool;
     private final ScheduledThreadPoolExecutor timers;
     private final LongThreads longThreads;
+    /** Never shut down, because callers wait for its tasks. An idle thread ends after a second. */
+    private final Executor blocking = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS,
+            new SynchronousQueue<>(), daemons("nokv-blocking-"));
 
     /** @param offloadThreads how many jobs may use a core at once, at least 1 */
     public ThreadScheduler(int offloadThreads) {
@@ -65,6 +71,20 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     @Override
     public void executeLong(String name, Runnable work) {
         longThreads.execute(name, work);
+    }
+
+    @Override
+    public void executeBlocking(String name, Runnable work) {
+        if (LongThreads.isLowered()) {
+            // A new platform thread would inherit the caller's low priority.
+            execute(name, () -> executeBlocking(name, work));
+            return;
+        }
+        try {
+            blocking.execute(work);
+        } catch (OutOfMemoryError noThread) {
+            execute(name, work);
+        }
     }
 
     @Override

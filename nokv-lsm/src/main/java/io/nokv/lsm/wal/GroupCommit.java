@@ -14,13 +14,18 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Who writes, and when. Appending orders something in memory. Whoever then needs it on disk first becomes the leader: it
  * takes everything appended so far, writes it, syncs it once and wakes all whom that covered; if more was appended
- * meanwhile it hands the lead to one who waits for that. While the leader is in the disk's hands no lock is held. The
+ * meanwhile it hands the lead on: to a waiter, or to a background task if the next round needs a sync. While the leader is in the disk's hands no lock is held. The
  * first failure ends everything: every later call throws READ_ONLY and names it. Thread-safe.
  */
 final class GroupCommit {
     /** What a waiting flow is told: what it waits for is safe, or it is its turn to lead. */
     private enum Told {
         DONE, LEAD
+    }
+
+    /** The outcome of a round. After SYNC_DUE the caller still has the lead, and must arrange the next round. */
+    private enum RoundEnd {
+        RELEASED, SYNC_DUE, FAILED
     }
 
     /** Waits for the batch with {@code sequence} and for {@code position}; one of them is 0. */
@@ -245,8 +250,25 @@ final class GroupCommit {
 
     // ---- leading -------------------------------------------------------------------------------------------------
 
-    /** One round: takes what is pending, writes it, syncs it if anybody wants that, tells those it concerns. */
     private void lead(boolean selfWantsSync) {
+        switch (runRound(selfWantsSync)) {
+            case FAILED -> check();
+            case SYNC_DUE -> scheduler.executeBlocking("lsm-log-sync", this::leadInBackground);
+            case RELEASED -> {
+            }
+        }
+    }
+
+    /** Syncs without a pause while commits keep arriving. A virtual thread would block its carrier for all that time. */
+    private void leadInBackground() {
+        RoundEnd end;
+        do {
+            end = runRound(true);
+        } while (end == RoundEnd.SYNC_DUE);
+    }
+
+    /** Writes the pending records, syncs them if the caller or a waiter needs that, and wakes the waiters that this covers. */
+    private RoundEnd runRound(boolean selfWantsSync) {
         List<Pending> group;
         boolean sync = selfWantsSync;
         long last;
@@ -272,16 +294,14 @@ final class GroupCommit {
                 failed = e;
             }
         }
-        finishRound(group, last, lastPosition, sync, failed);
-        if (failed != null) {
-            check();
-        }
+        return finishRound(group, last, lastPosition, sync, failed);
     }
 
-    private void finishRound(List<Pending> group, long last, long lastPosition, boolean synced, Throwable failed) {
+    private RoundEnd finishRound(List<Pending> group, long last, long lastPosition, boolean synced, Throwable failed) {
         List<Waiting> done = new ArrayList<>();
         List<Pending> lost = new ArrayList<>();
         Waiting next = null;
+        boolean isSyncDue = false;
         lock.lock();
         try {
             leading = false;
@@ -304,8 +324,9 @@ final class GroupCommit {
                     }
                     return covered;
                 });
-                next = waiting.poll();
-                leading = next != null;
+                leading = !waiting.isEmpty();
+                isSyncDue = leading && waiting.element().synced;
+                next = isSyncDue ? null : waiting.poll();
             }
         } finally {
             lock.unlock();
@@ -319,6 +340,7 @@ final class GroupCommit {
         if (next != null) {
             next.told.complete(Told.LEAD);
         }
+        return failed != null ? RoundEnd.FAILED : isSyncDue ? RoundEnd.SYNC_DUE : RoundEnd.RELEASED;
     }
 
     // ---- ending --------------------------------------------------------------------------------------------------
