@@ -12,15 +12,12 @@ import java.util.stream.Stream;
 final class KeysClause {
     private static final Set<String> CHANGES = Set.of("INSERT", "UPDATE", "DELETE");
     /** Tables whose new rows get an inode. */
-    private static final Set<String> NUMBERED = Set.of("ENTRIES", "DENTRIES", "FILES");
+    private static final Set<String> NUMBERED = Set.of("ENTRIES", "DENTRIES");
 
     private final String sql;
-    /** Words, names and symbols up to the table's name, in upper case. A leading WITH clause is skipped. */
+    /** Words, names and symbols up to the table's name, in upper case. */
     private final List<String> beginning = new ArrayList<>();
     private boolean returning;
-    /** The number of open parentheses. */
-    private int depth;
-    private String previous = "";
     /** Behind the last token that is no ';'. */
     private int end;
 
@@ -72,12 +69,6 @@ final class KeysClause {
 
     private void token(String token) {
         returning |= token.equals("RETURNING");
-        if (depth == 0 && previous.equals(")") && CHANGES.contains(token) && beginning.get(0).equals("WITH")) {
-            // The main statement follows the parenthesis that closes the last common table expression.
-            beginning.clear();
-        }
-        depth += token.equals("(") ? 1 : token.equals(")") ? -1 : 0;
-        previous = token;
         if (beginning.size() < 5) {
             beginning.add(token.replace("\"", ""));
         }

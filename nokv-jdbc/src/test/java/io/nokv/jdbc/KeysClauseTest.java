@@ -22,18 +22,6 @@ class KeysClauseTest {
     }
 
     @Test
-    void aLeadingWithClauseIsSkipped() {
-        String with = "WITH a (x) AS (SELECT (1)), \"insert\" AS (SELECT ')') ";
-        String insert = with + "INSERT INTO nokv.files (path) SELECT '/' || x FROM a";
-        assertEquals(insert + " RETURNING inode", KeysClause.of(insert).with(null));
-        String[] columns = {"path"};
-        assertEquals(with + "DELETE FROM files RETURNING \"path\"",
-                KeysClause.of(with + "DELETE FROM files").with(columns));
-        String query = with + "SELECT * FROM files WHERE (size = 1) FOR UPDATE";
-        assertEquals(query, KeysClause.of(query).with(columns));
-    }
-
-    @Test
     void aCommentAtTheEndStaysBehind() {
         assertEquals("INSERT INTO entries VALUES ($$ returning $$) RETURNING inode /* /* */ x */",
                 KeysClause.of("INSERT INTO entries VALUES ($$ returning $$) /* /* */ x */").with(null));

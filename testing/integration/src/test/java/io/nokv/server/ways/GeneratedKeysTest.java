@@ -90,11 +90,6 @@ class GeneratedKeysTest {
             assertFalse(s.getGeneratedKeys().next(), "not asked for");
             assertEquals(1, s.executeUpdate("DELETE FROM entries WHERE name = 'b'", Statement.RETURN_GENERATED_KEYS));
             assertFalse(s.getGeneratedKeys().next(), "nothing was made");
-            assertEquals(1, s.executeUpdate("INSERT INTO files (path) VALUES ('/d')", Statement.RETURN_GENERATED_KEYS));
-            assertEquals(inodes(c, "d"), column(s.getGeneratedKeys()));
-            assertEquals(1, s.executeUpdate("WITH n (p) AS (SELECT '/e') INSERT INTO files (path) SELECT p FROM n",
-                    Statement.RETURN_GENERATED_KEYS));
-            assertEquals(inodes(c, "e"), column(s.getGeneratedKeys()));
             assertTrue(s.execute("SELECT 7", Statement.RETURN_GENERATED_KEYS));
             assertEquals(List.of(7), column(s.getResultSet()));
         }
