@@ -132,7 +132,10 @@ final class EntryChanges {
         }
         if ((type == FileType.SYMLINK) != (target != null)) {
             throw SqlState.INVALID_PARAMETER
-                    .failure("column \"target\" is required for a symlink and not allowed for other types");
+                    .failure(
+                            target == null
+                                    ? "column \"target\" is required for a symlink"
+                                    : "column \"target\" can be set only for a symlink, but the type is " + type);
         }
         Integer mode = integer(row, "mode");
         long size = rows.given(row, "size") == null ? 0 : ((Number) rows.given(row, "size")).longValue();

@@ -66,8 +66,10 @@ public final class IndexChanges {
             IndexedColumn indexed = IndexDefinition.indexedBy(column);
             if (table.column(column) < 0) {
                 throw SqlState.UNDEFINED_COLUMN
-                        .failure("column \"" + column + "\" does not exist in table " + name.name()
-                                + (indexed == null ? "" : "; create the index on files"));
+                        .failure(
+                                "column \"" + column + "\" does not exist in table " + name.name()
+                                        + (indexed == null ? "" : "; create the index on the table \"files\""
+                                        + " instead"));
             }
             if (indexed == null || s.written().index().unique()) {
                 throw IndexStatement.unsupported();

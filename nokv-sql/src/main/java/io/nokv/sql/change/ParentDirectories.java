@@ -36,14 +36,19 @@ final class ParentDirectories {
     Target create(String mount, String path, int uid, int gid) {
         if (!path.startsWith("/") || path.endsWith("/") || path.contains("//")) {
             throw SqlState.INVALID_NAME
-                    .failure("invalid path '" + Casts.shorten(path)
-                            + "': it must start with / and contain no empty component");
+                    .failure(
+                            "invalid path '" + Casts.shorten(path) + "': it must "
+                                    + (path.startsWith("/") ? "not end with / or contain //" : "start with /"));
         }
         if (FileRow.depth(path) > NamespaceLimits.MAX_PATH_COMPONENTS
                 || NameEscapes.unescape(path).length > NamespaceLimits.MAX_PATH_BYTES) {
             throw SqlState.PATH_TOO_LONG
-                    .failure("path exceeds the limit of " + NamespaceLimits.MAX_PATH_BYTES + " bytes or "
-                            + NamespaceLimits.MAX_PATH_COMPONENTS + " components: '" + Casts.shorten(path) + "'");
+                    .failure(
+                            "path exceeds the limit of "
+                                    + (FileRow.depth(path) > NamespaceLimits.MAX_PATH_COMPONENTS
+                                    ? NamespaceLimits.MAX_PATH_COMPONENTS + " components"
+                                    : NamespaceLimits.MAX_PATH_BYTES + " bytes")
+                                    + ": '" + Casts.shorten(path) + "'");
         }
         int slash = path.lastIndexOf('/');
         FileName name = FileName.ofEscaped(path.substring(slash + 1));

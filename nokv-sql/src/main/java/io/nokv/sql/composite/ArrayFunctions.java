@@ -91,7 +91,8 @@ final class ArrayFunctions {
         }
         RelDataType common = new Resolver(resolver.types(), false).commonType(operands);
         if (common == null && resolver.lenient()) {
-            throw SqlState.DATATYPE_MISMATCH.failure("the elements of an ARRAY have no common type");
+            throw SqlState.DATATYPE_MISMATCH.failure(
+                    "the elements of an ARRAY have no common type; cast them to the same type");
         }
         if (common == null) {
             return null;

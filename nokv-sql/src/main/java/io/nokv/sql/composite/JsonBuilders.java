@@ -96,7 +96,8 @@ final class JsonBuilders {
     private static void object(JsonWriter out, Object[] values, List<DataType> types) {
         if (values.length % 2 != 0) {
             throw SqlState.INVALID_PARAMETER
-                    .failure("a JSON object needs an even number of arguments: keys and values");
+                    .failure(
+                            "a JSON object needs an even number of arguments; pass alternating keys and values");
         }
         out.raw("{");
         for (int i = 0; i < values.length; i += 2) {
@@ -119,7 +120,11 @@ final class JsonBuilders {
         if (keys.dimensions().size() > 1 || values.dimensions().size() > 1
                 || keys.elements().size() != values.elements().size()) {
             throw SqlState.ARRAY_SUBSCRIPT
-                    .failure("the keys and the values must be arrays of one dimension and equal length");
+                    .failure(
+                            keys.dimensions().size() > 1 || values.dimensions().size() > 1
+                                    ? "the key and value arrays of a JSON object must be one-dimensional"
+                                    : "cannot build a JSON object from " + keys.elements().size() + " keys and "
+                                    + values.elements().size() + " values; pass arrays of equal length");
         }
         return ofTexts(type, IntStream.range(0, 2 * keys.elements().size())
                 .mapToObj(i -> (i % 2 == 0 ? keys : values).elements().get(i / 2)).toList());

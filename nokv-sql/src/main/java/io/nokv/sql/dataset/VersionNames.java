@@ -88,7 +88,9 @@ public record VersionNames(LocalNamespace namespace, String mount, ZoneId zone, 
         }
         if (byDistance.isEmpty()) {
             throw SqlState.SNAPSHOT_NOT_FOUND
-                    .failure("no snapshot with the label '" + snapshots.getFirst().label() + "' contains " + path);
+                    .failure(
+                            "no snapshot with the label '" + snapshots.getFirst().label() + "' contains"
+                                    + " the path " + path);
         }
         return byDistance.firstEntry().getValue();
     }

@@ -92,7 +92,9 @@ final class SessionPlans {
         Prepared query = plan(view.query(), List.of(), dialect,
                 view.temporary() ? temporary.current().definitions() : TempDefinitions.NONE);
         if (!view.temporary() && query.views().containsKey(view.name())) {
-            throw SqlState.INVALID_TABLE_DEFINITION.failure("view " + view.name() + " would refer to itself");
+            throw SqlState.INVALID_TABLE_DEFINITION.failure(
+                    "view " + view.name() + " would refer to itself; remove the circular reference from its"
+                            + " definition");
         }
         List<Column> columns = TempCommands.renamed(query.columns(), view.columns()).stream()
                 .map(column -> new Column(column.label(), view.name(), column.type(), 0, 0, true, "")).toList();

@@ -152,7 +152,9 @@ final class TempCommands {
             }
             if (Set.of(Column.Type.JSON, Column.Type.JSON_ARRAY).contains(table.columns().get(column).id())) {
                 throw SqlState.UNDEFINED_OBJECT
-                        .failure("column \"" + name + "\" of type json cannot be a key; use jsonb");
+                        .failure(
+                                "column \"" + name + "\" of type json cannot be a primary or unique key;"
+                                        + " use jsonb");
             }
             if (!columns.contains(column)) {
                 columns.add(column);

@@ -40,9 +40,9 @@ record ViewCommands(StoredViewDefinitions views, SessionPlans plans) {
 
     private boolean exists(RelationStatement.Name name, boolean optional) {
         if (Catalog.has(Objects.requireNonNullElse(name.schema(), Catalog.SCHEMA), name.name())) {
-            throw SqlState.NOT_SUPPORTED.failure(name.name()
-                    + " is built in, so it cannot be dropped or granted like a view; "
-                    + "to grant access, use GRANT ... ON MOUNT name or ON DIRECTORY '/path'");
+            throw SqlState.NOT_SUPPORTED.failure(
+                    name.name() + " is built in, so DROP VIEW, GRANT and REVOKE cannot be applied to it; to"
+                            + " grant access, use GRANT ... ON MOUNT name or ON DIRECTORY '/path'");
         }
         boolean found = name.mayBeStored() && views.find(name.name()) != null;
         if (!found && !optional) {

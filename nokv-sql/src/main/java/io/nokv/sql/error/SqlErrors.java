@@ -96,7 +96,9 @@ public final class SqlErrors {
                         .endsWith("is not a group expr") -> {
                     // The validator does not check every kind of subquery.
                     return SqlState.GROUPING_ERROR
-                            .failure("a subquery uses a column of the outer query that is not grouped", unchecked);
+                            .failure(
+                                    "a subquery uses an ungrouped column of the outer query; add the column"
+                                            + " to the outer GROUP BY", unchecked);
                 }
                 case CalciteException calcite -> {
                     return SqlState.SYNTAX_ERROR.failure(firstLine(calcite.getMessage()), calcite);

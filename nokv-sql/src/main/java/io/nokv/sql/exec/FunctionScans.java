@@ -294,7 +294,7 @@ public final class FunctionScans {
         long seconds = a[4] == null ? 0 : Values.whole(a[4]);
         if (a[4] != null && (seconds <= 0 || seconds > SnapshotInfo.MAX_TTL_MILLIS / 1_000)) {
             throw SqlState.INVALID_PARAMETER.failure(
-                    "the ttl of a snapshot must be between 1 second and 100 years, not " + seconds + " seconds");
+                    "the TTL of a snapshot must be between 1 second and 100 years, not " + seconds + " seconds");
         }
         return List.of(x.namespace().snapshotSubtree(mount, root, a[3] == null ? "" : (String) a[3], seconds * 1_000));
     }
@@ -315,7 +315,8 @@ public final class FunctionScans {
             case "" -> Missing.REFUSE;
             case "SKIP" -> Missing.SKIP;
             case "RECREATE" -> Missing.RECREATE;
-            default -> throw SqlState.INVALID_PARAMETER.failure("missing_files must be SKIP or RECREATE, not " + a[2]);
+            default -> throw SqlState.INVALID_PARAMETER.failure(
+                    "the argument missing_files must be SKIP or RECREATE, not " + a[2]);
         };
         return x.namespace().restoreSubtree(path.mount(), path.directory(x.view()).inode(), number(a[1], "version"),
                 missing, _ -> x.tick());

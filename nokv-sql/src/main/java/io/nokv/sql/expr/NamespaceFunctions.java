@@ -97,16 +97,19 @@ final class NamespaceFunctions {
         if (a[0].eval(row, frame) instanceof String mount) {
             return mount + ":" + path;
         }
-        throw SqlState.NOT_SUPPORTED.failure("cannot determine the mount of the path '" + path
-                + "'; qualify it as mount || ':' || path");
+        throw SqlState.NOT_SUPPORTED.failure(
+                "cannot determine the mount of the path '" + path + "'; prefix the path with its mount name,"
+                        + " as in the expression mount || ':' || path");
     }
 
     /** Arguments: two mounts, and the value to return unless they differ. */
     private static @Nullable Object sameMount(Expr[] a, Object[] row, Frame frame) {
         if (a[0].eval(row, frame) instanceof String one && a[1].eval(row, frame) instanceof String other
                 && !one.equals(other)) {
-            throw SqlState.CROSS_MOUNT.failure("an inode number of mount " + one + " cannot be used in mount " + other
-                    + "; name the same mount for both, with the column mount or a path such as '" + one + ":/dir'");
+            throw SqlState.CROSS_MOUNT.failure(
+                    "an inode number of mount " + one + " cannot be used in mount " + other + "; make both"
+                            + " sides use the same mount: filter on the column \"mount\", or use a path"
+                            + " such as '" + one + ":/dir'");
         }
         return a[2].eval(row, frame);
     }

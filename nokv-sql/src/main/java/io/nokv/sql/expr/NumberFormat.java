@@ -29,7 +29,8 @@ public final class NumberFormat {
 
     public static String format(Number value, String pattern) {
         if (!Double.isFinite(value.doubleValue()) && value instanceof Double) {
-            throw SqlState.NOT_SUPPORTED.failure("to_char of " + value + " is not supported");
+            throw SqlState.NOT_SUPPORTED.failure(
+                    "to_char of " + value + " is not supported; the number must be finite");
         }
         BigDecimal number = value instanceof Double real ? Casts.toDecimal(real) : Values.decimal(value);
         NumberFormat format = new NumberFormat(pattern);

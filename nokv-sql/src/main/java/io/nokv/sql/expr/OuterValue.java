@@ -34,7 +34,11 @@ public final class OuterValue extends RexDynamicParam {
      */
     public static OuterValue of(RelDataType type, int slot, int field, String name) {
         if (slot >= MAX_SLOTS || field >= 1 << FIELD_BITS) {
-            throw SqlState.STATEMENT_TOO_COMPLEX.failure("the statement has too many subqueries or columns");
+            throw SqlState.STATEMENT_TOO_COMPLEX.failure(
+                    slot >= MAX_SLOTS
+                            ? "the statement has too many subqueries; simplify it"
+                            : "the outer query of a correlated subquery has more than " + (1 << FIELD_BITS)
+                            + " columns");
         }
         return new OuterValue(type, slot, field, name);
     }

@@ -41,7 +41,8 @@ public final class TimeFormat {
             case "MM" -> digits(2, interval.months() % 12);
             case "DD" -> String.format(Locale.ROOT, "%02d", interval.days());
             default ->
-                throw SqlState.INVALID_DATETIME.failure("the pattern " + pattern + " is not supported for an interval");
+                throw SqlState.INVALID_DATETIME.failure(
+                        "the to_char pattern " + pattern + " is not supported for an interval");
         });
     }
 

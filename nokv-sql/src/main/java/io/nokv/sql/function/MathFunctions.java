@@ -104,7 +104,10 @@ final class MathFunctions {
     /** Returns which of {@code count} equal parts of a range holds the value: 0 before the range, and {@code count + 1} after it. */
     private static Object bucket(BigDecimal value, BigDecimal from, BigDecimal to, int count) {
         if (count <= 0 || from.compareTo(to) == 0) {
-            throw SqlState.INVALID_PARAMETER.failure("width_bucket needs a positive count and two different bounds");
+            throw SqlState.INVALID_PARAMETER.failure(
+                    count <= 0
+                            ? "width_bucket needs a positive count of buckets, not " + count
+                            : "the lower and upper bounds of width_bucket must differ, but both are " + from);
         }
         BigDecimal part = value.subtract(from).multiply(BigDecimal.valueOf(count)).divide(to.subtract(from), 0,
                 RoundingMode.FLOOR);

@@ -42,8 +42,9 @@ final class TimeFields {
         TimeField field = field(name);
         if (!field.isUnit() || field == TimeField.NANOSECOND) {
             throw SqlState.INVALID_PARAMETER
-                    .failure("unit '" + name + "' is not a unit of time that this function accepts; "
-                            + "use a unit from microsecond to millennium");
+                    .failure(
+                            "unit '" + name + "' is not a unit of time that this function accepts; use a unit"
+                                    + " such as second, hour, day or year");
         }
         return field;
     }

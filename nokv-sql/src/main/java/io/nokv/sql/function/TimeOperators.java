@@ -109,8 +109,9 @@ final class TimeOperators {
             long wall = DateTimes.plus((Integer) v[date] * DateTimes.DAY_MILLIS, signed(v[1 - date], sign),
                     ZoneOffset.UTC);
             if (wall % DateTimes.DAY_MILLIS != 0) {
-                throw SqlState.INVALID_PARAMETER.failure("only whole days can be added to or subtracted from a DATE;"
-                        + " CAST it to TIMESTAMP");
+                throw SqlState.INVALID_PARAMETER.failure(
+                        "only whole days can be added to or subtracted from a DATE; CAST the DATE to"
+                                + " TIMESTAMP first");
             }
             return DateTimes.checkedDate(wall / DateTimes.DAY_MILLIS);
         });

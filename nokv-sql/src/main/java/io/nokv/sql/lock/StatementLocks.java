@@ -136,8 +136,9 @@ public final class StatementLocks {
 
     private void requireWaiting(String row, Outcome outcome, Policy policy, long sinceNanos) {
         if (outcome == Outcome.DEADLOCK) {
-            throw SqlState.DEADLOCK.failure("deadlock detected: the holder of the lock on " + row
-                    + " waits for this transaction; roll back and run it again");
+            throw SqlState.DEADLOCK.failure(
+                    "deadlock detected: the holder of the lock on " + row + " waits for this transaction;"
+                            + " roll back and retry the transaction");
         }
         if (policy == Policy.NOWAIT) {
             throw SqlState.LOCK_NOT_AVAILABLE

@@ -130,9 +130,10 @@ final class MountChecks {
     }
 
     static RuntimeException unknownVersion(String function) {
-        return SqlState.NOT_SUPPORTED.failure("cannot determine which version " + function
-                + " must read; call it in a subquery that reads one version of the mount, or pass snapshot => to a "
-                + "table function");
+        return SqlState.NOT_SUPPORTED.failure(
+                "cannot determine which version " + function + " must read, because its arguments cannot be"
+                        + " traced to a single snapshot; move the call into a subquery that reads only one"
+                        + " snapshot, or, for a table function, add the argument snapshot => <version>");
     }
 
     /** Rejects the statement with this message unless the database has only one mount when it runs. */

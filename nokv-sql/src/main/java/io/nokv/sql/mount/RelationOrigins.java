@@ -348,7 +348,8 @@ final class RelationOrigins {
             }
             assumed = next;
         }
-        throw SqlState.STATEMENT_TOO_COMPLEX.failure("cannot determine the mounts of recursive query " + name
-                + "; restrict its tables to one mount with mount = '...'");
+        throw SqlState.STATEMENT_TOO_COMPLEX.failure(
+                "cannot determine which mounts the recursive query " + name + " reads, because it is too"
+                        + " complex; restrict its tables to one mount with mount = '...'");
     }
 }

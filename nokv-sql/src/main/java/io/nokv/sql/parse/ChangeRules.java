@@ -65,8 +65,9 @@ final class ChangeRules {
             case SNAPSHOTS -> throw SqlState.NOT_PERMITTED
                     .failure("cannot insert into table snapshots; use the function SNAPSHOT_SUBTREE"
                             + TreeRewriter.at(target));
-            case CONTENTS, EXTENTS -> throw SqlState.NOT_PERMITTED.failure("cannot insert into table "
-                    + table.tableName() + "; use COPY files, or WriteContent over gRPC" + TreeRewriter.at(target));
+            case CONTENTS, EXTENTS -> throw SqlState.NOT_PERMITTED.failure(
+                    "cannot insert into table " + table.tableName() + "; use COPY files FROM STDIN or the"
+                            + " gRPC call WriteContent instead" + TreeRewriter.at(target));
             case INDEXES ->
                 throw SqlState.NOT_PERMITTED
                         .failure("cannot insert into table indexes; use CREATE INDEX" + TreeRewriter.at(target));
@@ -75,8 +76,9 @@ final class ChangeRules {
                             + TreeRewriter.at(target));
         };
         if (!allowed) {
-            throw SqlState.NOT_PERMITTED.failure("column " + column.name() + " of " + table.tableName()
-                    + " cannot be set; list the columns to insert, and omit this one" + TreeRewriter.at(target));
+            throw SqlState.NOT_PERMITTED.failure(
+                    "column " + column.name() + " of " + table.tableName() + " cannot be set; give the INSERT"
+                            + " a column list that omits this column" + TreeRewriter.at(target));
         }
     }
 

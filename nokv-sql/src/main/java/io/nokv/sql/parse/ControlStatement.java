@@ -12,7 +12,9 @@ public enum ControlStatement {
         return switch (command) {
             case SessionCommand.Begin begin -> begin(begin);
             case SessionCommand.End end when end.chain() ->
-                throw SqlState.NOT_SUPPORTED.failure("AND CHAIN is not supported over JDBC; use BEGIN");
+                throw SqlState.NOT_SUPPORTED.failure(
+                        "AND CHAIN is not supported over JDBC; use BEGIN to start the next transaction after"
+                                + " a plain COMMIT or ROLLBACK");
             case SessionCommand.End end -> end.commit() ? COMMIT : ROLLBACK;
             case SessionCommand.Assign set when set.assignments().getFirst().name().equals("TimeZone") ->
                 throw SqlState.NOT_SUPPORTED

@@ -49,9 +49,10 @@ final class GroupingSets {
         List<SqlNode> elements = call.getOperandList();
         if (elements.stream().flatMap(GroupingSets::columns).anyMatch(column -> isOutputColumn(column, select))) {
             // PostgreSQL takes two output columns with one expression as different keys.
-            throw SqlState.NOT_SUPPORTED.failure(call.getKind()
-                    + " with a duplicate column and a position or alias is not supported; remove the duplicate, or"
-                    + " replace select-list positions and aliases with their expressions" + TreeRewriter.at(call));
+            throw SqlState.NOT_SUPPORTED.failure(
+                    call.getKind() + " cannot contain a duplicate column when it refers to the select list by"
+                            + " position or alias; remove the duplicate, or replace select-list positions and"
+                            + " aliases with their expressions" + TreeRewriter.at(call));
         }
         boolean cube = call.getKind() == SqlKind.CUBE;
         if (cube && elements.size() > MAX_CUBE_ELEMENTS) {

@@ -237,8 +237,9 @@ final class InsertRewriter {
             if (available.contains(column)) {
                 terms.add(SqlStdOperatorTable.EQUALS.createCall(pos, target.column(column), field(EXCLUDED, column)));
             } else if (!column.equals("mount") || key.size() == 1) {
-                throw SqlState.NOT_NULL_VIOLATION.failure("ON CONFLICT DO UPDATE needs the column " + column
-                        + ", which is part of the key; add it to the inserted columns");
+                throw SqlState.NOT_NULL_VIOLATION.failure(
+                        "ON CONFLICT DO UPDATE needs the column " + column + ", which is part of the conflict"
+                                + " key; add it to the column list of the INSERT");
             }
         }
         return terms.stream().reduce((a, b) -> SqlStdOperatorTable.AND.createCall(pos, a, b)).orElseThrow();

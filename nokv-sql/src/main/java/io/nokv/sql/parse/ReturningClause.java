@@ -35,8 +35,8 @@ public final class ReturningClause {
         if (parsed.clauses().from() != null && query.getSelectList().stream()
                 .anyMatch(item -> item instanceof SqlIdentifier star && star.isStar() && star.names.size() == 1)) {
             throw SqlState.NOT_SUPPORTED.failure(
-                    "RETURNING can use only the columns of the changed table; qualify * with the table's name"
-                            + at(query));
+                    "RETURNING can use only the columns of the changed table, but * includes the joined"
+                            + " tables; qualify * with the table's name, as in files.*" + at(query));
         }
         ChangeTarget target = new ChangeTarget(ChangeRewriter.body(parsed.tree()), relations);
         NamespaceTable table = target.table();

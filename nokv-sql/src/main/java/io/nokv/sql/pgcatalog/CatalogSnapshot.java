@@ -194,7 +194,9 @@ final class CatalogSnapshot {
     String assign(String name, @Nullable String value, boolean local) {
         if (execution.isPart()) {
             throw SqlState.INVALID_TRANSACTION_STATE
-                    .failure("cannot set parameters during a parallel scan; call set_config in a separate statement");
+                    .failure(
+                            "cannot set configuration parameters during a parallel scan; call set_config in a"
+                                    + " separate statement");
         }
         String result = backend("set_config").set(name, value, local);
         assigned.put(name.toLowerCase(Locale.ROOT), result);

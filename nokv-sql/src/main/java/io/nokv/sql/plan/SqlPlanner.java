@@ -125,7 +125,8 @@ public final class SqlPlanner {
 
         void check() {
             if (cancelled.getAsBoolean()) {
-                throw SqlState.CANCELLED.failure("the statement was cancelled while it was planned");
+                throw SqlState.CANCELLED.failure(
+                        "the statement was cancelled during planning");
             }
             if (isCancelRequested()) {
                 throw tooLong();
@@ -216,7 +217,8 @@ public final class SqlPlanner {
             Change change = rewritten.change();
             if (options.analyze() && change != null) {
                 throw SqlState.NOT_SUPPORTED.failure(
-                        "EXPLAIN ANALYZE supports only queries; explain the SELECT that finds the rows to change");
+                        "EXPLAIN ANALYZE supports only queries; use plain EXPLAIN, or run EXPLAIN ANALYZE on"
+                                + " a SELECT with the same WHERE clause");
             }
             Converted converted = options.analyze() ? PlanNode.measured(() -> planned(rewritten)) : planned(rewritten);
             locks &= options.analyze();

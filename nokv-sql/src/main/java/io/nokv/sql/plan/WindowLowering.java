@@ -36,7 +36,9 @@ final class WindowLowering {
             List<Window.Call> calls = new ArrayList<>();
             for (LogicalWindow.RexWinAggCall call : group.aggCalls) {
                 if (call.ignoreNulls || call.distinct) {
-                    throw SqlState.NOT_SUPPORTED.failure("DISTINCT and IGNORE NULLS in a window are not supported");
+                    throw SqlState.NOT_SUPPORTED.failure(
+                            (call.distinct ? "DISTINCT" : "IGNORE NULLS") + " is not supported in a window"
+                                    + " function");
                 }
                 List<Expr> arguments = new ArrayList<>();
                 for (RexNode operand : call.getOperands()) {
@@ -111,7 +113,8 @@ final class WindowLowering {
             return new Window.Bound(Window.Edge.CURRENT, null);
         }
         if (!group.isRows) {
-            throw SqlState.NOT_SUPPORTED.failure("RANGE with an offset is not supported; use ROWS");
+            throw SqlState.NOT_SUPPORTED.failure(
+                    "RANGE with an offset is not supported in a window frame; use ROWS");
         }
         Expr offset = ExprCompiler.plain().compile(constant(bound.getOffset(), window, fields));
         return new Window.Bound(bound.isPreceding() ? Window.Edge.BEFORE : Window.Edge.AFTER, offset);

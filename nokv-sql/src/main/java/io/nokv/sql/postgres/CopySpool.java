@@ -54,7 +54,9 @@ final class CopySpool implements AutoCloseable {
         InputFile input = new InputFile(Channels.newInputStream(file().position(0)));
         if (!administrator && (options.format() == InputFormat.PARQUET || input.isParquet())) {
             input.close();
-            throw SqlState.NOT_PERMITTED.failure("only a superuser may send Parquet to COPY; use CSV, or nokv load");
+            throw SqlState.NOT_PERMITTED.failure(
+                    "only a superuser may send Parquet to COPY; use CSV, or load the file with the command"
+                            + " nokv load");
         }
         return input;
     }

@@ -132,7 +132,9 @@ final class EngineSession {
     private void requireNotLost() {
         if (inTransaction && sql.autoCommit() && !sql.inTransaction()) {
             throw SqlState.CONFLICT
-                    .failure("the transaction was aborted by a change of leader; use ROLLBACK and run it again");
+                    .failure(
+                            "the transaction was aborted by a change of leader; use ROLLBACK, then retry the"
+                                    + " transaction");
         }
     }
 

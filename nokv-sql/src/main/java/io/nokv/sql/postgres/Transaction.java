@@ -486,7 +486,11 @@ final class Transaction {
                 || !next.requestedIsolation().equals(settings.current.requestedIsolation());
         if (restricted && (queried || !savepoints.isEmpty())) {
             throw SqlState.ACTIVE_TRANSACTION
-                    .failure(name + " must be set before any query, and outside of savepoints");
+                    .failure(
+                            queried
+                                    ? name + " must be set before any query of the transaction"
+                                    : name + " cannot be set while a savepoint exists; set it at the start of"
+                                    + " the transaction");
         }
         if (becomesWritable && next.isStandby()) {
             throw SqlState.NOT_SUPPORTED.failure("cannot set transaction read-write mode on a read-only server");

@@ -260,8 +260,12 @@ public final class StatementRelations implements RelationResolver {
     private SqlNode expand(ViewDefinition view, Scope inside, SqlParserPos position) {
         if (inside.depth > MAX_NESTED_VIEWS || ++expanded > MAX_EXPANDED_VIEWS) {
             throw SqlState.STATEMENT_TOO_COMPLEX
-                    .failure("view " + view.name() + " refers to itself, or the statement nests views more than "
-                            + MAX_NESTED_VIEWS + " levels deep or uses more than " + MAX_EXPANDED_VIEWS + " views");
+                    .failure(
+                            inside.depth > MAX_NESTED_VIEWS
+                                    ? "views are nested more than " + MAX_NESTED_VIEWS + " levels deep; check"
+                                    + " whether view " + view.name() + " refers to itself"
+                                    : "the statement uses more than " + MAX_EXPANDED_VIEWS
+                                    + " views, including nested views; simplify it");
         }
         SqlNode query = ((ParsedStatement.Planned) StatementParser.parse(view.query())).tree();
         visit(query, inside);

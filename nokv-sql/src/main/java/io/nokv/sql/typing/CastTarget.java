@@ -97,9 +97,11 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
         };
         if (id == Column.Type.DECIMAL && precision != -1
                 && (precision < 1 || precision > MAX_DIGITS || Math.abs(scale) > MAX_DIGITS)) {
-            throw SqlState.INVALID_PARAMETER.failure("NUMERIC(" + precision + ", " + scale
-                    + ") is invalid; the precision must be between 1 and " + MAX_DIGITS + ", and the"
-                    + " scale between -" + MAX_DIGITS + " and " + MAX_DIGITS);
+            throw SqlState.INVALID_PARAMETER.failure(
+                    "NUMERIC(" + precision + ", " + scale + ") is invalid; "
+                            + (precision < 1 || precision > MAX_DIGITS
+                            ? "the precision must be between 1 and " + MAX_DIGITS
+                            : "the scale must be between -" + MAX_DIGITS + " and " + MAX_DIGITS));
         }
         if (name.equals("TINYINT")) {
             return new CastTarget(id, Byte.SIZE, 0, false, List.of());

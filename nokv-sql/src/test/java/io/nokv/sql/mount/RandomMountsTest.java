@@ -35,7 +35,7 @@ final class RandomMountsTest {
     private static final double MIN_NONEMPTY_SHARE = 0.3;
     private static final Pattern PARAMETER = Pattern.compile("\\{(\\w+)}");
     private static final Pattern QUALIFY = Pattern
-            .compile("column \"?mount|is in mount|qualify it|reads one version");
+            .compile("column \"?mount|is in mount|prefix the path|reads only one snapshot");
 
     private int statements;
     private int steps;

@@ -263,7 +263,9 @@ final class FromParser {
         if (!function.equals("unnest") && OperatorTable.named(function).stream()
                 .anyMatch(operator -> operator.isAggregator() || !(operator instanceof SqlFunction))) {
             throw SqlState.UNDEFINED_FUNCTION
-                    .failure(function + " cannot be called in FROM" + TokenStream.locate(start));
+                    .failure(
+                            function + " cannot be called in FROM; call it in the select list instead"
+                                    + TokenStream.locate(start));
         }
         if (call.getKind() == SqlKind.WITHIN_GROUP || call.getFunctionQuantifier() != null) {
             throw in.invalid("a function in FROM cannot have DISTINCT or ORDER BY", start);

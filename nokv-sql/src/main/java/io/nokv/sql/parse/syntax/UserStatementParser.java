@@ -129,7 +129,12 @@ final class UserStatementParser {
         boolean changes = named.containsAll(CHANGES);
         if ((!changes && named.stream().anyMatch(CHANGES::contains)) || (grants && !named.contains("SELECT"))) {
             throw SqlState.NOT_SUPPORTED
-                    .failure("INSERT, UPDATE and DELETE can be granted only together and with SELECT; use GRANT ALL");
+                    .failure(
+                            grants
+                                    ? "write privileges cannot be granted individually; use GRANT ALL, which"
+                                    + " grants SELECT, INSERT, UPDATE and DELETE"
+                                    : "write privileges cannot be revoked individually; revoke INSERT, UPDATE"
+                                    + " and DELETE together");
         }
         boolean directories = in.accept("DIRECTORY") || in.accept("SUBTREE");
         if (!directories && !in.accept("MOUNT")) {

@@ -9,7 +9,7 @@ import java.util.List;
 final class Accepted {
     private static final List<String> REFUSED = List.of("Window expressions are not permitted in the HAVING clause",
             "this form of correlated subquery is not supported; rewrite it as a join",
-            "with a duplicate column and a position or alias is not supported");
+            "cannot contain a duplicate column when it refers to the select list");
 
     private Accepted() {}
 
