@@ -24,8 +24,9 @@ public record Change(Mutation mutation, @Nullable EntryPath path, @Nullable Entr
         Objects.requireNonNull(mutation, "mutation");
         conditions = List.copyOf(conditions);
         if (conditions.size() > MAX_CONDITIONS) {
-            throw new NamespaceException(Reason.TOO_LARGE, "a change has " + conditions.size()
-                    + " conditions, the limit is " + MAX_CONDITIONS + "; use Require steps of a transaction");
+            throw new NamespaceException(Reason.TOO_LARGE,
+                    "a change can have at most " + MAX_CONDITIONS + " conditions, not " + conditions.size()
+                    + "; to check more, use a transaction with `require` steps");
         }
     }
 

@@ -22,8 +22,8 @@ public record Condition(Kind kind, long value, @Nullable EntryPath path, boolean
         Objects.requireNonNull(kind, "kind");
         if ((kind == Kind.INODE || kind == Kind.VERSION) ? value <= 0 : value != 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "invalid value " + value + " in a condition of kind " + kind
-                            + "; INODE and VERSION conditions need a positive value, and the other kinds need 0");
+                    "the value of a condition of kind " + kind + " must be "
+                    + (kind == Kind.INODE || kind == Kind.VERSION ? "positive" : "0") + ", not " + value);
         }
         if (path != null && isOfDestination) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,

@@ -14,10 +14,13 @@ public record Identity(int uid, int gid, Set<Integer> groups, int umask) {
 
     public Identity {
         groups = Set.copyOf(groups);
-        if (groups.size() > MAX_GROUPS || (umask & ~0777) != 0) {
+        if (groups.size() > MAX_GROUPS) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "invalid identity with " + groups.size() + " groups and umask " + Integer.toOctalString(umask)
-                            + "; the limits are " + MAX_GROUPS + " groups and umask 777");
+                    "a POSIX identity can have at most " + MAX_GROUPS + " groups, not " + groups.size());
+        }
+        if ((umask & ~0777) != 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the umask must be between 0 and 777 (octal), not " + Integer.toOctalString(umask));
         }
     }
 

@@ -41,13 +41,21 @@ public record NamespaceClientOptions(String host, int port, boolean pipelined, D
     private static final int ENVELOPE_BYTES = 64;
 
     public NamespaceClientOptions {
-        if (maxAttempts < 1 || deadline.isNegative() || deadline.isZero() || port < 1 || port > 65_535
-                || keepAliveMillis < 1_000) {
+        if (maxAttempts < 1) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "invalid client options: port " + port + ", deadline " + deadline + ", " + maxAttempts
-                            + " attempts, keep-alive " + keepAliveMillis
-                            + " ms; the port must be 1 to 65535, the deadline and the attempts positive, and the "
-                            + "keep-alive at least 1000 ms");
+                    "client option maxAttempts must be at least 1, not " + maxAttempts);
+        }
+        if (deadline.isNegative() || deadline.isZero()) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the client's deadline must be positive, not " + deadline);
+        }
+        if (port < 1 || port > 65_535) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the server port must be between 1 and 65535, not " + port);
+        }
+        if (keepAliveMillis < 1_000) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "client option keepAliveMillis must be at least 1000, not " + keepAliveMillis);
         }
     }
 

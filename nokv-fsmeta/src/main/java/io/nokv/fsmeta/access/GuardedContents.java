@@ -97,8 +97,8 @@ final class GuardedContents implements Contents {
     private void requireWholeMount(String mount) {
         if (rights.changeable(mount) != null) {
             throw new NamespaceException(Reason.NOT_PERMITTED,
-                    "to access the release queue of mount " + mount
-                            + ", the user needs write access to the whole mount and must not have a uid");
+                    "cannot access the blob release queue of mount " + mount
+                    + "; log in as a user who has write access to the whole mount and no POSIX uid");
         }
     }
 }

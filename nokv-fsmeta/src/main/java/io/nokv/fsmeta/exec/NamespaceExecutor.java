@@ -450,9 +450,8 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public long sync(String mount, long leader, long version) {
         if (leader < 0 || version < 0) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "invalid Sync request: leader and version must not be negative: leader " + leader + ", version "
-                            + version);
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "invalid Sync request: the field "
+                    + (leader < 0 ? "`leader` is " + leader : "`version` is " + version) + "; use 0 or more");
         }
         return change(() -> {
             long number = parts.mounts.number(parts.runner.latest(), mount);

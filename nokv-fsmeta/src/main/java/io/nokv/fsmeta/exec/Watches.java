@@ -24,11 +24,13 @@ final class Watches {
     }
 
     static void checkWindow(long cursor, int windowEvents) {
-        if (cursor < 0 || windowEvents < 1 || windowEvents > MAX_WINDOW_EVENTS) {
+        if (cursor < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "cannot start the watch: invalid cursor " + cursor + " or window of " + windowEvents
-                            + " events; the cursor must not be negative, and the window must be between 1 and "
-                            + MAX_WINDOW_EVENTS);
+                    "the watch cursor must not be negative, but is " + cursor);
+        }
+        if (windowEvents < 1 || windowEvents > MAX_WINDOW_EVENTS) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "watch window must be between 1 and " + MAX_WINDOW_EVENTS + " events, not " + windowEvents);
         }
     }
 

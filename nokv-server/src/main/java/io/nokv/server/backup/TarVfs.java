@@ -61,8 +61,8 @@ final class TarVfs implements Vfs {
                 throw last == null
                         ? foreign()
                         : new NokvException(FailureCode.CORRUPTION,
-                                archive + " is truncated after " + file.size() + " bytes, in or after " + last
-                                        + "; use tar -x to extract the remaining files into a directory");
+                                archive + " is truncated after " + file.size() + " bytes, in or after the file " + last
+                                        + "; use tar -x to extract the intact files into a directory");
             }
             VfsIo.readFully(file, end, ByteBuffer.wrap(block));
             if (TarHeader.isEnd(block)) {

@@ -129,8 +129,10 @@ public final class ClusterRecovery {
             requireOthersStopped(lost, plan.cluster());
             long dropped = withCopy(node, lost, (copy, report) -> {
                 if (!plan.survivors().contains(report)) {
-                    throw NokvException.invalid("node " + report.node()
-                            + " has changed since its report; write the reports and make the plan again");
+                    throw NokvException.invalid(
+                            "cannot apply the recovery plan: node " + report.node()
+                            + " has changed since its report was written; run nokv cluster recover --report on "
+                            + "each surviving node again, and then --make-plan");
                 }
                 return rebuild(copy, report.node(), plan, layout);
             });

@@ -54,10 +54,14 @@ public final class ClusterRestore {
         section.members().forEach((id, address) -> members.put((long) id, address));
         long node = section.node();
         String address = members.get(node);
-        if (address == null || section.isGateway()) {
+        if (section.isGateway()) {
             throw NokvException.invalid(
-                    "--as-node requires the configuration of a node that stores data, with \"cluster.node\" and "
-                            + "\"cluster.members\"");
+                    "--as-node requires the configuration of a node that stores data, not that of a gateway");
+        }
+        if (address == null) {
+            throw NokvException.invalid(
+                    "--as-node requires the configuration of a cluster node; set \"cluster.node\", and list that "
+                    + "node in \"cluster.members\"");
         }
         List<RegionDescriptor> regions = regions(backup.index().slices(), List.copyOf(members.keySet()));
         List<RegionDescriptor> own = regions.stream().filter(region -> region.peerOn(node) != null).toList();

@@ -118,11 +118,12 @@ public record RecoveryLayout(List<RegionDescriptor> regions, Timestamp cut, Time
                 .min().orElse(0);
         for (Interval interval : intervals) {
             if (interval.candidates.stream().noneMatch(one -> one.completeVersion() > 0 && one.isReadableAt(version))) {
-                throw NokvException
-                        .invalid("cannot recover the cluster consistently: the surviving replicas of the key range "
-                                + describe(interval.range) + " cannot be rolled back to the same version as the"
-                                + " other regions; restore a backup, or accept that transactions may be incomplete"
-                                + " with --keep-later-commits");
+                throw NokvException.invalid(
+                        "cannot recover the cluster consistently: no surviving replica of the key range "
+                        + describe(interval.range)
+                        + " has complete data at the version to which all regions must be rolled back; restore a "
+                        + "backup, or pass --keep-later-commits, which may leave some transactions partially "
+                        + "applied");
             }
         }
         return new Timestamp(version);

@@ -235,7 +235,7 @@ public final class Console implements Pages, AutoCloseable {
         try {
             return Long.parseLong(request.query().getOrDefault("id", ""));
         } catch (NumberFormatException e) {
-            throw new NamespaceException(Reason.INVALID_ARGUMENT, "parameter \"id\" must be the number of a statement");
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "parameter \"id\" must be a numeric statement id");
         }
     }
 

@@ -107,7 +107,7 @@ final class RowLockCalls implements AutoCloseable {
                 }
                 if (patience.isOver()) {
                     throw new NokvException(FailureCode.OVERLOADED,
-                            "the server that keeps the row locks, " + leader + ", is unavailable: " + e.getMessage(),
+                            "the server that manages row locks, " + leader + ", is unavailable: " + e.getMessage(),
                             e);
                 }
                 patience.pause();

@@ -82,11 +82,26 @@ final class RecoverCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         long steps = Stream.of(report, newPlan, plan).filter(Objects::nonNull).count();
-        if (steps > 1 || (newPlan == null ? keepLater || !reports.isEmpty() : reports.isEmpty())
-                || (allowPartial && steps > 0) || (confirmed && steps > 0 && plan == null)) {
-            throw new CommandFailure(ExitCode.USAGE, "invalid combination of options; "
-                    + "use --report FILE, --make-plan FILE REPORT... [--keep-later-commits], --plan FILE [--yes], or only "
-                    + "[--yes] [--allow-partial-transactions]");
+        if (steps > 1) {
+            throw new CommandFailure(ExitCode.USAGE, "specify only one of --report, --make-plan and --plan");
+        }
+        if (newPlan == null && keepLater) {
+            throw new CommandFailure(ExitCode.USAGE, "--keep-later-commits requires --make-plan");
+        }
+        if (newPlan == null && !reports.isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE,
+                    "unexpected argument " + reports.get(0) + "; pass report files only with --make-plan");
+        }
+        if (newPlan != null && reports.isEmpty()) {
+            throw new CommandFailure(ExitCode.USAGE,
+                    "--make-plan requires the reports of the surviving nodes; use --make-plan FILE REPORT...");
+        }
+        if (allowPartial && steps > 0) {
+            throw new CommandFailure(ExitCode.USAGE,
+                    "--allow-partial-transactions cannot be used with --report, --make-plan or --plan");
+        }
+        if (confirmed && steps > 0 && plan == null) {
+            throw new CommandFailure(ExitCode.USAGE, "--yes cannot be used with --report or --make-plan");
         }
         if (report != null) {
             NodeReport own = onNode(ClusterRecovery::report);

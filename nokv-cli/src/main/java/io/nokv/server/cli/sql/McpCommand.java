@@ -47,10 +47,15 @@ public final class McpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        if (seconds < 1 || rows < 1 || bytes < 1 || bytes > Integer.MAX_VALUE) {
+        if (seconds < 1) {
+            throw new CommandFailure(ExitCode.USAGE, "--timeout must be at least 1, not " + seconds);
+        }
+        if (rows < 1) {
+            throw new CommandFailure(ExitCode.USAGE, "--max-rows must be at least 1, not " + rows);
+        }
+        if (bytes < 1 || bytes > Integer.MAX_VALUE) {
             throw new CommandFailure(ExitCode.USAGE,
-                    "invalid option: --timeout, --max-rows and --max-bytes must be at least 1, and --max-bytes below"
-                            + " 2 GiB; got --timeout " + seconds + ", --max-rows " + rows + ", --max-bytes " + bytes);
+                    "--max-bytes must be between 1 and " + Integer.MAX_VALUE + ", not " + bytes);
         }
         if (url == null) {
             where.requireDatabase();

@@ -71,9 +71,11 @@ public final class BackupCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (keep != null && keep < 1 || rate != null && rate < 1) {
-            throw new CommandFailure(ExitCode.USAGE, "--keep and --rate must be at least 1, but "
-                    + (keep != null && keep < 1 ? "--keep is " + keep : "--rate is " + rate));
+        if (keep != null && keep < 1) {
+            throw new CommandFailure(ExitCode.USAGE, "--keep must be at least 1, not " + keep);
+        }
+        if (rate != null && rate < 1) {
+            throw new CommandFailure(ExitCode.USAGE, "--rate must be at least 1, not " + rate);
         }
         if (list || verify) {
             return look();

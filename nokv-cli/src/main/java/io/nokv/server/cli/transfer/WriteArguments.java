@@ -37,10 +37,11 @@ final class WriteArguments {
     private @Nullable Path temporary;
 
     LoadOptions options(boolean sync) {
-        if (batch < 1 || batch > 5_000 || inFlight < 1 || inFlight > 64) {
-            throw new CommandFailure(ExitCode.USAGE,
-                    "--batch must be between 1 and 5000, and --in-flight between 1 and 64; got --batch " + batch
-                            + " and --in-flight " + inFlight);
+        if (batch < 1 || batch > 5_000) {
+            throw new CommandFailure(ExitCode.USAGE, "--batch must be between 1 and 5000, not " + batch);
+        }
+        if (inFlight < 1 || inFlight > 64) {
+            throw new CommandFailure(ExitCode.USAGE, "--in-flight must be between 1 and 64, not " + inFlight);
         }
         return new LoadOptions(sync, delete, dryRun, batch, inFlight);
     }

@@ -112,9 +112,9 @@ public final class WireContents {
     public static Mutation.WriteContent write(WriteContentRequest q) {
         if (q.getReplace().getNext() != 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "cannot write partial content: its field `next` is " + q.getReplace().getNext()
-                            + ", so it is only the first page of a file's extents; "
-                            + "clear `next`, and write the remaining pages in further calls");
+                    "cannot replace the file content with an incomplete list of extents (its paging field `next` "
+                    + "is " + q.getReplace().getNext()
+                    + "); clear `next`, and write the remaining extents in further calls");
         }
         ContentChange change = switch (q.getChangeCase()) {
             case REPLACE -> new ContentChange.Replace(content(q.getReplace(), Reason.INVALID_ARGUMENT));

@@ -138,10 +138,16 @@ public final class XattrPrimitive {
                 bytes += other.name().length() + other.value().length;
             }
         }
-        if (count > NamespaceLimits.MAX_XATTRS || bytes > NamespaceLimits.MAX_XATTRS_BYTES) {
-            throw new NamespaceException(Reason.TOO_LARGE, "inode " + s.inode() + " of mount " + m.reads.mountName
-                    + " would have " + count + " extended attributes of " + bytes + " bytes in total; the limits are "
-                    + NamespaceLimits.MAX_XATTRS + " attributes and " + NamespaceLimits.MAX_XATTRS_BYTES + " bytes");
+        if (count > NamespaceLimits.MAX_XATTRS) {
+            throw new NamespaceException(Reason.TOO_LARGE,
+                    "cannot set the extended attribute: inode " + s.inode() + " of mount " + m.reads.mountName
+                    + " would have " + count + " extended attributes; the limit is " + NamespaceLimits.MAX_XATTRS);
+        }
+        if (bytes > NamespaceLimits.MAX_XATTRS_BYTES) {
+            throw new NamespaceException(Reason.TOO_LARGE,
+                    "cannot set the extended attribute: inode " + s.inode() + " of mount " + m.reads.mountName
+                    + " would have " + bytes + " bytes of extended attributes; the limit is "
+                    + NamespaceLimits.MAX_XATTRS_BYTES + " bytes");
         }
     }
 

@@ -39,10 +39,13 @@ public final class ContentReads {
     /** See {@link Contents#read}. */
     public ContentPage read(long inode, long offset, long length, int limit) {
         requireLimit(limit);
-        if (offset < 0 || length < 0) {
+        if (offset < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "cannot read a file's content: offset " + offset + " and length " + length
-                            + " must not be negative");
+                    "cannot read a file's content: the offset must not be negative, but is " + offset);
+        }
+        if (length < 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "cannot read a file's content: the length must not be negative, but is " + length);
         }
         Attributes file = reads.getAttr(inode);
         requireFile(reads, inode, file.type());

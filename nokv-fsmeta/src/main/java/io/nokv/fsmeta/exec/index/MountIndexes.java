@@ -137,9 +137,10 @@ public final class MountIndexes {
             Index found = m.indexes().stream().filter(index -> isCalled(index, name)).findFirst().orElseThrow(
                     () -> new NamespaceException(Reason.INDEX_NOT_FOUND, "mount " + mount + " has no index " + name));
             if (found.isOnColumns() != onColumns) {
-                throw new NamespaceException(Reason.INDEX_NOT_FOUND, "cannot drop the index with this call: index "
-                        + name + " of mount " + mount + " is not on "
-                        + (onColumns ? "columns" : "an extended attribute") + "; use DROP INDEX");
+                throw new NamespaceException(Reason.INDEX_NOT_FOUND,
+                        "cannot drop index " + name + " of mount " + mount
+                        + " with this call, which drops only indexes on "
+                        + (onColumns ? "columns" : "extended attributes") + "; use DROP INDEX");
             }
             replace(m, found, found.in(IndexState.DROPPED));
             return found;

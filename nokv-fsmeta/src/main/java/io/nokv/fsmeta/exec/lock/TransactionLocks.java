@@ -172,7 +172,7 @@ public final class TransactionLocks {
     private void requireNotLost() {
         if (lost) {
             throw new NamespaceException(Reason.CONFLICT,
-                    "the transaction lost a row lock while this node was unreachable; run it again");
+                    "the transaction lost a row lock while this node was unreachable; retry the transaction");
         }
     }
 

@@ -86,9 +86,13 @@ public final class Quotas {
     }
 
     public Quota set(String name, long scope, long limitBytes, long limitInodes) {
-        if (limitBytes < 0 || limitInodes < 0) {
+        if (limitBytes < 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "quota limits must not be negative: " + limitBytes + " bytes, " + limitInodes + " inodes");
+                    "the byte limit of a quota must not be negative, but is " + limitBytes);
+        }
+        if (limitInodes < 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the inode limit of a quota must not be negative, but is " + limitInodes);
         }
         counters.fenceUpdates.increment();
         QuotaRecord wanted = new QuotaRecord(limitBytes, limitInodes, false);

@@ -23,11 +23,14 @@ public final class TreeListing {
 
     public static TreePage page(NamespaceReads reads, long directory, TreeRange range, List<XattrName> xattrs,
             int limit) {
-        if (limit < 1 || limit > Namespace.MAX_PAGE || xattrs.size() > TreePage.MAX_XATTRS) {
+        if (limit < 1 || limit > Namespace.MAX_PAGE) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "cannot list a page of " + limit + " keys with " + xattrs.size()
-                            + " extended attributes; request 1 to " + Namespace.MAX_PAGE + " keys and at most "
-                            + TreePage.MAX_XATTRS + " attributes");
+                    "page size must be between 1 and " + Namespace.MAX_PAGE + " keys, not " + limit);
+        }
+        if (xattrs.size() > TreePage.MAX_XATTRS) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "a listing can request at most " + TreePage.MAX_XATTRS + " extended attributes, not "
+                    + xattrs.size());
         }
         KeyWalk walk = new KeyWalk(reads, directory, range);
         List<TreePage.Item> items = new ArrayList<>();

@@ -174,10 +174,17 @@ public final class FileLocks {
     }
 
     private static void check(FileLock wanted) {
-        if (wanted.session() <= 0 || wanted.start() < 0 || wanted.end() < wanted.start()) {
+        if (wanted.session() < 1) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "invalid lock: session " + wanted.session() + ", bytes " + wanted.start() + " to " + wanted.end()
-                            + "; the session must be positive, and 0 <= start <= end");
+                    "the session id of a file lock must be at least 1, not " + wanted.session());
+        }
+        if (wanted.start() < 0) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "the start offset of a file lock must not be negative, but is " + wanted.start());
+        }
+        if (wanted.end() < wanted.start()) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "invalid lock range: end offset " + wanted.end() + " is before start offset " + wanted.start());
         }
         if (wanted.kind() == FileLock.Kind.FLOCK
                 && (wanted.start() != 0 || wanted.end() != FileLock.TO_THE_END)) {

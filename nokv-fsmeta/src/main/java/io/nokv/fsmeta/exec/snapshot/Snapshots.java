@@ -58,11 +58,15 @@ public final class Snapshots {
     public SnapshotInfo publish(String name, long root, String label, long ttlMillis) {
         if (ttlMillis < 0 || ttlMillis > SnapshotInfo.MAX_TTL_MILLIS) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "the lifetime of a snapshot must be between 0 and 100 years, not " + ttlMillis + " ms");
+                    "the TTL of a snapshot must be between 0 and 100 years, not " + ttlMillis + " ms");
         }
-        if (label == null || label.getBytes(StandardCharsets.UTF_8).length > Limits.MAX_LABEL_BYTES) {
+        if (label == null) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT, "a snapshot label must not be null");
+        }
+        if (label.getBytes(StandardCharsets.UTF_8).length > Limits.MAX_LABEL_BYTES) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "a snapshot label must be valid text of at most " + Limits.MAX_LABEL_BYTES + " bytes");
+                    "a snapshot label can have at most " + Limits.MAX_LABEL_BYTES + " bytes, not "
+                    + label.getBytes(StandardCharsets.UTF_8).length);
         }
         AtomicReference<Attempt> last = new AtomicReference<>();
         try {

@@ -50,12 +50,25 @@ public record ExecutorOptions(int attempts, long backoffMicros, int groupWindow,
     }
 
     public ExecutorOptions {
-        if (attempts < 1 || backoffMicros < 1 || groupWindow < 1 || trackedDirectories < 1 || requestTtlMillis < 1
-                || watchEvents < 1 || watchBytes < 1 || trashMillis < 0 || columnCacheBytes < 0 || columnPageRows < 1
-                || columnPageRows > MAX_COLUMN_PAGE_ROWS) {
+        requireAtLeast("attempts", attempts, 1);
+        requireAtLeast("backoffMicros", backoffMicros, 1);
+        requireAtLeast("groupWindow", groupWindow, 1);
+        requireAtLeast("trackedDirectories", trackedDirectories, 1);
+        requireAtLeast("requestTtlMillis", requestTtlMillis, 1);
+        requireAtLeast("watchEvents", watchEvents, 1);
+        requireAtLeast("watchBytes", watchBytes, 1);
+        requireAtLeast("trashMillis", trashMillis, 0);
+        requireAtLeast("columnCacheBytes", columnCacheBytes, 0);
+        if (columnPageRows < 1 || columnPageRows > MAX_COLUMN_PAGE_ROWS) {
             throw NokvException.invalid(
-                    "invalid ExecutorOptions: all counts, sizes and durations must be positive, and the "
-                            + "trash retention must not be negative");
+                    "ExecutorOptions.columnPageRows must be between 1 and " + MAX_COLUMN_PAGE_ROWS + ", not "
+                    + columnPageRows);
+        }
+    }
+
+    private static void requireAtLeast(String name, long value, long min) {
+        if (value < min) {
+            throw NokvException.invalid("ExecutorOptions." + name + " must be at least " + min + ", not " + value);
         }
     }
 }

@@ -16,15 +16,21 @@ public record TotalsOptions(long minInodes, long checkpointMillis, int batchDire
     public static final TotalsOptions DEFAULT = new TotalsOptions(10_000, 5_000, 50_000, 2_048, 150_000);
 
     public TotalsOptions {
-        if (minInodes < 0 || checkpointMillis < 0 || batchDirectories < 1 || pagesPerCommit < 1
-                || maxLoggedDirectories < 1) {
-            throw NokvException.invalid("invalid options for subtree totals: batch sizes must be positive, "
-                    + "and the minimum mount size and the checkpoint interval must not be negative");
-        }
+        requireAtLeast("batchDirectories", batchDirectories, 1);
+        requireAtLeast("pagesPerCommit", pagesPerCommit, 1);
+        requireAtLeast("maxLoggedDirectories", maxLoggedDirectories, 1);
+        requireAtLeast("minInodes", minInodes, 0);
+        requireAtLeast("checkpointMillis", checkpointMillis, 0);
     }
 
     /** Returns how many changed directories a node holds in memory for a mount. Beyond that, readers walk the tree. */
     public long maxCachedDirectories() {
         return 4L * batchDirectories + maxLoggedDirectories;
+    }
+
+    private static void requireAtLeast(String name, long value, long min) {
+        if (value < min) {
+            throw NokvException.invalid("TotalsOptions." + name + " must be at least " + min + ", not " + value);
+        }
     }
 }
