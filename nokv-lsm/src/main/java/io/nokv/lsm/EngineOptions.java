@@ -90,11 +90,15 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
     public record Levels(int compactAt, int slowAt, int stopAt, int immutableMemtables, long baseBytes, int ratio,
             long debtBytes, long manifestBytes, long slowBytes, long stopBytes) {
         public Levels {
-            if (slowBytes < 1 || stopBytes <= slowBytes) {
+            if (slowBytes < 1) {
                 throw NokvException.invalid(
-                        "invalid storage engine options: the level 0 limits for slowing down writes (" + slowBytes
-                                + " bytes) and for stopping writes (" + stopBytes
-                                + " bytes) are inconsistent; both must be positive, and the second must be greater");
+                        "invalid storage engine options: the level 0 size for slowing down writes must be "
+                        + "positive, but is " + slowBytes + " bytes");
+            }
+            if (stopBytes <= slowBytes) {
+                throw NokvException.invalid("invalid storage engine options: the level 0 size for stopping writes ("
+                        + stopBytes + " bytes) must be greater than the size for slowing down writes (" + slowBytes
+                        + " bytes)");
             }
         }
 

@@ -69,7 +69,7 @@ final class Admission {
         boolean isHeir = asked != null && !asked.state().votes() && asked.address().equals(known.address());
         if (wanted != 0 && wanted != known.id() && !isHeir) {
             return new Answer.Refused(
-                    "its data directory belongs to node " + known.id() + ", not to node " + wanted);
+                    "the joining node's data directory belongs to node " + known.id() + ", not to node " + wanted);
         }
         return update(all, known, known.directory(), address, as);
     }

@@ -156,8 +156,8 @@ public final class Coordinator implements AutoCloseable {
             Scheduling next = edit.apply(before);
             int present = table.members().present().size();
             if (next.replicas() == Scheduling.EVERY_NODE && present >= Admission.MAX_REPLICAS) {
-                throw NokvException.invalid("the cluster has " + present + " nodes, but a region can have at most "
-                        + (Admission.MAX_REPLICAS - 1) + " replicas");
+                throw NokvException.invalid("cannot replicate every region to every node: the cluster has " + present
+                        + " nodes, but a region can have at most " + (Admission.MAX_REPLICAS - 1) + " replicas");
             }
             return next;
         });

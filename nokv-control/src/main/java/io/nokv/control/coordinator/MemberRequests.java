@@ -173,7 +173,8 @@ public final class MemberRequests {
         return tenure.await(options.requestNanos(), () -> {
             ClusterView view = views.get();
             if (view.store(id).state() != state && view.stores().containsKey(id)) {
-                return new Answer.Refused("another request has changed the state of node " + id);
+                return new Answer.Refused("cannot finish draining: another request has changed the state of node "
+                        + id);
             }
             return view.isWhole() && view.regions().stream().noneMatch(remains) ? begun : null;
         }, () -> remaining(id, "is being drained", state == State.EVACUATED ? "have a replica on it" : "are led by it",

@@ -100,10 +100,12 @@ public final class ClusterExport implements AutoCloseable {
         } catch (NokvException e) {
             throw NokvException.invalid("the backup client sent a malformed request: " + e.getMessage());
         }
-        if (pages.size() > PageRequest.MAX_PAGES || pages.stream().anyMatch(page -> page.range().isEmpty())) {
-            throw NokvException
-                    .invalid("a backup request must ask for at most " + PageRequest.MAX_PAGES
-                            + " pages, and only for non-empty ranges");
+        if (pages.size() > PageRequest.MAX_PAGES) {
+            throw NokvException.invalid("invalid backup request: it asks for " + pages.size()
+                    + " pages, but may ask for at most " + PageRequest.MAX_PAGES + " pages");
+        }
+        if (pages.stream().anyMatch(page -> page.range().isEmpty())) {
+            throw NokvException.invalid("invalid backup request: it asks for an empty key range");
         }
         return pages;
     }

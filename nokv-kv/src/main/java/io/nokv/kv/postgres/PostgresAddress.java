@@ -42,10 +42,13 @@ public record PostgresAddress(String user, String hosts, String database, Map<St
         Map<String, String> settings = new TreeMap<>();
         for (String setting : parts.group(4) == null ? new String[0] : parts.group(4).split("&")) {
             String name = setting.replaceFirst("=.*", "");
-            if (!SETTINGS.contains(name) || name.length() == setting.length()) {
-                throw NokvException
-                        .invalid("the store URL accepts only the parameters " + String.join(", ", SETTINGS.stream()
-                                .sorted().toList()) + ", each as NAME=VALUE");
+            if (!SETTINGS.contains(name)) {
+                throw NokvException.invalid("the store URL has an unknown parameter; it accepts only the parameters "
+                        + String.join(", ", SETTINGS.stream().sorted().toList()) + ", each as NAME=VALUE");
+            }
+            if (name.length() == setting.length()) {
+                throw NokvException.invalid("the store URL has no value for the parameter " + name
+                        + "; write it as NAME=VALUE");
             }
             settings.put(name, decoded(setting.substring(name.length() + 1)));
         }

@@ -109,7 +109,8 @@ final class Schema {
             }
             if (format < 1 || format > FORMAT) {
                 throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                        "the schema nokv has format " + format + ", but this release supports format " + FORMAT);
+                        "the PostgreSQL schema nokv has format " + format
+                                + ", but this release supports format " + FORMAT);
             }
             if (!hasRows(statement, "writers")) {
                 if (format == FORMAT && hasData) {

@@ -59,8 +59,8 @@ public final class WriteApplier implements Applier {
             }
             WriteCommand.replay(in, into);
         } else if (kind != WriteCommand.BEGIN) {
-            throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    "cannot apply a Raft log entry: unknown kind " + kind + " of a replicated write");
+            throw new NokvException(FailureCode.UNSUPPORTED_VERSION, "cannot apply a Raft log entry: unknown kind "
+                    + kind + " of a replicated write; check that all nodes run the same release");
         }
         into.put(Family.DEFAULT, tokenKey, new ByteWriter(18).u64(token).varint(number).toBytes());
         newest.put(region.id(), new Seen(index, token, number));

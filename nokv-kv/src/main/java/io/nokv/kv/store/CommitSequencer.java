@@ -261,7 +261,7 @@ public final class CommitSequencer {
      */
     public NokvException lose(CommitSlot slot, RuntimeException cause) {
         NokvException unknown = new NokvException(FailureCode.UNKNOWN_OUTCOME,
-                "the commit at " + slot.commitTs + " may or may not be durable: " + cause.getMessage(), cause);
+                "the commit at version " + slot.commitTs + " may or may not be durable: " + cause.getMessage(), cause);
         List<Promise<Void>> hopeless = new ArrayList<>();
         guard.lock();
         try {

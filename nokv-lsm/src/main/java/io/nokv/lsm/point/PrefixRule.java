@@ -20,10 +20,15 @@ public record PrefixRule(int bytes, int fields, boolean escaped) {
     public static final int MAX = 255;
 
     public PrefixRule {
-        if (bytes < 0 || fields < 0 || bytes > MAX || fields > MAX) {
-            throw NokvException
-                    .invalid("invalid storage engine options: the SSTable filters cannot use a prefix of " + bytes
-                            + " bytes and " + fields + " fields");
+        if (bytes < 0 || bytes > MAX) {
+            throw NokvException.invalid(
+                    "invalid storage engine options: the key prefix for SSTable filters must have 0 to " + MAX
+                    + " bytes, not " + bytes);
+        }
+        if (fields < 0 || fields > MAX) {
+            throw NokvException.invalid(
+                    "invalid storage engine options: the key prefix for SSTable filters must have 0 to " + MAX
+                    + " fields, not " + fields);
         }
     }
 

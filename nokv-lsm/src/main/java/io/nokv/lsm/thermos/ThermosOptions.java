@@ -16,12 +16,32 @@ import io.nokv.base.error.NokvException;
 public record ThermosOptions(int sampleOneIn, int counters, long halfLifeNanos, int prefixBytes, double writesPerSecond,
         long longestDelayNanos) {
     public ThermosOptions {
-        if (sampleOneIn < 0 || Integer.bitCount(sampleOneIn) > 1 || counters < 1 || halfLifeNanos < 1
-                || prefixBytes < 0 || !(writesPerSecond >= 0) || longestDelayNanos < 0) {
-            throw NokvException.invalid("invalid options for hot key detection: sampling of one operation in "
-                    + sampleOneIn + ", " + counters + " counters, half life "
-                    + halfLifeNanos + " ns, prefixes of " + prefixBytes + " bytes, " + writesPerSecond
-                    + " writes per second, delays of " + longestDelayNanos + " ns");
+        if (sampleOneIn < 0 || Integer.bitCount(sampleOneIn) > 1) {
+            throw NokvException.invalid(
+                    "invalid options for hot key detection: sampleOneIn must be 0 or a power of two, but is "
+                    + sampleOneIn);
+        }
+        if (counters < 1) {
+            throw NokvException.invalid("invalid options for hot key detection: counters must be positive, but is "
+                    + counters);
+        }
+        if (halfLifeNanos < 1) {
+            throw NokvException.invalid(
+                    "invalid options for hot key detection: halfLifeNanos must be positive, but is " + halfLifeNanos);
+        }
+        if (prefixBytes < 0) {
+            throw NokvException.invalid(
+                    "invalid options for hot key detection: prefixBytes must not be negative, but is " + prefixBytes);
+        }
+        if (!(writesPerSecond >= 0)) {
+            throw NokvException.invalid(
+                    "invalid options for hot key detection: writesPerSecond must be at least 0, but is "
+                    + writesPerSecond);
+        }
+        if (longestDelayNanos < 0) {
+            throw NokvException.invalid(
+                    "invalid options for hot key detection: longestDelayNanos must not be negative, but is "
+                    + longestDelayNanos);
         }
     }
 

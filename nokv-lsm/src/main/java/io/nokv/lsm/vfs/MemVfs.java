@@ -264,7 +264,8 @@ public final class MemVfs implements Vfs {
                     from + ": rename to " + to + ": a directory with that name exists");
         }
         if (to.startsWith(from + "/")) {
-            throw new NokvException(FailureCode.IO_ERROR, from + ": rename to " + to + ": into itself");
+            throw new NokvException(FailureCode.IO_ERROR, from + ": rename to " + to
+                    + ": cannot move a directory into itself");
         }
         change(new Assign(directory(VfsPath.parent(from)), VfsPath.name(from), null),
                 new Assign(target, VfsPath.name(to), node));

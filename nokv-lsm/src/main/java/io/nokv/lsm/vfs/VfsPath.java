@@ -12,8 +12,17 @@ final class VfsPath {
             return path;
         }
         for (String name : path.split("/", -1)) {
-            if (name.isEmpty() || name.equals(".") || name.equals("..") || name.indexOf('\0') >= 0) {
-                throw NokvException.invalid("invalid file path for the storage engine: '" + path + "'");
+            if (name.isEmpty()) {
+                throw NokvException.invalid("invalid file path for the storage engine: '" + path
+                        + "' has a leading, trailing or repeated slash");
+            }
+            if (name.equals(".") || name.equals("..")) {
+                throw NokvException.invalid("invalid file path for the storage engine: '" + path
+                        + "' must not contain the component '" + name + "'");
+            }
+            if (name.indexOf('\0') >= 0) {
+                throw NokvException.invalid("invalid file path for the storage engine: '" + path
+                        + "' contains a NUL character");
             }
         }
         return path;

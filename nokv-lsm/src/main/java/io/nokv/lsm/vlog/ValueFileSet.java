@@ -73,10 +73,11 @@ public final class ValueFileSet {
         for (ValueShare pointedTo : live.values()) {
             ValueShare there = held.get(pointedTo.origin());
             if (there == null || there.values() < pointedTo.values() || there.bytes() < pointedTo.bytes()) {
-                throw new NokvException(FailureCode.CORRUPTION,
-                        "the manifest is inconsistent: tables refer to " + pointedTo.values() + " values of value file "
-                                + pointedTo.origin()
-                                + ", but it has " + (there == null ? 0 : there.values()));
+                throw new NokvException(FailureCode.CORRUPTION, "the manifest is inconsistent: SSTables refer to "
+                        + pointedTo.values() + " values of value file " + pointedTo.origin() + " ("
+                        + pointedTo.bytes() + " bytes), but that file "
+                        + (there == null ? "is not listed" : "has " + there.values() + " values")
+                        + (there == null ? "" : " (" + there.bytes() + " bytes)"));
             }
         }
     }

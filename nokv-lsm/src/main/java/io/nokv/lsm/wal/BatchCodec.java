@@ -70,7 +70,7 @@ public final class BatchCodec {
             };
         }
         if (bytes > LogFormat.MAX_PAYLOAD_BYTES) {
-            throw NokvException.invalid("batch of " + batch.payloadBytes() + " bytes exceeds the limit of "
+            throw NokvException.invalid("a write batch of " + batch.payloadBytes() + " bytes exceeds the limit of "
                     + LogFormat.MAX_PAYLOAD_BYTES + " bytes");
         }
         byte[] out = new byte[(int) bytes];

@@ -26,9 +26,13 @@ final class Channels {
         this.retention = retention;
         this.files = files;
         for (LogConsumer consumer : consumers) {
-            if (consumer.channel() < 1 || consumer.channel() > 255 || known.containsKey(consumer.channel())) {
-                throw NokvException.invalid("invalid or duplicate channel number " + consumer.channel()
-                        + " of the write-ahead log for the consumer " + consumer.name());
+            if (consumer.channel() < 1 || consumer.channel() > 255) {
+                throw NokvException.invalid("cannot register the write-ahead log consumer " + consumer.name()
+                        + ": its channel number must be between 1 and 255, not " + consumer.channel());
+            }
+            if (known.containsKey(consumer.channel())) {
+                throw NokvException.invalid("cannot register the write-ahead log consumer " + consumer.name()
+                        + ": another consumer already uses channel number " + consumer.channel());
             }
             known.put(consumer.channel(), new Known(consumer, retention.hold(consumer.name(), Retention.NOTHING)));
         }

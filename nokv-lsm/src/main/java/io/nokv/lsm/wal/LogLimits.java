@@ -15,10 +15,13 @@ public record LogLimits(long softBytes, long hardBytes, long patienceNanos, long
     private static final long SECOND = 1_000_000_000L;
 
     public LogLimits {
-        if (softBytes < 0 || patienceNanos < 0) {
-            throw NokvException.invalid(
-                    "invalid write-ahead log limits: softBytes (" + softBytes + ") and patienceNanos (" + patienceNanos
-                            + ") must not be negative");
+        if (softBytes < 0) {
+            throw NokvException.invalid("invalid write-ahead log limits: softBytes must not be negative, but is "
+                    + softBytes);
+        }
+        if (patienceNanos < 0) {
+            throw NokvException.invalid("invalid write-ahead log limits: patienceNanos must not be negative, but is "
+                    + patienceNanos);
         }
         if (hardBytes < softBytes) {
             throw NokvException.invalid("invalid write-ahead log limits: softBytes (" + softBytes

@@ -35,11 +35,26 @@ public record ReplicaOptions(int electionTicks, int heartbeatTicks, long promise
             long applyingBytes, int reads) {}
 
     public ReplicaOptions {
-        if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || promiseNanos < 0 || maxClockDriftPpm < 0
-                || maxClockDriftPpm >= MILLION || budgets.inflightMessages < 1) {
-            throw NokvException.invalid("invalid replica options: electionTicks " + electionTicks + ", heartbeatTicks "
-                    + heartbeatTicks + ", promiseNanos " + promiseNanos + ", maxClockDriftPpm " + maxClockDriftPpm
-                    + ", " + budgets);
+        if (heartbeatTicks < 1) {
+            throw NokvException.invalid("invalid replica options: heartbeatTicks must be positive, but is "
+                    + heartbeatTicks);
+        }
+        if (electionTicks <= heartbeatTicks) {
+            throw NokvException.invalid("invalid replica options: electionTicks (" + electionTicks
+                    + ") must be greater than heartbeatTicks (" + heartbeatTicks + ")");
+        }
+        if (promiseNanos < 0) {
+            throw NokvException.invalid("invalid replica options: promiseNanos must not be negative, but is "
+                    + promiseNanos);
+        }
+        if (maxClockDriftPpm < 0 || maxClockDriftPpm >= MILLION) {
+            throw NokvException.invalid(
+                    "invalid replica options: maxClockDriftPpm must be between 0 and 999999, but is "
+                    + maxClockDriftPpm);
+        }
+        if (budgets.inflightMessages < 1) {
+            throw NokvException.invalid("invalid replica options: budgets.inflightMessages must be positive, but is "
+                    + budgets.inflightMessages);
         }
     }
 

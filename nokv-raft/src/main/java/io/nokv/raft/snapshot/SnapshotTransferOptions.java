@@ -23,7 +23,7 @@ public record SnapshotTransferOptions(String directory, int chunkBytes, int wind
     /** INVALID_ARGUMENT naming what cannot be. */
     public SnapshotTransferOptions {
         if (directory == null || directory.isEmpty()) {
-            throw NokvException.invalid("invalid options: Raft snapshot transfers require their own directory");
+            throw NokvException.invalid("invalid options: no directory is set for Raft snapshot transfers");
         }
         inRange("chunkBytes", chunkBytes, 512, 16 << 20);
         inRange("window", window, 1, 1_024);

@@ -10,9 +10,13 @@ import io.nokv.base.error.NokvException;
  */
 public record RaftLogOptions(long cacheBytes, long imageBytes) {
     public RaftLogOptions {
-        if (cacheBytes < 0 || imageBytes < 0) {
-            throw NokvException.invalid("invalid Raft log options: the cache size (" + cacheBytes
-                    + " bytes) or the image size (" + imageBytes + " bytes) is negative");
+        if (cacheBytes < 0) {
+            throw NokvException.invalid("invalid Raft log options: cacheBytes must not be negative, but is "
+                    + cacheBytes);
+        }
+        if (imageBytes < 0) {
+            throw NokvException.invalid("invalid Raft log options: imageBytes must not be negative, but is "
+                    + imageBytes);
         }
     }
 

@@ -263,7 +263,8 @@ public final class RaftLogs implements LogConsumer {
             if (log.base().index() > appliedIndex) {
                 throw new NokvException(FailureCode.CORRUPTION,
                         "committed Raft entries are missing: the log of region " + region + " begins after "
-                                + log.base() + ", but the replica has applied entries only up to " + appliedIndex);
+                                + log.base() + ", but the replica has applied entries only up to index "
+                                + appliedIndex);
             }
             LogShape shape = log.shape();
             restored = new Restored(log.hardState(), membership, appliedIndex, shape);

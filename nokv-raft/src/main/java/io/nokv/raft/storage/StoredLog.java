@@ -155,7 +155,7 @@ final class StoredLog {
         if (first != outline.last() + 1 || first <= base.index()) {
             throw new NokvException(FailureCode.CORRUPTION,
                     "damaged Raft data: the log of region " + region + " has a gap: its entries after " + base
-                            + " end at " + outline.last() + ", and the next is " + entries.getFirst());
+                            + " end at index " + outline.last() + ", and the next is " + entries.getFirst());
         }
         Part part = new Part(region, in.record, in.replayed, in.position, entries);
         parts.add(part);
@@ -197,9 +197,8 @@ final class StoredLog {
     void check() {
         long begins = parts.isEmpty() ? outline.last() + 1 : parts.getFirst().first;
         if (begins != base.index() + 1) {
-            throw new NokvException(FailureCode.CORRUPTION,
-                    "damaged Raft data: the log of region " + region + " begins after " + base
-                            + ", but its first entry is " + begins);
+            throw new NokvException(FailureCode.CORRUPTION, "damaged Raft data: the log of region " + region
+                    + " should begin at index " + (base.index() + 1) + ", but its first entry is at index " + begins);
         }
         if (hardState.commit() > outline.last() || hardState.term() < termAt(outline.last())) {
             throw new NokvException(FailureCode.CORRUPTION,

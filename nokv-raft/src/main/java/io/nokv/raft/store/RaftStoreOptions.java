@@ -50,12 +50,36 @@ public record RaftStoreOptions(int loops, long tickNanos, ReplicaOptions replica
     public record Topology(long splitBytes, long splitRequestsPerSecond, int loadTicks, int mergeTicks, long mergeBytes,
             int quietTicks, boolean mergeMoves) {
         public Topology {
-            if (splitBytes < 0 || splitRequestsPerSecond < 0 || loadTicks < 1 || mergeTicks < 1 || mergeBytes < 0
-                    || quietTicks < 1 || splitBytes > 0 && mergeBytes > splitBytes / 2) {
-                throw NokvException.invalid("invalid split and merge options: split size " + splitBytes
-                        + " bytes, split load " + splitRequestsPerSecond + " requests/s over " + loadTicks
-                        + " ticks, merge size " + mergeBytes + " bytes, merge delay " + quietTicks
-                        + " ticks, merge timeout " + mergeTicks + " ticks");
+            if (splitBytes < 0) {
+                throw NokvException.invalid(
+                        "invalid region split and merge options: splitBytes must not be negative, but is "
+                        + splitBytes);
+            }
+            if (splitRequestsPerSecond < 0) {
+                throw NokvException.invalid(
+                        "invalid region split and merge options: splitRequestsPerSecond must not be negative, but"
+                        + " is " + splitRequestsPerSecond);
+            }
+            if (loadTicks < 1) {
+                throw NokvException.invalid(
+                        "invalid region split and merge options: loadTicks must be positive, but is " + loadTicks);
+            }
+            if (mergeTicks < 1) {
+                throw NokvException.invalid(
+                        "invalid region split and merge options: mergeTicks must be positive, but is " + mergeTicks);
+            }
+            if (mergeBytes < 0) {
+                throw NokvException.invalid(
+                        "invalid region split and merge options: mergeBytes must not be negative, but is "
+                        + mergeBytes);
+            }
+            if (quietTicks < 1) {
+                throw NokvException.invalid(
+                        "invalid region split and merge options: quietTicks must be positive, but is " + quietTicks);
+            }
+            if (splitBytes > 0 && mergeBytes > splitBytes / 2) {
+                throw NokvException.invalid("invalid region split and merge options: the merge size (" + mergeBytes
+                        + " bytes) must be at most half of the split size (" + splitBytes + " bytes)");
             }
         }
 
@@ -71,11 +95,26 @@ public record RaftStoreOptions(int loops, long tickNanos, ReplicaOptions replica
     }
 
     public RaftStoreOptions {
-        if (loops < 1 || tickNanos < 1 || limits.pendingRequests < 1 || limits.frameBytes < 1 || log.keep < 0
-                || sleepTicks < 0) {
-            throw NokvException
-                    .invalid("invalid store options: " + loops + " loops, ticks of " + tickNanos + " ns, " + limits
-                            + ", " + log + ", sleepTicks " + sleepTicks + ", " + topology);
+        if (loops < 1) {
+            throw NokvException.invalid("invalid store options: loops must be positive, but is " + loops);
+        }
+        if (tickNanos < 1) {
+            throw NokvException.invalid("invalid store options: tickNanos must be positive, but is " + tickNanos);
+        }
+        if (limits.pendingRequests < 1) {
+            throw NokvException.invalid("invalid store options: limits.pendingRequests must be positive, but is "
+                    + limits.pendingRequests);
+        }
+        if (limits.frameBytes < 1) {
+            throw NokvException.invalid("invalid store options: limits.frameBytes must be positive, but is "
+                    + limits.frameBytes);
+        }
+        if (log.keep < 0) {
+            throw NokvException.invalid("invalid store options: log.keep must not be negative, but is " + log.keep);
+        }
+        if (sleepTicks < 0) {
+            throw NokvException.invalid("invalid store options: sleepTicks must not be negative, but is "
+                    + sleepTicks);
         }
     }
 

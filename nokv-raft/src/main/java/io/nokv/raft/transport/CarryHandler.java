@@ -67,7 +67,7 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
             Hello hello = frame.hello();
             if (hello == null || !frame.messages().isEmpty() || hello.getFromStore() == 0
                     || Carry.lane(hello.getLane()) == null) {
-                refuse(Refusal.NO_HELLO, "a call must begin with a hello message that names a store and a lane");
+                refuse(Refusal.NO_HELLO, "the Raft connection did not begin with a valid handshake (hello message)");
             } else if (hello.getProtocol() != Carry.PROTOCOL) {
                 refuse(Refusal.OTHER_PROTOCOL,
                         "this store uses protocol " + Carry.PROTOCOL + ", not " + hello.getProtocol());

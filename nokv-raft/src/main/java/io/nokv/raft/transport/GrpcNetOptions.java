@@ -37,9 +37,14 @@ public record GrpcNetOptions(String clusterId, String host, int port, int loops,
     public record LaneLimit(int messages, long bytes) {
         /** INVALID_ARGUMENT when nothing would fit. */
         public LaneLimit {
-            if (messages < 1 || bytes < 1) {
-                throw NokvException.invalid("invalid queue size of " + messages + " messages and " + bytes
-                        + " bytes for the Raft transport");
+            if (messages < 1) {
+                throw NokvException.invalid(
+                        "invalid Raft transport options: the queue size must be at least 1 message, but is "
+                        + messages);
+            }
+            if (bytes < 1) {
+                throw NokvException.invalid(
+                        "invalid Raft transport options: the queue size must be at least 1 byte, but is " + bytes);
             }
         }
     }
@@ -50,7 +55,7 @@ public record GrpcNetOptions(String clusterId, String host, int port, int loops,
             throw NokvException.invalid("a cluster id must be 1 to 64 characters long: '" + clusterId + "'");
         }
         if (host == null || host.isBlank()) {
-            throw NokvException.invalid("a store needs an address to listen on");
+            throw NokvException.invalid("invalid Raft transport options: the address to listen on is not set");
         }
         inRange("port", port, 0, 65_535);
         inRange("loops", loops, 1, 64);
@@ -69,16 +74,15 @@ public record GrpcNetOptions(String clusterId, String host, int port, int loops,
 
     private static void inRange(String what, long value, long least, long most) {
         if (value < least || value > most) {
-            throw NokvException
-                    .invalid(what + " of the network between stores must be between " + least + " and " + most
-                            + ", not " + value);
+            throw NokvException.invalid("invalid Raft transport options: " + what + " must be between " + least
+                    + " and " + most + ", not " + value);
         }
     }
 
     private static void positive(String what, Duration value) {
         if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
-            throw NokvException
-                    .invalid(what + " of the network between stores must be between 1 ms and 1 day, not " + value);
+            throw NokvException.invalid("invalid Raft transport options: " + what
+                    + " must be between 1 ms and 1 day, not " + value);
         }
     }
 

@@ -27,10 +27,22 @@ public final class LinkFaults {
 
         /** INVALID_ARGUMENT when a value cannot be. */
         public Fault {
-            if (!(dropShare >= 0 && dropShare <= 1) || delayNanos < 0 || jitterNanos < 0 || bytesPerSecond < 0) {
+            if (!(dropShare >= 0 && dropShare <= 1)) {
                 throw NokvException.invalid(
-                        "invalid injected network fault: drop ratio " + dropShare + ", delay " + delayNanos + " + "
-                                + jitterNanos + " ns at " + bytesPerSecond + " bytes/s");
+                        "invalid injected network fault: the drop ratio must be between 0 and 1, but is " + dropShare);
+            }
+            if (delayNanos < 0) {
+                throw NokvException.invalid(
+                        "invalid injected network fault: delayNanos must not be negative, but is " + delayNanos);
+            }
+            if (jitterNanos < 0) {
+                throw NokvException.invalid(
+                        "invalid injected network fault: jitterNanos must not be negative, but is " + jitterNanos);
+            }
+            if (bytesPerSecond < 0) {
+                throw NokvException.invalid(
+                        "invalid injected network fault: bytesPerSecond must not be negative, but is "
+                        + bytesPerSecond);
             }
         }
 

@@ -201,9 +201,11 @@ public final class Archives {
 
     /** OVERLOADED when too much is under way. */
     public RegionImport begin(long regionId, long peerId) {
-        if (regionId <= 0 || peerId <= 0) {
-            throw NokvException
-                    .invalid("region and peer ids must be positive: region " + regionId + ", peer " + peerId);
+        if (regionId <= 0) {
+            throw NokvException.invalid("cannot import a region: the region id must be positive, but is " + regionId);
+        }
+        if (peerId <= 0) {
+            throw NokvException.invalid("cannot import a region: the peer id must be positive, but is " + peerId);
         }
         if (!begins()) {
             throw new NokvException(FailureCode.OVERLOADED,

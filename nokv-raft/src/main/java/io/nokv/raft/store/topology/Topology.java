@@ -66,10 +66,20 @@ public final class Topology {
 
     public Promise<Void> bootstrap(RegionDescriptor region) {
         boolean votersOnly = region.peers().stream().allMatch(peer -> peer.role() == Role.VOTER);
-        if (region.id() <= 0 || !region.epoch().equals(RegionEpoch.FIRST) || !votersOnly
-                || region.peerOn(ownStoreId) == null) {
-            throw NokvException.invalid("store " + ownStoreId + " cannot begin with the initial region " + region
-                    + "; the region needs a positive id, the first epoch, only voters, and a peer on this store");
+        if (region.id() <= 0) {
+            throw NokvException.invalid("cannot bootstrap region " + region.id() + ": the region id must be positive");
+        }
+        if (!region.epoch().equals(RegionEpoch.FIRST)) {
+            throw NokvException.invalid("cannot bootstrap region " + region.id()
+                    + ": its epoch must be the initial epoch " + RegionEpoch.FIRST + ", but is " + region.epoch());
+        }
+        if (!votersOnly) {
+            throw NokvException.invalid("cannot bootstrap region " + region.id()
+                    + ": all of its peers must be voters, but the peers are " + region.peers());
+        }
+        if (region.peerOn(ownStoreId) == null) {
+            throw NokvException.invalid("cannot bootstrap region " + region.id()
+                    + ": it has no peer on this store (store " + ownStoreId + ")");
         }
         Promise<Void> done = health.promise();
         apply.step(() -> {
