@@ -13,6 +13,12 @@ public final class SecondJvm {
     public static String run(Class<?> main, String... arguments) {
         List<String> command = new ArrayList<>();
         command.add(ProcessHandle.current().info().command().orElseThrow());
+        // These properties determine Tier.size, which must be the same in both JVMs.
+        for (String property : List.of("nokv.tier", "nokv.seed", "nokv.seeds")) {
+            if (System.getProperty(property) != null) {
+                command.add("-D" + property + "=" + System.getProperty(property));
+            }
+        }
         command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
                 "--add-exports=java.base/jdk.internal.vm=ALL-UNNAMED",
                 "--enable-native-access=ALL-UNNAMED", "-cp",
