@@ -18,21 +18,25 @@ class BenchmarkChartsTest {
     @Test
     void namespace() throws IOException {
         List<Row> rows = tables.section("Namespace operations")
-                .table("Workload", "postgresql", "embedded", "grpc", "pipeline", "jdbc", "echo").stream()
-                .map(row -> new Row(row.getFirst(), List.of(boldRatio(row.get(4)), boldRatio(row.get(3))))).toList();
-        check("namespace", new RatioChart("Namespace operations: throughput relative to PostgreSQL 17",
-                "One server, 16 clients, durable writes. Right of 1×, NoKV is faster.",
-                List.of("NoKV, gRPC Pipeline stream", "NoKV, unary gRPC calls"), rows));
+                .table("Workload", "NoKV", "PostgreSQL", "HDFS", "JuiceFS", "Ratio").stream()
+                .map(row -> new Row(row.getFirst(), row.get(3).equals("n/a")
+                        ? List.of(quotient(row, 1, 2))
+                        : List.of(quotient(row, 1, 2), Math.min(quotient(row, 1, 3), quotient(row, 1, 4)))))
+                .toList();
+        check("namespace", new RatioChart("Namespace operations by path: relative throughput",
+                "A realistic tree, one server, 16 clients, durable writes. Right of 1×, NoKV is faster.",
+                List.of("Against PostgreSQL 17", "Against the faster of HDFS and JuiceFS"), rows));
     }
 
     @Test
     void sql() throws IOException {
         List<Row> rows = tables.section("SQL queries")
-                .table("Query", "NoKV embedded", "NoKV JDBC", "PostgreSQL", "SQLite", "DuckDB", "Ratio").stream()
-                .map(row -> new Row(row.getFirst(), List.of(quotient(row, 3, 2), quotient(row, 5, 1)))).toList();
+                .table("Query", "NoKV", "NoKV, first run", "PostgreSQL", "DuckDB").stream()
+                .filter(row -> !row.getFirst().matches("how many entries|du of .*"))
+                .map(row -> new Row(row.getFirst(), List.of(quotient(row, 3, 1), quotient(row, 4, 1)))).toList();
         check("sql", new RatioChart("SQL queries: speed relative to PostgreSQL and DuckDB",
-                "1,000,000 files in 1,040 directories; other tree shapes differ. Right of 1×, NoKV is faster.",
-                List.of("NoKV over JDBC against PostgreSQL", "Embedded NoKV against DuckDB"), rows));
+                "A realistic tree of 11 million entries, warm caches. Right of 1×, NoKV is faster.",
+                List.of("Against PostgreSQL", "Against DuckDB"), rows));
     }
 
     @Test
@@ -69,11 +73,6 @@ class BenchmarkChartsTest {
     private List<List<String>> rates(String section, String firstColumn, String unit, String peer) {
         return tables.section(section).table(firstColumn, "NoKV " + unit, "NoKV p99, ms", "NoKV CPU, µs",
                 peer + " " + unit, peer + " p99, ms", peer + " CPU, µs", "Ratio");
-    }
-
-    /** Returns the ratio of a cell that ends like {@code **1.03x**}. */
-    private static double boldRatio(String cell) {
-        return number(cell.substring(cell.indexOf("**") + 2, cell.lastIndexOf("x**")));
     }
 
     private static double quotient(List<String> row, int dividend, int divisor) {

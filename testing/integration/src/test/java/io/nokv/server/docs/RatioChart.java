@@ -22,7 +22,8 @@ record RatioChart(String title, String subtitle, List<String> series, List<Row> 
     private static final int BAR_PITCH = 12;
     private static final int ROW_GAP = 8;
     private static final int HEADING_HEIGHT = 28;
-    private static final List<Double> TICKS = List.of(0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0);
+    private static final List<Double> TICKS = List.of(0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 20.0, 50.0,
+            100.0, 200.0);
     private static final String STYLE = """
             <style>
             svg { --card: #fff; --ink: #0b0b0b; --soft: #52514e; --line: #e1e0d9; --s0: #2a78d6; --s1: #eb6834; }
