@@ -93,7 +93,7 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
             if (slowBytes < 1) {
                 throw NokvException.invalid(
                         "invalid storage engine options: the level 0 size for slowing down writes must be "
-                        + "positive, but is " + slowBytes + " bytes");
+                                + "positive, but is " + slowBytes + " bytes");
             }
             if (stopBytes <= slowBytes) {
                 throw NokvException.invalid("invalid storage engine options: the level 0 size for stopping writes ("

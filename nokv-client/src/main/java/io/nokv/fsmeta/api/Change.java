@@ -26,7 +26,7 @@ public record Change(Mutation mutation, @Nullable EntryPath path, @Nullable Entr
         if (conditions.size() > MAX_CONDITIONS) {
             throw new NamespaceException(Reason.TOO_LARGE,
                     "a change can have at most " + MAX_CONDITIONS + " conditions, not " + conditions.size()
-                    + "; to check more, use a transaction with `require` steps");
+                            + "; to check more, use a transaction with `require` steps");
         }
     }
 

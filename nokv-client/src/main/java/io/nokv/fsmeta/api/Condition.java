@@ -23,7 +23,7 @@ public record Condition(Kind kind, long value, @Nullable EntryPath path, boolean
         if ((kind == Kind.INODE || kind == Kind.VERSION) ? value <= 0 : value != 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the value of a condition of kind " + kind + " must be "
-                    + (kind == Kind.INODE || kind == Kind.VERSION ? "positive" : "0") + ", not " + value);
+                            + (kind == Kind.INODE || kind == Kind.VERSION ? "positive" : "0") + ", not " + value);
         }
         if (path != null && isOfDestination) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,

@@ -98,7 +98,7 @@ final class GuardedContents implements Contents {
         if (rights.changeable(mount) != null) {
             throw new NamespaceException(Reason.NOT_PERMITTED,
                     "cannot access the blob release queue of mount " + mount
-                    + "; log in as a user who has write access to the whole mount and no POSIX uid");
+                            + "; log in as a user who has write access to the whole mount and no POSIX uid");
         }
     }
 }

@@ -23,12 +23,12 @@ public record PrefixRule(int bytes, int fields, boolean escaped) {
         if (bytes < 0 || bytes > MAX) {
             throw NokvException.invalid(
                     "invalid storage engine options: the key prefix for SSTable filters must have 0 to " + MAX
-                    + " bytes, not " + bytes);
+                            + " bytes, not " + bytes);
         }
         if (fields < 0 || fields > MAX) {
             throw NokvException.invalid(
                     "invalid storage engine options: the key prefix for SSTable filters must have 0 to " + MAX
-                    + " fields, not " + fields);
+                            + " fields, not " + fields);
         }
     }
 

@@ -19,7 +19,7 @@ public record ThermosOptions(int sampleOneIn, int counters, long halfLifeNanos, 
         if (sampleOneIn < 0 || Integer.bitCount(sampleOneIn) > 1) {
             throw NokvException.invalid(
                     "invalid options for hot key detection: sampleOneIn must be 0 or a power of two, but is "
-                    + sampleOneIn);
+                            + sampleOneIn);
         }
         if (counters < 1) {
             throw NokvException.invalid("invalid options for hot key detection: counters must be positive, but is "
@@ -36,12 +36,12 @@ public record ThermosOptions(int sampleOneIn, int counters, long halfLifeNanos, 
         if (!(writesPerSecond >= 0)) {
             throw NokvException.invalid(
                     "invalid options for hot key detection: writesPerSecond must be at least 0, but is "
-                    + writesPerSecond);
+                            + writesPerSecond);
         }
         if (longestDelayNanos < 0) {
             throw NokvException.invalid(
                     "invalid options for hot key detection: longestDelayNanos must not be negative, but is "
-                    + longestDelayNanos);
+                            + longestDelayNanos);
         }
     }
 

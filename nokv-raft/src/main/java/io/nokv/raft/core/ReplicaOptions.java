@@ -50,7 +50,7 @@ public record ReplicaOptions(int electionTicks, int heartbeatTicks, long promise
         if (maxClockDriftPpm < 0 || maxClockDriftPpm >= MILLION) {
             throw NokvException.invalid(
                     "invalid replica options: maxClockDriftPpm must be between 0 and 999999, but is "
-                    + maxClockDriftPpm);
+                            + maxClockDriftPpm);
         }
         if (budgets.inflightMessages < 1) {
             throw NokvException.invalid("invalid replica options: budgets.inflightMessages must be positive, but is "

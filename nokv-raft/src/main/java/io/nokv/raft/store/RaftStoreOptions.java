@@ -53,12 +53,12 @@ public record RaftStoreOptions(int loops, long tickNanos, ReplicaOptions replica
             if (splitBytes < 0) {
                 throw NokvException.invalid(
                         "invalid region split and merge options: splitBytes must not be negative, but is "
-                        + splitBytes);
+                                + splitBytes);
             }
             if (splitRequestsPerSecond < 0) {
                 throw NokvException.invalid(
                         "invalid region split and merge options: splitRequestsPerSecond must not be negative, but"
-                        + " is " + splitRequestsPerSecond);
+                                + " is " + splitRequestsPerSecond);
             }
             if (loadTicks < 1) {
                 throw NokvException.invalid(
@@ -71,7 +71,7 @@ public record RaftStoreOptions(int loops, long tickNanos, ReplicaOptions replica
             if (mergeBytes < 0) {
                 throw NokvException.invalid(
                         "invalid region split and merge options: mergeBytes must not be negative, but is "
-                        + mergeBytes);
+                                + mergeBytes);
             }
             if (quietTicks < 1) {
                 throw NokvException.invalid(

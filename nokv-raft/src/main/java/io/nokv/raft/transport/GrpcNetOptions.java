@@ -40,7 +40,7 @@ public record GrpcNetOptions(String clusterId, String host, int port, int loops,
             if (messages < 1) {
                 throw NokvException.invalid(
                         "invalid Raft transport options: the queue size must be at least 1 message, but is "
-                        + messages);
+                                + messages);
             }
             if (bytes < 1) {
                 throw NokvException.invalid(

@@ -42,7 +42,7 @@ public final class LinkFaults {
             if (bytesPerSecond < 0) {
                 throw NokvException.invalid(
                         "invalid injected network fault: bytesPerSecond must not be negative, but is "
-                        + bytesPerSecond);
+                                + bytesPerSecond);
             }
         }
 

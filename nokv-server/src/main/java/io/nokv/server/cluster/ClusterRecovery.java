@@ -131,8 +131,8 @@ public final class ClusterRecovery {
                 if (!plan.survivors().contains(report)) {
                     throw NokvException.invalid(
                             "cannot apply the recovery plan: node " + report.node()
-                            + " has changed since its report was written; run nokv cluster recover --report on "
-                            + "each surviving node again, and then --make-plan");
+                                    + " has changed since its report was written; run nokv cluster recover --report on "
+                                    + "each surviving node again, and then --make-plan");
                 }
                 return rebuild(copy, report.node(), plan, layout);
             });

@@ -61,7 +61,7 @@ public final class ClusterRestore {
         if (address == null) {
             throw NokvException.invalid(
                     "--as-node requires the configuration of a cluster node; set \"cluster.node\", and list that "
-                    + "node in \"cluster.members\"");
+                            + "node in \"cluster.members\"");
         }
         List<RegionDescriptor> regions = regions(backup.index().slices(), List.copyOf(members.keySet()));
         List<RegionDescriptor> own = regions.stream().filter(region -> region.peerOn(node) != null).toList();

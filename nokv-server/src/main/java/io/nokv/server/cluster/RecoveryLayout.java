@@ -120,10 +120,10 @@ public record RecoveryLayout(List<RegionDescriptor> regions, Timestamp cut, Time
             if (interval.candidates.stream().noneMatch(one -> one.completeVersion() > 0 && one.isReadableAt(version))) {
                 throw NokvException.invalid(
                         "cannot recover the cluster consistently: no surviving replica of the key range "
-                        + describe(interval.range)
-                        + " has complete data at the version to which all regions must be rolled back; restore a "
-                        + "backup, or pass --keep-later-commits, which may leave some transactions partially "
-                        + "applied");
+                                + describe(interval.range)
+                                + " has complete data at the version to which all regions must be rolled back; restore a "
+                                + "backup, or pass --keep-later-commits, which may leave some transactions partially "
+                                + "applied");
             }
         }
         return new Timestamp(version);

@@ -56,8 +56,8 @@ final class ReplicaSync implements AutoCloseable {
         if (regions.replicationFactor() != 0 && !RegionMap.isWhole(regions.all())) {
             throw NokvException.invalid(
                     "cannot back up the files of this node: it stores only " + regions.all().size() + " of "
-                    + regions.routes().size()
-                    + " regions; to back up such a cluster, use nokv backup from release 0.3.0 or later");
+                            + regions.routes().size()
+                            + " regions; to back up such a cluster, use nokv backup from release 0.3.0 or later");
         }
         Timestamp version = regions.kv().store().catchUp(BACKUP_NANOS);
         save(new CompleteVersion(version, List.of(KeyRange.ALL)));

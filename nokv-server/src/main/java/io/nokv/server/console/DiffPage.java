@@ -73,12 +73,12 @@ record DiffPage(long to, List<Change> changes, @Nullable Long next) {
             if (held.addAndGet(bytes) > MAX_BYTES) {
                 throw new NamespaceException(Reason.TOO_LARGE,
                         "the comparison exceeds the console's limit of 32 MiB of memory; compare a subdirectory, "
-                        + "or use SNAPSHOT_DIFF in a SQL client");
+                                + "or use SNAPSHOT_DIFF in a SQL client");
             }
             if (System.nanoTime() - start > MAX_NANOS) {
                 throw new NamespaceException(Reason.TOO_LARGE,
                         "the comparison exceeds the console's limit of 20 seconds; compare a subdirectory, or "
-                        + "use SNAPSHOT_DIFF in a SQL client");
+                                + "use SNAPSHOT_DIFF in a SQL client");
             }
         };
     }

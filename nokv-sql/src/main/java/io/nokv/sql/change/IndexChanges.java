@@ -68,8 +68,10 @@ public final class IndexChanges {
                 throw SqlState.UNDEFINED_COLUMN
                         .failure(
                                 "column \"" + column + "\" does not exist in table " + name.name()
-                                        + (indexed == null ? "" : "; create the index on the table \"files\""
-                                        + " instead"));
+                                        + (indexed == null
+                                                ? ""
+                                                : "; create the index on the table \"files\""
+                                                        + " instead"));
             }
             if (indexed == null || s.written().index().unique()) {
                 throw IndexStatement.unsupported();

@@ -46,8 +46,8 @@ final class ParentDirectories {
                     .failure(
                             "path exceeds the limit of "
                                     + (FileRow.depth(path) > NamespaceLimits.MAX_PATH_COMPONENTS
-                                    ? NamespaceLimits.MAX_PATH_COMPONENTS + " components"
-                                    : NamespaceLimits.MAX_PATH_BYTES + " bytes")
+                                            ? NamespaceLimits.MAX_PATH_COMPONENTS + " components"
+                                            : NamespaceLimits.MAX_PATH_BYTES + " bytes")
                                     + ": '" + Casts.shorten(path) + "'");
         }
         int slash = path.lastIndexOf('/');

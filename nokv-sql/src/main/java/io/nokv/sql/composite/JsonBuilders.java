@@ -124,7 +124,7 @@ final class JsonBuilders {
                             keys.dimensions().size() > 1 || values.dimensions().size() > 1
                                     ? "the key and value arrays of a JSON object must be one-dimensional"
                                     : "cannot build a JSON object from " + keys.elements().size() + " keys and "
-                                    + values.elements().size() + " values; pass arrays of equal length");
+                                            + values.elements().size() + " values; pass arrays of equal length");
         }
         return ofTexts(type, IntStream.range(0, 2 * keys.elements().size())
                 .mapToObj(i -> (i % 2 == 0 ? keys : values).elements().get(i / 2)).toList());

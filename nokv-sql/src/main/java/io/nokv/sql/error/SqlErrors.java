@@ -98,7 +98,8 @@ public final class SqlErrors {
                     return SqlState.GROUPING_ERROR
                             .failure(
                                     "a subquery uses an ungrouped column of the outer query; add the column"
-                                            + " to the outer GROUP BY", unchecked);
+                                            + " to the outer GROUP BY",
+                                    unchecked);
                 }
                 case CalciteException calcite -> {
                     return SqlState.SYNTAX_ERROR.failure(firstLine(calcite.getMessage()), calcite);

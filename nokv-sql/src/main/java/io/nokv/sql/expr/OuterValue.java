@@ -38,7 +38,7 @@ public final class OuterValue extends RexDynamicParam {
                     slot >= MAX_SLOTS
                             ? "the statement has too many subqueries; simplify it"
                             : "the outer query of a correlated subquery has more than " + (1 << FIELD_BITS)
-                            + " columns");
+                                    + " columns");
         }
         return new OuterValue(type, slot, field, name);
     }

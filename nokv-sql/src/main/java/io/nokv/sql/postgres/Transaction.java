@@ -490,7 +490,7 @@ final class Transaction {
                             queried
                                     ? name + " must be set before any query of the transaction"
                                     : name + " cannot be set while a savepoint exists; set it at the start of"
-                                    + " the transaction");
+                                            + " the transaction");
         }
         if (becomesWritable && next.isStandby()) {
             throw SqlState.NOT_SUPPORTED.failure("cannot set transaction read-write mode on a read-only server");

@@ -263,9 +263,9 @@ public final class StatementRelations implements RelationResolver {
                     .failure(
                             inside.depth > MAX_NESTED_VIEWS
                                     ? "views are nested more than " + MAX_NESTED_VIEWS + " levels deep; check"
-                                    + " whether view " + view.name() + " refers to itself"
+                                            + " whether view " + view.name() + " refers to itself"
                                     : "the statement uses more than " + MAX_EXPANDED_VIEWS
-                                    + " views, including nested views; simplify it");
+                                            + " views, including nested views; simplify it");
         }
         SqlNode query = ((ParsedStatement.Planned) StatementParser.parse(view.query())).tree();
         visit(query, inside);

@@ -145,9 +145,12 @@ final class CallRewriter extends SqlShuttle {
             if (position < 0 || position >= values.length || values[position] != null) {
                 throw SqlState.UNDEFINED_FUNCTION.failure(
                         "argument " + (i + 1) + " of " + name.toLowerCase(Locale.ROOT)
-                                + (position < 0 ? " has an unknown name"
-                                : position >= values.length ? " is one too many" : " sets a parameter that is"
-                                + " already set")
+                                + (position < 0
+                                        ? " has an unknown name"
+                                        : position >= values.length
+                                                ? " is one too many"
+                                                : " sets a parameter that is"
+                                                        + " already set")
                                 + "; the valid parameter names are " + names);
             }
             values[position] = value;

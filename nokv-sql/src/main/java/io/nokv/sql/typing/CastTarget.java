@@ -100,8 +100,8 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
             throw SqlState.INVALID_PARAMETER.failure(
                     "NUMERIC(" + precision + ", " + scale + ") is invalid; "
                             + (precision < 1 || precision > MAX_DIGITS
-                            ? "the precision must be between 1 and " + MAX_DIGITS
-                            : "the scale must be between -" + MAX_DIGITS + " and " + MAX_DIGITS));
+                                    ? "the precision must be between 1 and " + MAX_DIGITS
+                                    : "the scale must be between -" + MAX_DIGITS + " and " + MAX_DIGITS));
         }
         if (name.equals("TINYINT")) {
             return new CastTarget(id, Byte.SIZE, 0, false, List.of());

@@ -113,8 +113,8 @@ public final class WireContents {
         if (q.getReplace().getNext() != 0) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "cannot replace the file content with an incomplete list of extents (its paging field `next` "
-                    + "is " + q.getReplace().getNext()
-                    + "); clear `next`, and write the remaining extents in further calls");
+                            + "is " + q.getReplace().getNext()
+                            + "); clear `next`, and write the remaining extents in further calls");
         }
         ContentChange change = switch (q.getChangeCase()) {
             case REPLACE -> new ContentChange.Replace(content(q.getReplace(), Reason.INVALID_ARGUMENT));

@@ -33,7 +33,7 @@ public record Authorities(Transactions transactions, String mount, long director
                         || owner.getBytes(StandardCharsets.UTF_8).length > SubtreeAuthority.MAX_OWNER_BYTES)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "the owner name of a subtree authority must be 1 to " + SubtreeAuthority.MAX_OWNER_BYTES
-                    + " bytes long, not " + owner.getBytes(StandardCharsets.UTF_8).length);
+                            + " bytes long, not " + owner.getBytes(StandardCharsets.UTF_8).length);
         }
         return switch (action) {
             case ACQUIRE, SEIZE -> {

@@ -96,7 +96,7 @@ final class SetAttrPrimitive {
         if (size != b.size() && b.type() != FileType.FILE && !b.isDirectory()) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "cannot set the size of inode " + s.inode() + ": its type is " + b.type()
-                    + ", not a regular file");
+                            + ", not a regular file");
         }
         if (s.mode() != null && b.hasXattrs()) {
             XattrPrimitive.followMode(m, s.inode(), s.mode());

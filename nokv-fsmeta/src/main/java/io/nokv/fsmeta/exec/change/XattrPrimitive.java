@@ -141,13 +141,14 @@ public final class XattrPrimitive {
         if (count > NamespaceLimits.MAX_XATTRS) {
             throw new NamespaceException(Reason.TOO_LARGE,
                     "cannot set the extended attribute: inode " + s.inode() + " of mount " + m.reads.mountName
-                    + " would have " + count + " extended attributes; the limit is " + NamespaceLimits.MAX_XATTRS);
+                            + " would have " + count + " extended attributes; the limit is "
+                            + NamespaceLimits.MAX_XATTRS);
         }
         if (bytes > NamespaceLimits.MAX_XATTRS_BYTES) {
             throw new NamespaceException(Reason.TOO_LARGE,
                     "cannot set the extended attribute: inode " + s.inode() + " of mount " + m.reads.mountName
-                    + " would have " + bytes + " bytes of extended attributes; the limit is "
-                    + NamespaceLimits.MAX_XATTRS_BYTES + " bytes");
+                            + " would have " + bytes + " bytes of extended attributes; the limit is "
+                            + NamespaceLimits.MAX_XATTRS_BYTES + " bytes");
         }
     }
 

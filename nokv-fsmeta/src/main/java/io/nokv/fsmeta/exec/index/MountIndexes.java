@@ -139,8 +139,8 @@ public final class MountIndexes {
             if (found.isOnColumns() != onColumns) {
                 throw new NamespaceException(Reason.INDEX_NOT_FOUND,
                         "cannot drop index " + name + " of mount " + mount
-                        + " with this call, which drops only indexes on "
-                        + (onColumns ? "columns" : "extended attributes") + "; use DROP INDEX");
+                                + " with this call, which drops only indexes on "
+                                + (onColumns ? "columns" : "extended attributes") + "; use DROP INDEX");
             }
             replace(m, found, found.in(IndexState.DROPPED));
             return found;

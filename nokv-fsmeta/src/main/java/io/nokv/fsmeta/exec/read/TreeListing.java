@@ -30,7 +30,7 @@ public final class TreeListing {
         if (xattrs.size() > TreePage.MAX_XATTRS) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "a listing can request at most " + TreePage.MAX_XATTRS + " extended attributes, not "
-                    + xattrs.size());
+                            + xattrs.size());
         }
         KeyWalk walk = new KeyWalk(reads, directory, range);
         List<TreePage.Item> items = new ArrayList<>();

@@ -66,7 +66,7 @@ public final class Snapshots {
         if (label.getBytes(StandardCharsets.UTF_8).length > Limits.MAX_LABEL_BYTES) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
                     "a snapshot label can have at most " + Limits.MAX_LABEL_BYTES + " bytes, not "
-                    + label.getBytes(StandardCharsets.UTF_8).length);
+                            + label.getBytes(StandardCharsets.UTF_8).length);
         }
         AtomicReference<Attempt> last = new AtomicReference<>();
         try {

@@ -62,7 +62,7 @@ public record ExecutorOptions(int attempts, long backoffMicros, int groupWindow,
         if (columnPageRows < 1 || columnPageRows > MAX_COLUMN_PAGE_ROWS) {
             throw NokvException.invalid(
                     "ExecutorOptions.columnPageRows must be between 1 and " + MAX_COLUMN_PAGE_ROWS + ", not "
-                    + columnPageRows);
+                            + columnPageRows);
         }
     }
 

@@ -132,9 +132,9 @@ final class UserStatementParser {
                     .failure(
                             grants
                                     ? "write privileges cannot be granted individually; use GRANT ALL, which"
-                                    + " grants SELECT, INSERT, UPDATE and DELETE"
+                                            + " grants SELECT, INSERT, UPDATE and DELETE"
                                     : "write privileges cannot be revoked individually; revoke INSERT, UPDATE"
-                                    + " and DELETE together");
+                                            + " and DELETE together");
         }
         boolean directories = in.accept("DIRECTORY") || in.accept("SUBTREE");
         if (!directories && !in.accept("MOUNT")) {
