@@ -133,6 +133,8 @@ class DataPagesBrowserTest {
         browser.click("button", "Run");
         browser.await(".result", "INSERT: 1 row");
         browser.click("nav a", "Files");
+        // The SQL page has a #mount too, and stays visible until the listing arrives.
+        browser.await(".listing", "set");
         browser.choose("#mount", "other");
         browser.await(".listing", "written");
         assertEquals("mount", browser.value("document.activeElement.id").asText());
