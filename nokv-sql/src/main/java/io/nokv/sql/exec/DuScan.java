@@ -85,7 +85,7 @@ final class DuScan implements Source {
     static Source open(Execution x, Object[] a) {
         long depth = a[1] == null ? 0 : Values.whole(a[1]);
         if (depth < 0) {
-            throw SqlState.INVALID_PARAMETER.failure("depth must not be negative: " + depth);
+            throw SqlState.INVALID_PARAMETER.failure("the argument depth of DU must not be negative: " + depth);
         }
         NamespaceView view = x.viewOf(a[2]);
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());

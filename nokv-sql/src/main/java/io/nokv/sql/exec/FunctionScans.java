@@ -112,8 +112,8 @@ public final class FunctionScans {
 
     static long number(Object argument, String what) {
         if (argument == null) {
-            throw SqlState.NULL_NOT_ALLOWED.failure("the " + what + " is NULL; this argument of the table function"
-                    + " requires a number");
+            throw SqlState.NULL_NOT_ALLOWED.failure("the " + what + " argument of a table function"
+                    + " must not be NULL; pass a number");
         }
         return Values.whole(argument);
     }

@@ -85,7 +85,7 @@ public final class MemoryBudget implements AutoCloseable {
         }
         if (usedBytes + rememberedBytes > limitBytes) {
             throw SqlState.OUT_OF_MEMORY.failure("the statement exceeds its memory limit of " + (limitBytes >> 20)
-                    + " MiB for sorting, grouping or joining");
+                    + " MiB for sorting, grouping or joining; make it process fewer rows or smaller values");
         }
         if (usedBytes + rememberedBytes > takenBytes && !take()) {
             throw SqlState.OUT_OF_MEMORY.failure("running statements exceed their shared memory limit of "

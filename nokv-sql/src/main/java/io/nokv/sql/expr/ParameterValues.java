@@ -103,7 +103,8 @@ public final class ParameterValues {
             return number(value, type).longValueExact();
         } catch (ArithmeticException _) {
             throw SqlState.NUMERIC_OUT_OF_RANGE
-                    .failure(value + " is out of range for type " + type + " or is not an integer");
+                    .failure("cannot convert " + value + " to type " + type
+                            + "; use a whole number within the range of that type");
         }
     }
 

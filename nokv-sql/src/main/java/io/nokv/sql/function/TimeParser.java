@@ -128,6 +128,7 @@ final class TimeParser {
     }
 
     private SqlFailure invalid(String pattern) {
-        return SqlState.INVALID_DATETIME.failure("invalid value for " + pattern + " in '" + Casts.shorten(text) + "'");
+        return SqlState.INVALID_DATETIME.failure("invalid value for the date/time format field " + pattern
+                + " in '" + Casts.shorten(text) + "'");
     }
 }

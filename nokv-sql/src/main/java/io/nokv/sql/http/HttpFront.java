@@ -198,7 +198,7 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         }
         if (refusedAsCrowdedOut) {
             refuse(ctx, bytes, keepAlive, Failures.of("53000", "OVERLOADED",
-                    "the server has too many large requests; try again later"));
+                    "the server is processing too many large requests; try again later"));
             return;
         }
         HttpHeaders headers = request.headers();
@@ -330,7 +330,7 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         }
         if (!endpoint.admit(ctx.channel())) {
             refuse(ctx, bytes, keepAlive,
-                    Failures.of("53000", "OVERLOADED", "the server has too many requests; try again later"));
+                    Failures.of("53000", "OVERLOADED", "the server is processing too many requests; try again later"));
             return;
         }
         RequestDesk.Envelope envelope = new RequestDesk.Envelope(context, headers.get("X-Nokv-Connection"),

@@ -32,7 +32,8 @@ public record TempDirectory(Path directory, long maxFileBytes) {
     public void checkSize(long bytes) {
         if (bytes > maxFileBytes) {
             throw new NokvException(FailureCode.TOO_LARGE,
-                    "the input exceeds the limit of " + maxFileBytes + " bytes; use nokv load for larger files");
+                    "the input exceeds the limit of " + maxFileBytes + " bytes; use the command nokv load"
+                            + " for larger files");
         }
     }
 

@@ -303,8 +303,8 @@ final class TreeRewriter extends SqlShuttle {
                 return;
             }
         }
-        throw SqlState.UNDEFINED_FUNCTION.failure(function.name() + " has no argument " + name + at(where) + ": "
-                + function.signature());
+        throw SqlState.UNDEFINED_FUNCTION.failure(function.name() + " has no argument " + name + at(where)
+                + "; expected " + function.signature());
     }
 
     /** Exactly one shape must be complete, and nothing given that is neither in it nor optional. */

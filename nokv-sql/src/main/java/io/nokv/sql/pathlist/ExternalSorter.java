@@ -113,7 +113,8 @@ final class ExternalSorter implements AutoCloseable {
 
     private NokvException failure(IOException cause) {
         return new NokvException(FailureCode.IO_ERROR,
-                "cannot sort the list in the temporary directory " + scratch.directory() + ": " + cause, cause);
+                "cannot sort the list of paths using the temporary directory " + scratch.directory()
+                        + ": " + cause, cause);
     }
 
     @Override

@@ -78,7 +78,7 @@ public final class ListInserter {
         entry.path = withPrefix(entry.path);
         if (entry.get(PathField.LIMIT_BYTES, 0) != 0 || entry.get(PathField.LIMIT_INODES, 0) != 0) {
             throw at(entry, new NamespaceException(Reason.UNSUPPORTED,
-                    "the list sets a quota, which COPY cannot do; use nokv load"));
+                    "COPY cannot set the quota that the input specifies; use nokv load"));
         }
         if (entry.path.length == 0) {
             return;

@@ -87,7 +87,8 @@ public final class CatalogNames implements ObjectNames {
     private static @Nullable Long findOverload(String text, CatalogSnapshot catalog) {
         int open = text.indexOf('(');
         if (open < 0 || !text.strip().endsWith(")")) {
-            throw SqlState.INVALID_TEXT.failure("a regprocedure needs its parameter types in parentheses");
+            throw SqlState.INVALID_TEXT.failure("invalid input syntax for type regprocedure; write the function name"
+                    + " followed by its parameter types in parentheses, as in 'path_of(varchar, int8)'");
         }
         Long first = find(Column.Type.REGPROC, text.substring(0, open), catalog);
         if (first == null) {

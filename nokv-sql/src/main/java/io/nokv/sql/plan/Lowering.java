@@ -200,7 +200,8 @@ final class Lowering {
             case LogicalWindow window -> WindowLowering.lower(window,
                     lower(window.getInput(), needed == null ? null : WindowLowering.needed(window, needed)));
             default -> throw SqlState.NOT_SUPPORTED
-                    .failure("this kind of query is not supported: " + rel.getRelTypeName().replace("Logical", ""));
+                    .failure("this kind of query is not supported: NoKV cannot execute the plan operator "
+                            + rel.getRelTypeName().replace("Logical", ""));
         };
     }
 

@@ -58,7 +58,8 @@ final class WorkTables {
                     && SqlTypeUtil.inCharFamily(type) && type.getPrecision() != RelDataType.PRECISION_NOT_SPECIFIED) {
                 throw SqlState.DATATYPE_MISMATCH
                         .failure("column " + field.getName() + " of recursive query '" + name(recursion) + "' has type "
-                                + type + " in the non-recursive term; CAST it to VARCHAR there");
+                                + type + " in the non-recursive term, which may be too short for the values of"
+                                + " the recursive term; CAST it to VARCHAR in the non-recursive term");
             }
         }
     }

@@ -101,7 +101,8 @@ final class CopyPathList implements CopyReceiver {
     private static byte[] prefix(String path) {
         byte[] prefix = NameEscapes.unescape(path.replaceAll("^/|/$", ""));
         if (!path.startsWith("/") || (prefix.length > 0 && TreePaths.problem(prefix) != null)) {
-            throw SqlState.INVALID_PARAMETER.failure("PATH must be a directory such as '/data', but is '" + path + "'");
+            throw SqlState.INVALID_PARAMETER.failure("the COPY option PATH must be a valid absolute directory path"
+                    + " such as '/data', but is '" + path + "'");
         }
         return prefix;
     }

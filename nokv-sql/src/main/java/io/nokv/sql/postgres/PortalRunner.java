@@ -249,7 +249,7 @@ final class PortalRunner {
         advance(fetch, cursor, row -> {
             bytes[0] += MemoryBudget.weight(row);
             if (bytes[0] > MAX_STORED_BYTES) {
-                throw SqlState.OUT_OF_MEMORY.failure("the rows of FETCH exceed " + MAX_STORED_BYTES
+                throw SqlState.OUT_OF_MEMORY.failure("the result of FETCH exceeds the limit of " + MAX_STORED_BYTES
                         + " bytes; use a smaller count, or send the Execute protocol message without a row limit");
             }
             rows.add(row);
@@ -260,7 +260,8 @@ final class PortalRunner {
 
     private long advance(CursorStatement.Fetch fetch, Portal cursor, Consumer<Object[]> each) {
         if (cursor.statement.prepared() == null || cursor.columns.isEmpty()) {
-            throw SqlState.INVALID_CURSOR_STATE.failure("portal \"" + fetch.cursor() + "\" is not a query");
+            throw SqlState.INVALID_CURSOR_STATE.failure("cannot use FETCH or MOVE on portal \"" + fetch.cursor()
+                    + "\": its statement is not a query");
         }
         cursor.acquire(fetch.cursor());
         // A count of 0 means the current row, which FETCH would have to read again.

@@ -148,7 +148,7 @@ final class CallRewriter extends SqlShuttle {
                                 + (position < 0
                                         ? " has an unknown name"
                                         : position >= values.length
-                                                ? " is one too many"
+                                                ? " exceeds the number of parameters"
                                                 : " sets a parameter that is"
                                                         + " already set")
                                 + "; the valid parameter names are " + names);

@@ -208,7 +208,8 @@ final class ExpressionParser {
             SqlIdentifier schema = in.label();
             in.expect(".");
             if (!schema.getSimple().equals("pg_catalog")) {
-                throw SqlState.UNDEFINED_FUNCTION.failure("schema " + schema.getSimple() + " has no operators"
+                throw SqlState.UNDEFINED_FUNCTION.failure("schema " + schema.getSimple() + " has no operators;"
+                        + " omit the schema or use pg_catalog"
                         + TokenStream.locate(schema.getParserPosition()));
             }
         }

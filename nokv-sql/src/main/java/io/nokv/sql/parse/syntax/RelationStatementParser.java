@@ -95,7 +95,7 @@ final class RelationStatementParser {
         temporary |= TempTable.SCHEMA.equals(name.schema());
         if (temporary ? !name.mayBeTemporary() : !name.mayBeStored()) {
             throw SqlState.INVALID_TABLE_DEFINITION.failure("cannot create a " + (temporary ? "temporary " : "")
-                    + "relation in schema " + name.schema() + TokenStream.locate(start));
+                    + "relation in schema " + name.schema() + "; omit the schema name" + TokenStream.locate(start));
         }
         return name.name();
     }
@@ -114,7 +114,8 @@ final class RelationStatementParser {
         Token first = in.peek();
         new QueryParser(in).query();
         if (!in.parameters().isEmpty()) {
-            throw SqlState.UNDEFINED_PARAMETER.failure("a view cannot have parameters");
+            throw SqlState.UNDEFINED_PARAMETER.failure("the query of a view cannot have parameters such as $1 or ?;"
+                    + " use literal values instead");
         }
         String query = in.textFrom(first);
         if (in.is("WITH")) {

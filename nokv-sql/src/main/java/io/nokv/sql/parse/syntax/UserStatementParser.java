@@ -107,7 +107,7 @@ final class UserStatementParser {
         SqlParserPos position = in.position();
         Long number = in.integer();
         if (number == null || number >>> Integer.SIZE != 0) {
-            throw in.invalid("expected a number up to 4294967295 as the uid or gid", position);
+            throw in.invalid("a uid or gid must be an integer between 0 and 4294967295", position);
         }
         return number.intValue();
     }
