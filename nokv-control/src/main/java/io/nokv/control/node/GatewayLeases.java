@@ -1,5 +1,6 @@
 package io.nokv.control.node;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
 import io.nokv.control.rpc.Call;
@@ -92,6 +93,22 @@ public final class GatewayLeases {
         SortedMap<Long, String> addresses = new TreeMap<>();
         rpc.send(node, LIST, true, ANNOUNCE_NANOS).await().forEach(one -> addresses.put(one.id, one.address));
         return addresses;
+    }
+
+    /**
+     * Copies the leases that other stores hold. A store that has just started may become the root's leader before the next announcements arrive.
+     * Waits for the responses, and skips the stores that give none.
+     */
+    public void copyFrom(Collection<Long> stores) {
+        List<Promise<List<Announcement>>> lists = stores.stream()
+                .map(store -> rpc.send(store, LIST, true, ANNOUNCE_NANOS)).toList();
+        for (Promise<List<Announcement>> list : lists) {
+            try {
+                list.await().stream().filter(one -> !live().containsValue(one.address)).forEach(this::renew);
+            } catch (NokvException _) {
+                // Gateways announce themselves to every store, so any other response has the same leases.
+            }
+        }
     }
 
     /** Returns null for an unknown gateway. */

@@ -336,6 +336,9 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         if (closing || store != null) {
             return;
         }
+        if (!membership.isGateway()) {
+            gateways.copyFrom(membership.addresses().keySet().stream().filter(other -> other != id()).toList());
+        }
         opened.register(raft::stop);
         RaftStore opening = raft.start(regionOptions(), new WriteApplier(), new Regions());
         if (!membership.identity().began()) {

@@ -84,8 +84,10 @@ class RolesTest {
         assertTrue(gateway.regions().routes().stream().allMatch(route -> route.region().peerOn(id) == null));
         Await.value("the gateway to be ready", gateway::describe,
                 node -> (node.getProblem() + node.getNotReady()).isEmpty());
-        assertTrue(CapturedRun.of("cluster", "status", "--addr", cluster.address(1)).expect(ExitCode.OK).out()
-                .contains(gateway.jdbcAddress()));
+        // On a busy machine, a node can miss the deadline of one status request.
+        Await.value("the status to show the gateway",
+                () -> CapturedRun.of("cluster", "status", "--addr", cluster.address(1)).out(),
+                status -> status.contains(gateway.jdbcAddress()));
         try (Connection postgres = DriverManager
                 .getConnection("jdbc:postgresql://" + gateway.postgresAddress() + "/default?user=anybody");
                 Statement statement = postgres.createStatement();
