@@ -165,7 +165,8 @@ public final class CounterRecord {
         if (delta.slot < 0 || delta.slot >= slots.length) {
             throw NokvException.invalid(
                     "cannot update a stored usage counter: slot " + delta.slot
-                            + " is out of range for a counter record with " + slots.length + " slots");
+                            + " is out of range for a counter record with " + slots.length
+                            + " slots; the record is damaged, or this is a bug in NoKV");
         }
         return delta.slot;
     }

@@ -56,7 +56,7 @@ final class TargetDirectory {
     private static long directory(Entry entry, String mount) {
         if (!entry.attributes().isDirectory()) {
             throw new NamespaceException(Reason.NOT_A_DIRECTORY,
-                    entry.name() + " in the target path is not a directory in mount " + mount);
+                    "cannot import: " + entry.name() + " in the target path is not a directory in mount " + mount);
         }
         return entry.inode();
     }

@@ -39,7 +39,8 @@ public interface Actor {
 
         private NamespaceException unknown() {
             return new NamespaceException(Reason.NOT_AUTHENTICATED,
-                    "this server does not support running forwarded changes as user " + Principals.name(principal));
+                    "cannot run a change that another server forwarded for user " + Principals.name(principal)
+                            + ": this server cannot check the privileges of users");
         }
     }
 }

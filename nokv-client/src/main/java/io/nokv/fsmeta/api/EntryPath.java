@@ -34,7 +34,7 @@ public record EntryPath(long start, byte[] bytes, Symlinks symlinks) {
         if ((bytes.length > 0 && bytes[0] == '/') != (start == 0)) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "path \"" + NameEscapes.escape(bytes)
                     + (start == 0
-                            ? "\" must begin with '/' or have a start inode"
+                            ? "\" must begin with '/' or have a start inode (the directory that it is relative to)"
                             : "\" has a start inode and must not begin with '/'"));
         }
         checkComponents(bytes);

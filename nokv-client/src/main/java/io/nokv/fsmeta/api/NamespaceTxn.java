@@ -43,7 +43,7 @@ public interface NamespaceTxn extends NamespaceView {
      */
     default void restartAt(int mark) {
         throw new NamespaceException(Reason.UNSUPPORTED,
-                "this type of transaction cannot advance to a newer version, which row locks require");
+                "cannot lock rows: this type of transaction cannot switch to the latest committed data");
     }
 
     /**

@@ -33,7 +33,8 @@ public final class Principals {
             return separator < 0 ? NO_ID : Long.parseLong(principal, separator + 1, principal.length(), 10);
         } catch (NumberFormatException e) {
             throw new NamespaceException(Reason.NOT_AUTHENTICATED,
-                    "authentication failed: invalid user id in the principal " + principal, e);
+                    "authentication failed: the caller is identified as \"" + principal
+                            + "\", but the user id in that text is not a number", e);
         }
     }
 }

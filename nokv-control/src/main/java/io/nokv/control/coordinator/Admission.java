@@ -46,7 +46,7 @@ final class Admission {
         if (claimed.isRemoved()) {
             return new Answer.Refused(
                     "node id " + wanted + " is not available: node " + wanted
-                            + " was removed, and ids are never reused");
+                            + " was removed, and ids are never reused; join with another id");
         }
         if (!claimed.directory().isEmpty()) {
             return new Answer.Refused("node id " + wanted + " is in use: node " + wanted
@@ -69,7 +69,8 @@ final class Admission {
         boolean isHeir = asked != null && !asked.state().votes() && asked.address().equals(known.address());
         if (wanted != 0 && wanted != known.id() && !isHeir) {
             return new Answer.Refused(
-                    "the joining node's data directory belongs to node " + known.id() + ", not to node " + wanted);
+                    "the joining node's data directory belongs to node " + known.id() + ", not to node " + wanted
+                            + "; start it with node id " + known.id() + ", or use another data directory");
         }
         return update(all, known, known.directory(), address, as);
     }
@@ -100,7 +101,8 @@ final class Admission {
         // One place stays free for a node that replaces another.
         return table.scheduling().replicas() == Scheduling.EVERY_NODE && all.present().size() >= MAX_REPLICAS - 1
                 ? Optional.of(new Answer.Refused(
-                        "the cluster replicates every region to every node, which limits it to " + (MAX_REPLICAS - 1)
+                        "cannot add a node: the cluster replicates every region to every node, "
+                                + "which limits it to " + (MAX_REPLICAS - 1)
                                 + " nodes; set a replication factor first: nokv cluster operators --replicas 3"))
                 : Optional.empty();
     }

@@ -156,7 +156,8 @@ public final class MemberRequests {
             long others = all.present().stream().filter(other -> other.id() != id && other.state() == State.ACTIVE)
                     .count();
             if (state != State.ACTIVE && others == 0) {
-                return new Answer.Refused("all other nodes are drained, so no node could become the leader");
+                return new Answer.Refused("cannot drain node " + id
+                        + ": all other nodes are drained, so no node could become the leader");
             }
             Answer obstacle = state == State.EVACUATED && member.state() != state ? evacuationObstacle(others) : null;
             return obstacle != null ? obstacle : table.write(member.with(state));
@@ -185,7 +186,8 @@ public final class MemberRequests {
         int replicas = table.scheduling().replicas();
         if (replicas == Scheduling.EVERY_NODE) {
             return new Answer.Refused(
-                    "the cluster replicates every region to every node; set a replication factor first: "
+                    "cannot move the replicas off the node: "
+                            + "the cluster replicates every region to every node; set a replication factor first: "
                             + "nokv cluster operators --replicas 3");
         }
         return otherActive < replicas
@@ -211,7 +213,8 @@ public final class MemberRequests {
             return new Answer.Refused("node " + id + " is not a voter, so it cannot become the leader");
         }
         if (member.state() != State.ACTIVE) {
-            return new Answer.Refused("node " + id + " is drained and cannot become the leader");
+            return new Answer.Refused("node " + id + " is drained and cannot become the leader; "
+                    + "end the drain first: nokv cluster drain " + id + " --end");
         }
         return stores.isUp(id) ? new Answer.Done(id) : new Answer.Later("node " + id + " does not answer");
     }

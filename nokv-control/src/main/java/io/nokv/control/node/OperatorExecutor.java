@@ -107,7 +107,7 @@ final class OperatorExecutor {
             completed.merge(operator.kind(), failure.isEmpty() ? 1L : 0L, Long::sum);
         }
         if (failure.isEmpty()) {
-            LOG.log(System.Logger.Level.INFO, "scheduling operator {0} is done: {1}", operator.id(),
+            LOG.log(System.Logger.Level.INFO, "scheduled region change (operator {0}) is done: {1}", operator.id(),
                     operator.describe(Boundary::toString));
             onDone.run();
         }

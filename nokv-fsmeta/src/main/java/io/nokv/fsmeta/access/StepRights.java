@@ -107,7 +107,7 @@ final class StepRights implements StepGuard {
             case MayFail alone -> require(view, alone.mutation(), resolve);
             case Change _,Query.LookupPath _,Query.Require _ -> throw new NamespaceException(Reason.UNSUPPORTED,
                     "internal error: the privileges for a step with a path or a condition were checked "
-                            + "before its path was resolved");
+                            + "before its path was resolved; this is a bug in NoKV, please report it");
             case Query.Lookup query -> {
                 SubtreeView part = seen(view, mount);
                 if (part != null) {

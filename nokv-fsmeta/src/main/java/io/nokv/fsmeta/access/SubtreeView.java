@@ -167,7 +167,8 @@ final class SubtreeView {
         require(directory);
         if (!lists(directory)) {
             throw new NamespaceException(Reason.PERMISSION_DENIED, "user " + Integer.toUnsignedString(modes.who().uid())
-                    + " may not list directory " + directory + " of mount " + mount);
+                    + " may not list directory " + directory + " of mount " + mount
+                    + ": the POSIX permissions do not allow it for this uid");
         }
     }
 
@@ -208,7 +209,8 @@ final class SubtreeView {
     void requireSearch(long directory) {
         if (modes != null && has(directory) && !searches(directory)) {
             throw new NamespaceException(Reason.PERMISSION_DENIED, "user " + Integer.toUnsignedString(modes.who().uid())
-                    + " may not search inode " + directory + " of mount " + mount);
+                    + " may not search inode " + directory + " of mount " + mount
+                    + ": looking up a name requires execute (x) permission on the directory");
         }
     }
 

@@ -163,7 +163,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     private static NamespaceException readsOnly() {
         return new NamespaceException(Reason.READ_ONLY,
-                "this port serves only replica reads; send changes and watches to a regular port of the cluster");
+                "cannot write or watch on this read-only port; connect to the main gRPC or SQL port of a node");
     }
 
     private <T> T change(Supplier<T> action) {
@@ -337,7 +337,7 @@ public final class NamespaceExecutor implements LocalNamespace {
     private static void checkBatch(int size) {
         if (size > Namespace.MAX_PAGE) {
             throw new NamespaceException(Reason.TOO_LARGE,
-                    "batch of " + size + " items exceeds the limit of " + Namespace.MAX_PAGE);
+                    "batch of " + size + " items exceeds the limit of " + Namespace.MAX_PAGE + "; split the batch");
         }
     }
 

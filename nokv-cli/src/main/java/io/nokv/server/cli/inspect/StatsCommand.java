@@ -74,7 +74,8 @@ public final class StatsCommand implements Callable<Integer> {
         try {
             Doctor.Answer answer = client.get(path);
             if (answer.status() != 200) {
-                throw new CommandFailure(ExitCode.FAILED, client + path + " answered with status " + answer.status()
+                throw new CommandFailure(ExitCode.FAILED, client + path + " returned HTTP status " + answer.status()
+                        + " instead of the statistics"
                         + (answer.status() == 405 ? "; " + USUAL_PORT : ""));
             }
             return answer.body();

@@ -179,7 +179,8 @@ public final class TrashCommand implements Runnable {
                 }
                 if (type == FileType.SYMLINK) {
                     throw new CommandFailure(ExitCode.FAILED, "NOT_A_DIRECTORY: " + real
-                            + " has become a symlink since the removal; specify a destination with --to PATH");
+                            + " has become a symlink since the removal, so the entry cannot be restored "
+                            + "to its original path; specify a destination with --to PATH");
                 }
             }
         }

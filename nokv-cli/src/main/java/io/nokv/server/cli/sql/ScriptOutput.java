@@ -42,7 +42,8 @@ final class ScriptOutput {
                 return code;
             }
             if (parquet && !hasResult) {
-                throw new CommandFailure(ExitCode.FAILED, "the script returned no result to write as Parquet");
+                throw new CommandFailure(ExitCode.FAILED, "the script returned no result to write as Parquet; "
+                        + "add a query, such as a SELECT");
             }
             if (!parquet && text.checkError()) {
                 throw new CommandFailure(ExitCode.FAILED, "cannot write " + name + "; the disk may be full");

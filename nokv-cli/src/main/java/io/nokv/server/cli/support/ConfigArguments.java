@@ -77,7 +77,7 @@ public class ConfigArguments {
     public final void requireFiles() {
         if (isElsewhere()) {
             throw new CommandFailure(ExitCode.USAGE,
-                    "the namespace is stored in " + config().store().address()
+                    "cannot open the database directly: the namespace is stored in " + config().store().address()
                             + " (\"store.url\"), not in a data directory; "
                             + "specify a directory with --data, or connect to the server (jdbc:nokv://HOST:PORT)");
         }

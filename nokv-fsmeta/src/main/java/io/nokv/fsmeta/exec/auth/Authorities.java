@@ -71,7 +71,8 @@ public record Authorities(Transactions transactions, String mount, long director
             }
             if (m.authorities().size() >= SubtreeAuthority.MAX_AUTHORITIES) {
                 throw new NamespaceException(Reason.TOO_LARGE,
-                        "a mount can have at most " + SubtreeAuthority.MAX_AUTHORITIES + " subtree authorities");
+                        "a mount can have at most " + SubtreeAuthority.MAX_AUTHORITIES + " subtree authorities; "
+                                + "release one before you acquire another");
             }
             requireInTree(m);
         } else if (!seizes && !owner.equals(now.owner()) && !owner.equals(now.successor())) {
@@ -105,7 +106,8 @@ public record Authorities(Transactions transactions, String mount, long director
     private NamespaceException fenced(SubtreeAuthority now) {
         return now == null
                 ? new NamespaceException(Reason.FENCED,
-                        "directory " + directory + " of mount " + mount + " has no subtree authority")
+                        "directory " + directory + " of mount " + mount + " has no subtree authority; "
+                                + "acquire the authority first")
                 : AuthorityFence.fenced(mount, now);
     }
 

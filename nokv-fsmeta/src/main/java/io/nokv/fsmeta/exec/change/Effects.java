@@ -276,7 +276,7 @@ public final class Effects {
         if (d.subdirectories > 0) {
             DirectoryState state = m.reads.requireDirectory(directory).state();
             if (state.subdirectories() + d.subdirectories > NamespaceLimits.MAX_SUBDIRECTORIES) {
-                throw new NamespaceException(Reason.TOO_MANY_LINKS, "directory " + directory + " has "
+                throw new NamespaceException(Reason.TOO_MANY_LINKS, "directory inode " + directory + " has "
                         + state.subdirectories() + " subdirectories; no more can be added, because the limit is "
                         + NamespaceLimits.MAX_SUBDIRECTORIES);
             }

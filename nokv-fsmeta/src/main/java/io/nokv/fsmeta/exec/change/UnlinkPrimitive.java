@@ -16,7 +16,8 @@ final class UnlinkPrimitive {
     static MutationResult apply(MountChanges m, Mutation.Unlink u) {
         Found found = m.reads.requireDentry(u.parent(), u.name());
         if (found.isDirectory()) {
-            throw new NamespaceException(Reason.IS_A_DIRECTORY, "entry " + u.name() + " of directory " + u.parent()
+            throw new NamespaceException(Reason.IS_A_DIRECTORY, "cannot unlink: entry " + u.name()
+                    + " of directory " + u.parent()
                     + " of mount " + m.reads.mountName + " is a directory");
         }
         Entry removed = m.reads.entry(found);

@@ -96,7 +96,7 @@ public final class MountIndexes {
             public void create(String mount, String name, String table, List<ColumnIndex.Key> keys) {
                 if (keys.isEmpty() || keys.stream().map(ColumnIndex.Key::column).distinct().count() < keys.size()) {
                     throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                            "index " + name + " must have at least one column, and each column only once");
+                            "cannot create index " + name + ": list one or more columns, without duplicates");
                 }
                 change.accept(
                         () -> add(mount, name, id -> new Index(id, name, null, IndexState.BUILDING, table, keys)));

@@ -81,8 +81,8 @@ public final class XattrIndexScan extends BatchedRows<InodeXattr> {
         Index index = index(reads, attribute);
         if (index == null) {
             throw new NamespaceException(Reason.INDEX_NOT_FOUND,
-                    "the index of attribute " + attribute + " in mount " + reads.mountName
-                            + " does not exist or is still being built");
+                    "cannot search by extended attribute " + attribute + " in mount " + reads.mountName
+                            + ": no index on it is ready; create one, or wait until it has been built");
         }
         byte[] prefix = Keys.index(reads.mount, index.id());
         try (XattrIndexScan scan = new XattrIndexScan(reads, index, values,

@@ -103,7 +103,8 @@ public final class UsageChanges {
 
     static NamespaceException overflow(long scope) {
         return new NamespaceException(Reason.QUOTA_EXCEEDED,
-                "the usage " + QuotaScope.describe(scope) + " would exceed " + Long.MAX_VALUE + " bytes");
+                "the usage " + QuotaScope.describe(scope) + " would exceed " + Long.MAX_VALUE + " bytes, "
+                        + "the largest total file size that NoKV can count");
     }
 
     private static long sum(long scope, long bytes, long more) {

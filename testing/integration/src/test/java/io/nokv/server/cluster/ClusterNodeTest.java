@@ -209,7 +209,7 @@ class ClusterNodeTest {
         NamespaceException refused = assertThrows(NamespaceException.class,
                 () -> create(TestCluster.awaitReads(cluster.follower()).getReplicaGrpcAddress(), "no"));
         assertEquals(Reason.READ_ONLY, refused.reason());
-        assertTrue(refused.getMessage().contains("this port serves only replica reads"), refused.getMessage());
+        assertTrue(refused.getMessage().contains("on this read-only port"), refused.getMessage());
     }
 
     @Test
