@@ -40,7 +40,8 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
 
         Incoming(ServerCall<Frame, Welcome> call) {
             this.call = call;
-            timeout = loop.schedule(() -> refuse(Refusal.NO_HELLO, "no hello message was received"),
+            timeout = loop.schedule(() -> refuse(Refusal.NO_HELLO, "no hello message was received"
+                    + " before the Raft handshake timed out"),
                     net.options().connectTimeout().toNanos(), TimeUnit.NANOSECONDS);
             net.calls().add(this);
             call.request(1);
@@ -70,7 +71,8 @@ final class CarryHandler implements ServerCallHandler<Frame, Welcome> {
                 refuse(Refusal.NO_HELLO, "the Raft connection did not begin with a valid handshake (hello message)");
             } else if (hello.getProtocol() != Carry.PROTOCOL) {
                 refuse(Refusal.OTHER_PROTOCOL,
-                        "this store uses protocol " + Carry.PROTOCOL + ", not " + hello.getProtocol());
+                        "this store uses protocol " + Carry.PROTOCOL + ", not " + hello.getProtocol()
+                                + "; check that all nodes run the same release");
             } else if (!net.fits(hello.getClusterId())) {
                 refuse(Refusal.OTHER_CLUSTER, "this store belongs to another cluster");
             } else if (hello.getToStore() != net.store()) {

@@ -152,7 +152,8 @@ public final class GrpcNet implements Net, AutoCloseable {
         if (node != store) {
             throw NokvException
                     .invalid("internal error: the Raft transport of store " + store
-                            + " cannot receive the messages of store " + node);
+                            + " cannot receive the messages of store " + node
+                            + "; this is a bug in NoKV, please report it");
         }
         Invariant.check(inbox == null, "one listener per store", store);
         inbox = listener;

@@ -86,7 +86,8 @@ public final class MessageCodec {
         int format = in.u8();
         if (format != FORMAT) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    "cannot decode a message from another store: unknown Raft message format " + format);
+                    "cannot decode a message from another store: unknown Raft message format " + format
+                            + "; check that all nodes run the same release");
         }
         int kind = in.u8();
         long from = in.varint();

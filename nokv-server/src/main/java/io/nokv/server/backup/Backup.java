@@ -87,7 +87,9 @@ public record Backup(String name, long version, String layout, List<Part> parts)
             int format = list.path("format").asInt();
             if (format != FORMAT) {
                 throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                        "backup " + name + " has format " + format + ", but this release supports " + FORMAT);
+                        "backup " + name + " has format " + format + ", but this release supports "
+                                + "only format " + FORMAT
+                                + "; use the release that created the backup");
             }
             List<Part> parts = new ArrayList<>();
             for (JsonNode part : list.path("parts")) {

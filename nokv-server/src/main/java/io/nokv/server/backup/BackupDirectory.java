@@ -230,7 +230,7 @@ public final class BackupDirectory implements AutoCloseable {
         ByteBuffer content = ByteBuffer.allocate(Math.toIntExact(part.bytes()));
         if (!files.exists(path(part)) || files.size(path(part)) != part.bytes()
                 || checksum(part, content::put) != part.checksum()) {
-            throw new NokvException(FailureCode.CORRUPTION, path(part) + " is missing or damaged");
+            throw new NokvException(FailureCode.CORRUPTION, "backup file " + path(part) + " is missing or damaged");
         }
         return content.array();
     }

@@ -123,7 +123,8 @@ public final class ClusterRecovery {
                 return true;
             }
             if (plan.survivors().stream().noneMatch(report -> report.directory().equals(lost.identity.directory()))) {
-                throw NokvException.invalid("the plan contains no report for this data directory and treats node "
+                throw NokvException.invalid("cannot recover this node: "
+                        + "the plan contains no report for this data directory and treats node "
                         + lost.identity.node() + " as lost; create the plan again from the reports of all survivors");
             }
             requireOthersStopped(lost, plan.cluster());
@@ -160,7 +161,8 @@ public final class ClusterRecovery {
         }
         if (config.cluster().isGateway()) {
             throw NokvException.invalid(
-                    "cannot recover the cluster from this node: a gateway cannot become the leader; remove"
+                    "cannot recover the cluster from this node: it is configured as a gateway, "
+                            + "and a gateway cannot become the leader; remove"
                             + " \"cluster.role\" from its configuration first");
         }
         RaftLogs logs = new RaftLogs(RaftLogOptions.defaults(), ports.scheduler());
@@ -211,9 +213,11 @@ public final class ClusterRecovery {
                 if (node != null && ClusterIds.replaces(node.getClusterId(), lost)
                         && !node.getClusterId().equals(newCluster)) {
                     throw NokvException
-                            .invalid("the cluster has already been recovered as " + node.getClusterId()
-                                    + ", which is running at " + others.get(id)
-                                    + "; start this node with an empty data directory to join it");
+                            .invalid("cannot recover from this node: "
+                                    + "the cluster has already been recovered "
+                                    + "from other nodes (new cluster id " + node.getClusterId()
+                                    + ") and is running at " + others.get(id)
+                                    + "; to join the recovered cluster, start this node with an empty data directory");
                 }
                 if (node != null && !lost.isEmpty() && node.getClusterId().equals(lost)) {
                     throw NokvException.invalid("node " + id + " of the cluster is still running at " + others.get(id)

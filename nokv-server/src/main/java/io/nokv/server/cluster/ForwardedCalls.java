@@ -130,7 +130,8 @@ final class ForwardedCalls implements Leaders {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new NamespaceException(Reason.UNKNOWN_OUTCOME,
-                    "the request was interrupted while it waited for the leader's response");
+                    "the request was interrupted while it waited for the leader's response, "
+                            + "so its outcome is unknown");
         } finally {
             answer.cancel(true);
         }
@@ -138,7 +139,8 @@ final class ForwardedCalls implements Leaders {
 
     private void requireSameLeader(Route asked) {
         if (kv.router().routes().hasMoved(asked) || nodes.isIsolated()) {
-            throw new NamespaceException(Reason.UNKNOWN_OUTCOME, "node " + asked.leader() + " did not answer");
+            throw new NamespaceException(Reason.UNKNOWN_OUTCOME, "node " + asked.leader() + " did not answer"
+                    + " the request that was forwarded to it, so the outcome is unknown");
         }
     }
 }

@@ -107,7 +107,8 @@ final class GatewayStart {
                 .orElse(null);
         if (member != null && member.getRole() != MemberRole.MEMBER_ROLE_GATEWAY
                 && !member.getNote().startsWith(MemberListing.LEAVING)) {
-            throw NokvException.invalid("the data directory " + directory + " belongs to node " + old.node()
+            throw NokvException.invalid("cannot start as a gateway: "
+                    + "the data directory " + directory + " belongs to node " + old.node()
                     + ", which stores data; remove that node first (nokv cluster remove " + old.node()
                     + "), or delete \"cluster.role\" from the configuration");
         }

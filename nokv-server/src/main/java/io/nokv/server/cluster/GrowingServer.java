@@ -184,7 +184,8 @@ public final class GrowingServer implements AutoCloseable {
         } catch (NoSuchFileException e) {
             return null;
         } catch (IOException e) {
-            LOG.log(System.Logger.Level.WARNING, "cannot read the file nokv.grow, which nokv cluster begin writes; "
+            LOG.log(System.Logger.Level.WARNING, "cannot read the file nokv.grow, "
+                    + "in which \"nokv cluster begin\" requests the conversion to a cluster; "
                     + "this server remains a single server", e);
             return null;
         }

@@ -102,7 +102,7 @@ final class NodeNamespace implements AutoCloseable {
                 FirstUser.make(opened.users(), config.adminPasswordFile());
                 opened.registerMount(config.mount());
             } else if (patience.isOver()) {
-                throw patience.failure("the cluster is still starting and has no mount yet");
+                throw patience.failure("the cluster is still starting and has no mount yet; try again shortly");
             } else {
                 patience.pause();
             }

@@ -60,7 +60,8 @@ final class NodeStart {
                 && stored.instead() != cluster.node()) {
             throw NokvException.invalid("the data directory " + shown + " belongs to node " + stored.node()
                     + (stored.cluster().isEmpty() ? "" : " of the cluster " + stored.cluster())
-                    + ", but the configuration specifies node " + cluster.node());
+                    + ", but the configuration specifies node " + cluster.node()
+                    + "; correct \"cluster.node\" or use another data directory");
         }
         if (kind == DataDirectory.Kind.ONE_MACHINE && (!cluster.join().isEmpty() || cluster.members().size() > 1)) {
             throw NokvException.invalid(

@@ -55,7 +55,8 @@ public record RecoveryLayout(List<RegionDescriptor> regions, Timestamp cut, Time
     public static RecoveryLayout of(RecoveryPlan plan) {
         List<Interval> intervals = intervals(plan);
         intervals.stream().filter(interval -> interval.candidates.isEmpty()).findFirst().ifPresent(gap -> {
-            throw NokvException.invalid("no report contains a replica of the key range " + describe(gap.range)
+            throw NokvException.invalid("cannot recover the cluster: "
+                    + "no report contains a replica of the key range " + describe(gap.range)
                     + "; add the reports of all surviving nodes, or restore a backup");
         });
         Set<Long> survivors = plan.addresses().keySet();

@@ -22,10 +22,13 @@ public record RecoveryPlan(String cluster, boolean keepLaterCommits, List<NodeRe
     public static RecoveryPlan of(List<NodeReport> reports, boolean keepLaterCommits, long random) {
         List<String> clusters = reports.stream().map(NodeReport::cluster).distinct().toList();
         if (clusters.size() != 1) {
-            throw NokvException.invalid("the reports come from different clusters: " + clusters);
+            throw NokvException.invalid("cannot create a recovery plan: "
+                    + "the reports come from different clusters: " + clusters
+                    + "; pass only the reports of one cluster");
         }
         if (reports.stream().map(NodeReport::node).distinct().count() < reports.size()) {
-            throw NokvException.invalid("two reports come from the same node; pass one report for each survivor");
+            throw NokvException.invalid("cannot create a recovery plan: "
+                    + "two reports come from the same node; pass one report for each survivor");
         }
         return new RecoveryPlan(ClusterIds.recoveredFrom(clusters.getFirst(), random), keepLaterCommits,
                 reports.stream().sorted(Comparator.comparingLong(NodeReport::node)).toList());

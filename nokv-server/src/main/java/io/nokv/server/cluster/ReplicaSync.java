@@ -57,7 +57,8 @@ final class ReplicaSync implements AutoCloseable {
             throw NokvException.invalid(
                     "cannot back up the files of this node: it stores only " + regions.all().size() + " of "
                             + regions.routes().size()
-                            + " regions; to back up such a cluster, use nokv backup from release 0.3.0 or later");
+                            + " regions; upgrade the nokv client to release 0.3.0 or later, "
+                            + "whose backup command can read the regions of all nodes");
         }
         Timestamp version = regions.kv().store().catchUp(BACKUP_NANOS);
         save(new CompleteVersion(version, List.of(KeyRange.ALL)));

@@ -65,7 +65,8 @@ final class SchedulingMessages {
         if (colon < 0 || !kinds.contains(id.substring(0, colon))) {
             throw NokvException.invalid(
                     "cannot cancel this operator (" + id
-                            + "): its kind is missing or cannot be cancelled; use --cancel KIND:REGION, where KIND is one "
+                            + "): it does not name a kind of operator that can be cancelled; "
+                            + "use --cancel KIND:REGION, where KIND is one "
                             + "of " + String.join(", ", kinds));
         }
         String region = id.substring(colon + 1);

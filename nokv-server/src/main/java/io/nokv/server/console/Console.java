@@ -176,7 +176,8 @@ public final class Console implements Pages, AutoCloseable {
         }
         // A page of another site can send this header only after a preflight request, which never succeeds.
         if (method.equals("POST") && request.header().apply(SAME_PAGE) == null) {
-            throw new NamespaceException(Reason.NOT_PERMITTED, "a POST request needs the header " + SAME_PAGE);
+            throw new NamespaceException(Reason.NOT_PERMITTED, "a POST request needs the header " + SAME_PAGE
+                    + ", which protects the console against cross-site request forgery");
         }
         if (DataPages.READS.contains(name) || DataPages.POSTS.contains(name)) {
             return json(EXACT_JSON, dataPages.respond(name, request, host.config(), visitor.known(), visitor.user));

@@ -146,7 +146,8 @@ final class SqlScript {
             if (!e.sqlState().equals("42601")) {
                 throw e;
             }
-            throw new SqlFailure("0A000", "NOT_SUPPORTED", "a " + SqlLexer.firstWord(sql) + " statement has no plan",
+            throw new SqlFailure("0A000", "NOT_SUPPORTED", "a " + SqlLexer.firstWord(sql) + " statement has no plan"
+                    + " to explain",
                     e);
         }
     }

@@ -39,7 +39,8 @@ public final class StoppedNode implements AutoCloseable {
     /** Throws INVALID_ARGUMENT if a recovery of the node in {@code files} was interrupted. */
     public static void requireNoRecovery(Vfs files) {
         if (files.exists(RECOVERING)) {
-            throw NokvException.invalid("a recovery of this node is incomplete; run nokv cluster recover again");
+            throw NokvException.invalid("cannot open the data directory: "
+                    + "a recovery of this node is incomplete; run nokv cluster recover again");
         }
     }
 
@@ -57,7 +58,8 @@ public final class StoppedNode implements AutoCloseable {
                 ofNode.withLog(options.log().withConsumers(List.of(logs))), ports));
         try {
             if (!ReplicaCut.hasAllRegions(stopped.node)) {
-                throw NokvException.invalid("this node does not have all regions of its cluster; "
+                throw NokvException.invalid("cannot read the database from this data directory: "
+                        + "this node does not have all regions of its cluster; "
                         + "run the command against the running cluster with --addr");
             }
             stopped.remove();

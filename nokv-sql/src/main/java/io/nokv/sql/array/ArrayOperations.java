@@ -199,7 +199,9 @@ public final class ArrayOperations {
         List<Integer> sizes = integers(lengths);
         List<Integer> lowers = lowerBounds == null ? Collections.nCopies(sizes.size(), 1) : integers(lowerBounds);
         if (lowers.size() != sizes.size()) {
-            throw SqlState.ARRAY_SUBSCRIPT.failure("array_fill needs one lower bound for each dimension");
+            throw SqlState.ARRAY_SUBSCRIPT.failure("array_fill needs one lower bound for each dimension"
+                    + ", but its second argument (the lengths) has " + sizes.size()
+                    + " elements and its third (the lower bounds) has " + lowers.size());
         }
         List<Dimension> dimensions = new ArrayList<>();
         long count = sizes.isEmpty() ? 0 : 1;
@@ -214,7 +216,8 @@ public final class ArrayOperations {
     private static List<Integer> integers(ArrayValue array) {
         if (array.dimensions().size() > 1) {
             throw SqlState.ARRAY_SUBSCRIPT
-                    .failure("the dimensions of array_fill must be given as a one-dimensional array");
+                    .failure("the second and third arguments of array_fill cannot be nested arrays; "
+                            + "for a 2 x 3 array of zeros, write array_fill(0, ARRAY[2, 3])");
         }
         if (array.elements().contains(null)) {
             throw SqlState.NULL_NOT_ALLOWED.failure("dimension values cannot be null");

@@ -69,7 +69,9 @@ public record ArrayType(DataType element) implements DataType {
         int oid = in.readInt();
         if (oid != element.oid() && !(isText(oid) && isText(element.oid()))) {
             throw SqlState.DATATYPE_MISMATCH
-                    .failure("binary data has array element type " + oid + " instead of " + element.oid());
+                    .failure("cannot read an array sent in binary format: its elements have the type with OID " + oid
+                            + ", but the type with OID " + element.oid()
+                            + " is expected; send elements of that type, or use the text format");
         }
         List<Dimension> dimensions = new ArrayList<>();
         long size = count == 0 ? 0 : 1;

@@ -92,7 +92,7 @@ final class ChangeRows {
             return mount;
         }
         throw SqlState.NOT_NULL_VIOLATION.failure(
-                "column mount cannot be NULL; name a mount, or omit the column to use the session's mount");
+                "column \"mount\" cannot be NULL; name a mount, or omit the column to use the session's mount");
     }
 
     Long givenLong(Object[] row, String column) {

@@ -128,7 +128,8 @@ final class EntryChanges {
                 : target == null ? FileType.FILE : FileType.SYMLINK;
         if (type == FileType.SYMLINK && !byPath) {
             throw SqlState.NOT_SUPPORTED
-                    .failure("a symlink requires a target; use INSERT INTO files with the column \"target\"");
+                    .failure("cannot insert a symlink into this table, because "
+                            + "a symlink requires a target; use INSERT INTO files with the column \"target\"");
         }
         if ((type == FileType.SYMLINK) != (target != null)) {
             throw SqlState.INVALID_PARAMETER
@@ -162,7 +163,8 @@ final class EntryChanges {
         Object text = rows.given(row, "name");
         if (text != null && !FileName.ofEscaped((String) text).equals(name)) {
             throw SqlState.INVALID_PARAMETER
-                    .failure("columns \"name\" and \"name_bytes\" have different values: " + text + ", " + name);
+                    .failure("columns \"name\" and \"name_bytes\" have different values: " + text + ", " + name
+                            + "; set only one of them");
         }
         return name;
     }
@@ -184,7 +186,8 @@ final class EntryChanges {
                 return type;
             }
         }
-        throw SqlState.INVALID_TEXT.failure("invalid inode type '" + text + "'");
+        throw SqlState.INVALID_TEXT.failure("invalid inode type '" + text
+                + "'; use FILE, DIRECTORY, SYMLINK, FIFO, SOCKET, CHAR_DEVICE or BLOCK_DEVICE");
     }
 
     private Integer integer(Object[] row, String column) {

@@ -129,10 +129,11 @@ public final class UserChanges {
         if (password.startsWith("SCRAM-SHA-256$")) {
             throw SqlState.INVALID_PARAMETER
                     .failure(
-                            "the SCRAM verifier given as the password is malformed or has more than 100,000 iterations");
+                            "cannot set the password: it starts with SCRAM-SHA-256$, but is not a valid "
+                                    + "SCRAM verifier (password hash) with at most 100,000 iterations");
         }
         if (password.isEmpty()) {
-            throw SqlState.INVALID_PARAMETER.failure("the password is empty");
+            throw SqlState.INVALID_PARAMETER.failure("the password is empty; specify at least one character");
         }
         byte[] salt = new byte[ScramVerifier.SALT_BYTES];
         RANDOM.nextBytes(salt);

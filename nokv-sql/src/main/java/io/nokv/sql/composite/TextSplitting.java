@@ -66,7 +66,8 @@ final class TextSplitting {
             Patterns.Cache cache = new Patterns.Cache();
             return Computed.strict(operands, (v, frame) -> {
                 if (flags(v).contains("g")) {
-                    throw SqlState.INVALID_PARAMETER.failure(name + " does not support the flag g");
+                    throw SqlState.INVALID_PARAMETER.failure(name + " does not support the flag g"
+                            + " (global); remove it");
                 }
                 return body.apply((String) v[0], cache.get((String) v[1], flags(v)).matcher((String) v[0]), frame);
             });

@@ -82,7 +82,8 @@ public final class VersionFunctions {
 
     private static long period(long version, Execution x) {
         if (version != 0 && version < VersionTime.MIN_VERSION) {
-            throw SqlState.VERSION_TOO_OLD.failure("version " + version + " is too old to be read");
+            throw SqlState.VERSION_TOO_OLD.failure("version " + version + " is too old to be read"
+                    + "; specify a version within the retention period, or that of a snapshot");
         }
         return -(version == 0 ? x.view().version() : version);
     }

@@ -116,7 +116,8 @@ final class TempCommands {
     private static Column.Type storable(Column column) {
         if (column.type().isObjectName()) {
             throw SqlState.NOT_SUPPORTED
-                    .failure("a table cannot have a column of type " + column.type() + "; cast it to text or oid");
+                    .failure("a table cannot have a column of type " + column.type() + "; cast the column"
+                            + " to text or oid");
         }
         return column.type() == Column.Type.NULL ? Column.Type.TEXT : column.type();
     }
@@ -197,7 +198,7 @@ final class TempCommands {
         TempSchema schema = tables.current();
         for (String name : drop.names()) {
             TempTable table = schema.definitions().tableOfIndex(name).orElseThrow(() -> SqlState.UNDEFINED_OBJECT
-                    .failure("index \"" + name
+                    .failure("DROP INDEX cannot mix temporary and other indexes: index \"" + name
                             + "\" is not an index of a temporary table; drop it in a separate statement"));
             if (table.indexes().stream().anyMatch(index -> index.primary() && index.name().equals(name))) {
                 throw SqlState.DEPENDENT_OBJECTS.failure("cannot drop index " + name + ", which is a primary key");
