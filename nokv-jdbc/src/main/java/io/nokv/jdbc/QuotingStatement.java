@@ -14,7 +14,8 @@ interface QuotingStatement extends Statement {
         boolean quoted = name.length() > 2 && name.startsWith("\"") && name.endsWith("\"");
         String bare = quoted ? name.substring(1, name.length() - 1) : name;
         if (bare.isEmpty() || bare.indexOf('"') >= 0 || bare.indexOf('\0') >= 0) {
-            throw new SQLException("an identifier must not be empty or contain double quotes: '" + name + "'", "42602");
+            throw new SQLException("an identifier must not be empty or contain double quotes"
+                    + " or NUL characters: '" + name + "'", "42602");
         }
         return '"' + bare + '"';
     }

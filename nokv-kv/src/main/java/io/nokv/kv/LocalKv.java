@@ -124,7 +124,8 @@ public final class LocalKv implements TransactionalStore {
     public static void warnOfClock(long lastMillis, long nowMillis) {
         if (lastMillis - nowMillis > NOTED_MILLIS) {
             LOG.log(System.Logger.Level.WARNING,
-                    "the system time {0} is earlier than the latest stored version, {1}, so the clock is or was "
+                    "the system time {0} is earlier than the time of the latest stored version, {1},"
+                            + " so the clock is or was "
                             + "wrong. New versions continue from the stored one; "
                             + "historical queries by time are inaccurate until the clock catches up",
                     Instant.ofEpochMilli(nowMillis), Instant.ofEpochMilli(lastMillis));

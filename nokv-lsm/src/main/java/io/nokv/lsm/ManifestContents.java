@@ -53,7 +53,8 @@ public record ManifestContents(long number, int edits, long firstSegment, long f
             Manifest.Recovered found = Manifest.recover(vfs, directory);
             if (found == null) {
                 throw new NokvException(FailureCode.FILE_NOT_FOUND,
-                        directory + " contains no store: it has no CURRENT file");
+                        directory + " contains no store: it has no CURRENT file"
+                                + "; check the path of the data directory");
             }
             VersionEdit whole = VersionEdit.fold(found.edits());
             return new ManifestContents(found.number(), found.edits().size(), whole.log().firstSegment(),

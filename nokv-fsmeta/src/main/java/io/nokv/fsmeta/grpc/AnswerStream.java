@@ -72,7 +72,8 @@ final class AnswerStream<Q, R> extends ServerCall.Listener<Q> implements StreamR
     @Override
     public void onHalfClose() {
         if (messages != 1) {
-            end(method.recorder.start(), new Failure(Reason.INVALID_ARGUMENT, "this call accepts exactly one request"));
+            end(method.recorder.start(), new Failure(Reason.INVALID_ARGUMENT,
+                    "this call accepts exactly one request, but received " + messages));
         } else if (!method.threads.start(this::run)) {
             end(method.recorder.start(), new Failure(Reason.CLOSED, CallThreads.CLOSING));
         }

@@ -27,7 +27,7 @@ record CopyDialogues(Namespace namespace) {
                 long file = Integer.toUnsignedLong(request.getFile());
                 if (file >= files.size()) {
                     throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                            "invalid backup request: file index " + file + " is out of range; the copy has "
+                            "invalid backup request: file index " + file + " is out of range; the database copy has "
                                     + files.size() + " files");
                 }
                 copy.read(files.get((int) file), content -> client

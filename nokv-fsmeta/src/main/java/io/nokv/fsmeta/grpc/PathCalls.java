@@ -56,7 +56,8 @@ record PathCalls(Namespace namespace, ReadCalls reads) {
                         .setDu(reads.du(q.toBuilder().setDirectory(out.getDirectory()).setVersion(version).build())));
             }
             case LISTING_NOT_SET -> throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "the ListPath request specifies no kind of listing, or one that this server does not " + "support");
+                    "the ListPath request must set its field `listing` to a kind of listing"
+                            + " that this server supports");
         };
     }
 

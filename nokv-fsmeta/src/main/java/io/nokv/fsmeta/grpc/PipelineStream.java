@@ -91,7 +91,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
         // Counted before looking at `ending`, as the sender looks at the count after it: one of them sees the other.
         int now = unanswered.addAndGet(count);
         if (ending == null && count > Rpc.MAX_PIPELINE_CALLS) {
-            ending = new Failure(Reason.TOO_LARGE, "a message can have at most " + Rpc.MAX_PIPELINE_CALLS
+            ending = new Failure(Reason.TOO_LARGE, "a Pipeline message can have at most " + Rpc.MAX_PIPELINE_CALLS
                     + " calls, not " + count + "; calls without a response were not started");
         }
         if (ending != null) {

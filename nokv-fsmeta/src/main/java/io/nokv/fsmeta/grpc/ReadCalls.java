@@ -122,7 +122,7 @@ final class ReadCalls {
     ReadDirResponse readDir(ReadDirRequest q) {
         if (q.getWithContent()) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT,
-                    "ReadDir does not support with_content; use ReadDirPlus");
+                    "ReadDir does not support the field `with_content`; use ReadDirPlus");
         }
         ReadDirResponse.Builder out = ReadDirResponse.newBuilder();
         String mount = WireRequests.mount(q.getMount());

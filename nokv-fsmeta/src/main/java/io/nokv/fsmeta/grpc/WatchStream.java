@@ -37,7 +37,8 @@ final class WatchStream extends ServerCall.Listener<WatchSubtreeRequest> impleme
     @Override
     public void onHalfClose() {
         if (messages != 1) {
-            refuse(new Failure(Reason.INVALID_ARGUMENT, "a watch accepts exactly one request"));
+            refuse(new Failure(Reason.INVALID_ARGUMENT,
+                    "a watch accepts exactly one request, but received " + messages));
         } else if (!server.threads().start(() -> end(delivery.run()))) {
             refuse(new Failure(Reason.CLOSED, CallThreads.CLOSING));
         }

@@ -15,7 +15,8 @@ final class Counters {
         ValueHeader.read(new ByteReader(record.header()), kind);
         if (record.slots() < slots) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "stored metadata is damaged: a " + kind + " record has " + record.slots() + " slots, expected "
+                    "stored metadata is damaged: a " + kind + " record has " + record.slots() + " counters,"
+                            + " expected at least "
                             + slots);
         }
         return record;

@@ -50,7 +50,8 @@ public final class IndexedValue {
                 }
                 if (next != ESCAPED) {
                     throw new NokvException(FailureCode.CORRUPTION,
-                            "an extended attribute index is damaged: invalid escape " + next + " in an indexed value");
+                            "an extended attribute index is damaged: invalid escape byte " + next
+                                    + " in an indexed value");
                 }
             }
             value.u8(b);

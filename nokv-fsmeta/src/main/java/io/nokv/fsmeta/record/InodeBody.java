@@ -87,7 +87,7 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
         long value = in.varint();
         if (value >>> 32 != 0) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "a stored inode record is damaged: its uid or gid " + value + " is longer than 32 bits");
+                    "a stored inode record is damaged: its uid or gid " + value + " does not fit in 32 bits");
         }
         return (int) value;
     }

@@ -214,7 +214,7 @@ public record MountRecord(Mount.State state, int schemaVersion, long registeredA
                 keys.add(new ColumnIndex.Key(IndexedColumn.valueOf(column), in.u8() == 1));
             } catch (IllegalArgumentException e) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "a stored mount record is damaged: an index has the unknown column " + column, e);
+                        "a stored mount record is damaged: an index has the unknown column '" + column + "'", e);
             }
         }
         return List.copyOf(keys);

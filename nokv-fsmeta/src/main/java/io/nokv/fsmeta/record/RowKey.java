@@ -229,7 +229,8 @@ public sealed interface RowKey permits ContentKey, RowKey.Registry, RowKey.User,
         int version = in.u8();
         if (version != Keys.VERSION) {
             throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
-                    "stored key " + Bytes.show(key) + " has layout version " + version + ", but this release supports "
+                    "stored key " + Bytes.show(key) + " has layout version " + version
+                            + ", but this release supports version "
                             + Keys.VERSION);
         }
         long mount = in.orderedUnsigned();

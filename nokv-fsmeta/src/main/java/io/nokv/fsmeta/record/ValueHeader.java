@@ -39,7 +39,8 @@ final class ValueHeader {
         int letter = in.u8();
         if (magic != MAGIC || letter != kind.letter()) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "stored metadata is damaged: invalid record header " + Integer.toHexString(magic) + " "
+                    "stored metadata is damaged: invalid record header bytes 0x"
+                            + Integer.toHexString(magic) + " 0x"
                             + Integer.toHexString(letter) + "; expected a " + kind + " record");
         }
         int version = in.u8();

@@ -163,7 +163,8 @@ final class WriteBuffer {
             record = record.apply(delta);
             if (record == null) {
                 throw NokvException.invalid(
-                        "the counter update " + delta + " exceeds the bounds of the record at " + Bytes.show(key)
+                        "the counter update " + delta + " exceeds the bounds of the counter at key "
+                                + Bytes.show(key)
                                 + ", which this transaction wrote");
             }
         }

@@ -13,7 +13,7 @@ public record BackupReader(SliceIndex index, LayerStore store) {
     public BackupReader {
         if (!index.isComplete()) {
             throw new NokvException(FailureCode.CORRUPTION,
-                    "the backup is damaged: its parts do not all have the same version");
+                    "the backup is damaged: its parts were not all taken at the same database version");
         }
     }
 

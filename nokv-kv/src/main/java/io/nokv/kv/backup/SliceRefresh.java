@@ -75,7 +75,7 @@ final class SliceRefresh {
         if (!Arrays.equals(RowLists.digest(rows), page.digest())) {
             if (predicted != null) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "the backup failed: the rows received for " + covered
+                        "the backup failed: the rows received for the key range " + covered
                                 + " do not match the checksum that the cluster sent; repeat the backup");
             }
             predicted = rows;

@@ -239,7 +239,8 @@ final class RegionReads {
         RegionDescriptor region = route.region();
         long index = page(route, VersionedKey.userRange(region.range()), false, at, 0, patience).position.index();
         if (replicas.awaitReader(region, index, at, Math.min(REPLICA_NANOS, patience.leftNanos())) == null) {
-            throw new NokvException(FailureCode.OVERLOADED, "the replicas of this node have not caught up with version "
+            throw new NokvException(FailureCode.OVERLOADED, "cannot read yet: "
+                    + "the replicas of this node have not caught up with version "
                     + at.value() + "; try again, or use another node");
         }
         replicas.learn(region, new Position(at, index));

@@ -106,7 +106,8 @@ final class ReplicaCatchUp {
                 return next.ranges;
             }
             if (patience.isOver()) {
-                throw patience.failure("the replicas of this node have not caught up with version " + version.value()
+                throw patience.failure("cannot read yet: "
+                        + "the replicas of this node have not caught up with version " + version.value()
                         + "; try again, or use another node");
             }
             patience.pause();

@@ -250,7 +250,9 @@ public final class RegionWrites {
                 case OnePhaseCommit.Outcome.Refused(var why) -> new Decision.Ended(new CommitAnswer.Refused(why));
                 case OnePhaseCommit.Outcome.Committed _ ->
                     throw new NokvException(FailureCode.UNKNOWN_OUTCOME,
-                            "the same commit request arrived twice at the leader; the outcome of the transaction is unknown");
+                            "the same commit request arrived twice at the leader;"
+                                    + " the outcome of the transaction is unknown"
+                                    + ", so check whether it took effect before repeating it");
                 case OnePhaseCommit.Outcome.Ready ready -> {
                     ticket = writer.submit(ChangeLog.note(ready.seal(commitTs), commitTs, writes.annotation()),
                             writes.mutations());

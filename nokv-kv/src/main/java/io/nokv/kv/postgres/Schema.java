@@ -97,7 +97,8 @@ final class Schema {
             boolean hasData = hasRows(statement, "rows");
             if (!hasRows(statement, "store")) {
                 if (hasData) {
-                    throw new NokvException(FailureCode.CORRUPTION, "nokv.rows has data but nokv.store is empty or"
+                    throw new NokvException(FailureCode.CORRUPTION, "cannot open the PostgreSQL store: the table "
+                            + "nokv.rows has data but nokv.store is empty or"
                             + " missing; finish restoring the schema nokv before starting a server");
                 }
                 create(statement, TABLES);
@@ -114,7 +115,8 @@ final class Schema {
             }
             if (!hasRows(statement, "writers")) {
                 if (format == FORMAT && hasData) {
-                    throw new NokvException(FailureCode.CORRUPTION, "nokv.rows has data but nokv.writers is empty or"
+                    throw new NokvException(FailureCode.CORRUPTION, "cannot open the PostgreSQL store: "
+                            + "the table nokv.rows has data but nokv.writers is empty or"
                             + " missing; finish restoring the schema nokv before starting a server");
                 }
                 create(statement, SHARED_TABLES);

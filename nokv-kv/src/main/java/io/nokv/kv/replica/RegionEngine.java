@@ -111,7 +111,8 @@ public class RegionEngine implements Engine {
     @Override
     public long ingest(String directory, Ingest how, WriteBatch beside) {
         throw NokvException
-                .invalid("internal error: files cannot be ingested directly into a region's replica");
+                .invalid("internal error: files cannot be ingested directly into a region's replica"
+                        + "; this is a bug in NoKV");
     }
 
     @Override

@@ -66,7 +66,8 @@ public final class KeyPrefixes {
             PrefixRule rule = new PrefixRule(in.u8(), in.u8(), in.u8() == ESCAPED);
             if (family == null) {
                 throw new NokvException(FailureCode.CORRUPTION,
-                        "stored engine metadata is damaged: key prefixes refer to an unknown column family");
+                        "stored engine metadata is damaged: the key prefix settings"
+                                + " refer to an unknown column family");
             }
             read = read.with(family, rule);
         }

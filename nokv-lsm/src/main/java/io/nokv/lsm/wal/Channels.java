@@ -62,7 +62,8 @@ final class Channels {
         Known found = known.get(consumer.channel());
         if (found == null || found.consumer != consumer) {
             throw NokvException
-                    .invalid("internal error: the write-ahead log was not opened for the consumer " + consumer.name());
+                    .invalid("internal error: the write-ahead log was not opened for the consumer " + consumer.name()
+                            + "; this is a bug in NoKV");
         }
         return new End(consumer, found.hold, log, commit);
     }

@@ -160,7 +160,7 @@ final class Fetch {
     private void checkSpace(long bytes) {
         long free = staging.vfs().freeBytes();
         if (free - options.spareBytes() < bytes) {
-            throw new NokvException(FailureCode.NO_SPACE, directory + ": no space for a snapshot of " + bytes
+            throw new NokvException(FailureCode.NO_SPACE, directory + ": no space for a Raft snapshot of " + bytes
                     + " bytes; " + free + " bytes are free, of which " + options.spareBytes() + " are reserved");
         }
     }
@@ -343,7 +343,8 @@ final class Fetch {
                 return message;
             }
             if (now - heardAtNanos >= options.silenceNanos()) {
-                throw new NokvException(FailureCode.TIMEOUT, "the store that sends the snapshot has not responded for "
+                throw new NokvException(FailureCode.TIMEOUT, "cannot fetch a Raft snapshot: "
+                        + "the sending node has not responded for "
                         + (now - heardAtNanos) / 1_000_000 + " ms");
             }
             if (now - untilNanos >= 0) {

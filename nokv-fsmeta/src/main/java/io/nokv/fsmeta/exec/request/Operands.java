@@ -91,7 +91,8 @@ record Operands(Operand source, @Nullable Operand destination) {
         }
         if (change.mutation() instanceof Mutation.Rename r && !Objects.equals(r.mount(), r.toMount())) {
             throw new NamespaceException(Reason.CROSS_MOUNT,
-                    "cannot rename from mount " + r.mount() + " to mount " + r.toMount());
+                    "cannot rename from mount " + r.mount() + " to mount " + r.toMount()
+                            + ": a rename must stay within one mount");
         }
     }
 

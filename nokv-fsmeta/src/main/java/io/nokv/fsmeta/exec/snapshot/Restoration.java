@@ -265,7 +265,7 @@ final class Restoration {
     static NamespaceException gone(Found row, long files) {
         return new NamespaceException(Reason.NOT_FOUND,
                 "cannot restore " + files + " files, starting with " + NameEscapes.escape(row.after().path())
-                        + ": inode " + row.inode() + " was deleted or moved out of the directory; "
+                        + ": its inode " + row.inode() + " was deleted or moved out of the directory; "
                         + "use the missing-files option to skip or recreate such files");
     }
 

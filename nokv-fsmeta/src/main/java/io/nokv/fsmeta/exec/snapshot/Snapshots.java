@@ -130,7 +130,8 @@ public final class Snapshots {
             byte[] row = txn.get(key);
             if (row == null) {
                 throw new NamespaceException(Reason.SNAPSHOT_NOT_FOUND,
-                        "mount " + name + " has no snapshot of directory " + root + " at version " + version);
+                        "mount " + name + " has no snapshot of directory inode " + root
+                                + " at version " + version);
             }
             txn.delete(key);
             return info(name, root, version, NamespaceReads.decoded(key, row, SnapshotRecord::decode));
