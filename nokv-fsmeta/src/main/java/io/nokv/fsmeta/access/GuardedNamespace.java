@@ -201,7 +201,11 @@ final class GuardedNamespace implements LocalNamespace {
 
     @Override
     public Entry lookup(String mount, long parent, FileName name, long version) {
-        return read(mount, version, () -> all.lookup(mount, parent, name, version), part -> part.lookup(parent, name));
+        return read(mount, version, () -> all.lookup(mount, parent, name, version), part -> {
+            part.requireLookup(parent, name);
+            // Unlike a view, the namespace checks the permissions of an identity that is sent with the call.
+            return all.lookup(mount, parent, name, part.version());
+        });
     }
 
     @Override
@@ -323,7 +327,10 @@ final class GuardedNamespace implements LocalNamespace {
 
     @Override
     public DiskUsage du(String mount, long directory, long version) {
-        return read(mount, version, () -> all.du(mount, directory, version), part -> part.du(directory, () -> {}));
+        return read(mount, version, () -> all.du(mount, directory, version), part -> {
+            part.requireList(directory);
+            return rights.identity() == null ? all.du(mount, directory, part.version()) : part.du(directory, () -> {});
+        });
     }
 
     /** What is below a directory that is seen at both versions is seen, too. */

@@ -9,12 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.nokv.fsmeta.api.Attributes;
+import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.Condition;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mutation;
@@ -93,6 +95,22 @@ class GuardedPathsTest {
         }
         assertFalse(outcomes.contains("done"), outcomes::toString);
         return outcomes;
+    }
+
+    @Test
+    void theIdentityOfACallIsCheckedInsideAGrant() {
+        LocalNamespace ada = userWithGrant(own, Privilege.READ);
+        mkdir("/home/ada/closed", 0700);
+        long closed = ada.lookup(MOUNT, own, FileName.of("closed"), 0).inode();
+        fs.file(closed, "f");
+        CallContext stranger = CallContext.of(new Identity(1_000, 1_000, Set.of(), 0));
+        for (Namespace namespace : List.of(fs.namespace(), ada)) {
+            assertEquals(Reason.PERMISSION_DENIED,
+                    refusal(() -> stranger.call(() -> namespace.lookup(MOUNT, closed, FileName.of("f"), 0))));
+            assertEquals(Reason.PERMISSION_DENIED,
+                    refusal(() -> stranger.call(() -> namespace.stat(MOUNT, EntryPath.of("/home/ada/closed/f"), 0))));
+            assertEquals(Reason.UNSUPPORTED, refusal(() -> stranger.call(() -> namespace.du(MOUNT, own, 0))));
+        }
     }
 
     @Test
