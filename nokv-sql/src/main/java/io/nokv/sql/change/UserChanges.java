@@ -33,6 +33,13 @@ public final class UserChanges {
                 users.setIdentity(user, identity);
                 apply(rest, namespace, mount);
             }
+            case UserStatement.WithIdentity(UserStatement.Create rest, String user, Identity identity) when rest.login()
+                    && !rest.superuser() -> {
+                // A failure between these commits must not leave a user who can log in without POSIX checks.
+                users.create(user, verifier(rest.password()), false, false);
+                users.setIdentity(user, identity);
+                users.alter(user, null, null, true);
+            }
             case UserStatement.WithIdentity s -> {
                 apply(s.rest(), namespace, mount);
                 users.setIdentity(s.user(), s.identity());
