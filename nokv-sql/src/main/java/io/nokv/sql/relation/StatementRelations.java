@@ -51,6 +51,7 @@ public final class StatementRelations implements RelationResolver {
     private final Function<String, @Nullable ViewDefinition> stored;
     private final Map<String, ViewDefinition> used = new HashMap<>();
     private int expanded;
+    private boolean usesTemporary;
     private final BitSet versionParameters = new BitSet();
 
     /**
@@ -100,7 +101,7 @@ public final class StatementRelations implements RelationResolver {
     }
 
     public boolean areBuiltIn() {
-        return temporary().equals(TempDefinitions.NONE) && usedViews().isEmpty();
+        return !usesTemporary && usedViews().isEmpty();
     }
 
     public TempDefinitions temporary() {
@@ -146,6 +147,7 @@ public final class StatementRelations implements RelationResolver {
             throw SqlState.NOT_SUPPORTED
                     .failure("view " + name.name() + " is not updatable; change the underlying tables instead");
         }
+        usesTemporary |= table != null;
         return table;
     }
 
@@ -242,6 +244,7 @@ public final class StatementRelations implements RelationResolver {
             return written;
         }
         if (name.mayBeTemporary() && !scope.inStoredView && temporary.has(name.name())) {
+            usesTemporary = true;
             ViewDefinition view = temporary.views().get(name.name());
             return view != null
                     ? expand(view, new Scope(Set.of(), false, scope.depth + 1), written.getParserPosition())

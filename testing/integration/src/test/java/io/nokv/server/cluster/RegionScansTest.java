@@ -229,6 +229,7 @@ class RegionScansTest {
                 List<String> plan = run(found, "EXPLAIN ANALYZE " + sql);
                 assertTrue(measured(plan, "fragments") >= 4, plan::toString);
             }
+            execute(found, "CREATE TEMP TABLE unused (n INT)").close();
             assertEquals(1, measured(run(found, "EXPLAIN ANALYZE SELECT name FROM entries LIMIT 2"), "fragments"));
             String past = "SELECT count(*), sum(size) FROM TABLE(SUBTREE('/', 0, " + snapshot + "))";
             assertEquals(run(expected, past), run(found, past));
