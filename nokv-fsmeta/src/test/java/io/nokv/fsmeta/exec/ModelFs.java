@@ -251,6 +251,9 @@ public final class ModelFs {
         if (ModelNode.isRemoved(nodes, mutation)) {
             return Outcome.no(Reason.NOT_FOUND);
         }
+        if (ModelNode.changesTrashEntry(nodes, mutation)) {
+            return Outcome.no(Reason.NOT_PERMITTED);
+        }
         TreeMap<Long, Limit> limits = new TreeMap<>(quotas);
         TreeMap<Long, Used> before = quotas.isEmpty() ? null : counted();
         undo = quotas.isEmpty() ? null : new TreeMap<>();

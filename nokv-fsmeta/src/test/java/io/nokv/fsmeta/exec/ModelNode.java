@@ -91,6 +91,17 @@ final class ModelNode {
                 at -> at == Inodes.RECLAIMED || at == Inodes.TRASH && r.mode() == Mutation.RenameMode.EXCHANGE);
     }
 
+    /** Returns whether the mutation changes the attributes of a directory directly below the trash. */
+    static boolean changesTrashEntry(Map<Long, ModelNode> nodes, Mutation mutation) {
+        long inode = switch (mutation) {
+            case Mutation.SetAttr set -> set.inode();
+            case Mutation.SetXattr set -> set.inode();
+            case Mutation.RemoveXattr remove -> remove.inode();
+            default -> 0;
+        };
+        return pathUp(nodes, inode).indexOf(Inodes.TRASH) == 1;
+    }
+
     /** As a create makes it. */
     static ModelNode of(NewInode n, long inode, ModelNode parent, long nowNs) {
         ModelNode node = new ModelNode(inode, n.type());
