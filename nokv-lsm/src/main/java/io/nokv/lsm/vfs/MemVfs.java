@@ -121,7 +121,7 @@ public final class MemVfs implements Vfs {
     /** As {@link #failWriteback(VfsFile, NokvException)} of every file with dirty pages; whether somebody was told is left to chance. */
     public synchronized void failWritebacks(Entropy entropy) {
         NokvException cause = new NokvException(FailureCode.IO_ERROR,
-                "simulated I/O error: writing back dirty pages failed while no process was running");
+                "simulated I/O error: the operating system could not write cached pages to disk");
         forEachFile(root, new LinkedHashSet<>(), content -> {
             if (content.isDirty()) {
                 content.failWriteback(cause, entropy.nextInt(2) == 0);

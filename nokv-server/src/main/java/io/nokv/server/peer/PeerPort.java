@@ -83,7 +83,8 @@ final class PeerPort implements AutoCloseable {
                 }
                 default -> throw new NamespaceException(Reason.UNSUPPORTED,
                         "the call " + method.getName()
-                                + " cannot be forwarded between active servers; send it to a server's gRPC port");
+                                + " is not served on this port, which active servers use to reach each other;"
+                                + " connect to the port grpc.port of any server");
             };
         } catch (NamespaceException e) {
             // The caller repeats the call at the next leader.

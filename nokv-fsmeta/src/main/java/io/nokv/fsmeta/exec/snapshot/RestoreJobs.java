@@ -226,7 +226,7 @@ public final class RestoreJobs {
             job.takenOver = true;
             throw new NamespaceException(Reason.OVERLOADED,
                     "another node has taken over the restore in mount " + job.mount.name()
-                            + ", and continues it in the background");
+                            + "; do not repeat the restore, because that node completes it in the background");
         }
         changes.txn.check(job.key());
     }
