@@ -5,12 +5,17 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
  * For each {@linkplain Topics topic}, an upper bound on the version of its last change. Caches stay valid while their topic's mark does not move.
  * After FoundationDB's metadata version. Thread-safe.
  */
 public final class ChangeMarks {
+    private static final int SLOTS = 1_024;
+
+    /** Whether any topic of a slot has a mark. A path lookup checks two topics per component, and most of them have none. */
+    private final AtomicIntegerArray marked = new AtomicIntegerArray(SLOTS);
     private final Map<Long, Timestamp> marks = new ConcurrentHashMap<>();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Timestamp floor;
@@ -21,7 +26,16 @@ public final class ChangeMarks {
     }
 
     public Timestamp last(long topic) {
-        return Timestamp.max(marks.getOrDefault(topic, Timestamp.ZERO), floor);
+        return marked.get(slot(topic)) == 0 ? floor : Timestamp.max(marks.getOrDefault(topic, Timestamp.ZERO), floor);
+    }
+
+    private static int slot(long topic) {
+        return (int) (topic & (SLOTS - 1));
+    }
+
+    private void mark(long topic, Timestamp version) {
+        marked.set(slot(topic), 1);
+        marks.merge(topic, version, Timestamp::max);
     }
 
     /** Returns a required topic that has changed, if there is one. */
@@ -41,7 +55,7 @@ public final class ChangeMarks {
     public OptionalLong admit(Topics topics, Timestamp commitTs) {
         OptionalLong outdated = outdated(topics);
         if (outdated.isEmpty() && !topics.announced().isEmpty()) {
-            topics.announced().forEach(topic -> marks.merge(topic, commitTs, Timestamp::max));
+            topics.announced().forEach(topic -> mark(topic, commitTs));
             notifyListeners();
         }
         return outdated;
@@ -51,7 +65,7 @@ public final class ChangeMarks {
     public void learn(Timestamp newFloor, Map<Long, Timestamp> changed) {
         boolean moved = newFloor.isAfter(floor) || !changed.isEmpty();
         floor = Timestamp.max(floor, newFloor);
-        changed.forEach((topic, version) -> marks.merge(topic, version, Timestamp::max));
+        changed.forEach(this::mark);
         if (moved) {
             notifyListeners();
         }

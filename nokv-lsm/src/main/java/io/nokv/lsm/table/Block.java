@@ -20,7 +20,7 @@ import java.util.Arrays;
  * entry* (2 or 4 bytes: where entry i begins)* (u8:fingerprint u8:1 + i)*         (up to 255 entries)
  * </pre>
  *
- * <p>Immutable, but for the hash table, which the first point read that finds the block in the cache fills in; whoever does so
+ * <p>Immutable, but for the hash table, which a point read fills in once the block has been used repeatedly; whoever does so
  * at the same time writes the same.
  *
  * <p>The memory of a block that the cache has kept is used again once nobody holds the block: not the cache, and none of those
@@ -31,6 +31,7 @@ final class Block extends Cached {
     /** Entries from one whose key is whole to the next. */
     static final int INTERVAL = 16;
     private static final int MOST_HASHED = 255;
+    private static final int USES_BEFORE_HASHING = 3;
     private static final int OBJECT_BYTES = 88 + 32;
     private static final int ARRAY_HEADER_BYTES = 16;
     private static final VarHandle SHORTS = MethodHandles.byteArrayViewVarHandle(short[].class,
@@ -291,7 +292,7 @@ final class Block extends Cached {
      * that halve their way: that is for blocks that are read again, not for one that a look-up has just loaded.
      */
     boolean hasHashes() {
-        return buckets > 0 && (hashed || uses() > 0);
+        return buckets > 0 && (hashed || uses() >= USES_BEFORE_HASHING);
     }
 
     @Override

@@ -125,6 +125,10 @@ class BlockSearchTest {
                 for (int j = 0; j < 50; j++) {
                     PointLookup lookup = lookup(random, tails);
                     Entry expected = expected(entries, lookup);
+                    if (j >= 25) {
+                        // Repeated use switches the block from binary search to its hash table.
+                        block.used();
+                    }
                     if (BlockSearch.find(block, tails, lookup) == BlockSearch.Outcome.WALK) {
                         walks++;
                         assertFalse(lookup.isFound());

@@ -29,9 +29,9 @@ public final class PathHints {
     private final Map<Name, Long> directories = new ConcurrentHashMap<>();
     private final @Nullable DirectoryCache cache;
 
-    public PathHints(TxnRunner runner) {
+    public PathHints(TxnRunner runner, long cacheBytes) {
         this.enabled = runner.isDistributed();
-        this.cache = enabled ? null : new DirectoryCache(runner);
+        this.cache = enabled ? null : new DirectoryCache(runner, cacheBytes);
     }
 
     /** Returns the cache for a walk, or null if the walk could see uncommitted writes or start in the trash. */

@@ -32,6 +32,11 @@ public record ExecutorOptions(int attempts, long backoffMicros, int groupWindow,
                 watchBytes, millis, columnCacheBytes, columnPageRows, totals);
     }
 
+    /** Returns the memory limit of the cache of path ancestors. Like the column cache, it grows with the heap. */
+    public long ancestorCacheBytes() {
+        return columnCacheBytes / 5;
+    }
+
     public ExecutorOptions withColumnCache(long bytes, int pageRows) {
         return new ExecutorOptions(attempts, backoffMicros, groupWindow, trackedDirectories, requestTtlMillis,
                 watchEvents, watchBytes, trashMillis, bytes, pageRows, totals);

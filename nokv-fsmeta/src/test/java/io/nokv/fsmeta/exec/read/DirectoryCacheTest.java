@@ -1,0 +1,66 @@
+package io.nokv.fsmeta.exec.read;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.record.DentryRecord;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Which directories stay cached when there are more of them than slots. Directory {@code n + 1} is the only child of directory {@code n}. */
+class DirectoryCacheTest {
+    private static final long MOUNT = 1;
+    private static final long VERSION = 1;
+    private static final int INITIAL_SLOTS = 1 << 16;
+    private static final int DIRECTORIES = 300_000;
+    private static final FileName SHORT = FileName.of("d");
+
+    private final NamespaceUnderTest t = NamespaceUnderTest.open();
+
+    @AfterEach
+    void close() {
+        t.close();
+    }
+
+    private static void put(DirectoryCache cache, long parent, FileName name) {
+        cache.put(MOUNT, new NamespaceReads.Found(parent, name, new DentryRecord.Remote(parent + 1, FileType.DIRECTORY),
+                VERSION), VERSION);
+    }
+
+    private static boolean isCached(DirectoryCache cache, long parent, FileName name) {
+        long found = cache.get(MOUNT, parent, name.bytes(), VERSION);
+        if (found != 0) {
+            assertEquals(parent + 1, found);
+        }
+        return found != 0;
+    }
+
+    private long cachedAfterFilling(long limitBytes, FileName name) {
+        DirectoryCache cache = new DirectoryCache(t.runner, limitBytes);
+        LongStream.range(0, DIRECTORIES).forEach(parent -> put(cache, parent, name));
+        return LongStream.range(0, DIRECTORIES).filter(parent -> isCached(cache, parent, name)).count();
+    }
+
+    @Test
+    void theCacheGrowsOnlyWithinItsLimit() {
+        assertTrue(cachedAfterFilling(0, SHORT) <= INITIAL_SLOTS);
+        long cached = cachedAfterFilling(16 << 20, SHORT);
+        assertTrue(cached > INITIAL_SLOTS && cached < DIRECTORIES / 2, () -> cached + " directories are cached");
+        assertTrue(cachedAfterFilling(16 << 20, FileName.of("d".repeat(255))) <= INITIAL_SLOTS);
+    }
+
+    @Test
+    void aDirectoryStaysCachedOnlyWhileItIsUsed() {
+        DirectoryCache cache = new DirectoryCache(t.runner, 0);
+        for (long parent = 0; parent < DIRECTORIES; parent++) {
+            put(cache, parent, SHORT);
+            assertTrue(isCached(cache, 0, SHORT));
+        }
+        LongStream.range(1, 20L * INITIAL_SLOTS).forEach(parent -> put(cache, parent, SHORT));
+        assertEquals(0, cache.get(MOUNT, 0, SHORT.bytes(), VERSION));
+    }
+}
