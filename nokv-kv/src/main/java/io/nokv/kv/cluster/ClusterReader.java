@@ -30,7 +30,9 @@ final class ClusterReader implements RowReader {
 
     @Override
     public @Nullable StoredRow get(byte[] key) {
-        return multiGet(List.of(key)).getFirst();
+        Patience patience = regions.clientPatience();
+        return regions.router().retry(Regions.place(key), patience,
+                route -> reads.get(route, List.of(key), at, patience, ReadMeter.current())).getFirst();
     }
 
     @Override
