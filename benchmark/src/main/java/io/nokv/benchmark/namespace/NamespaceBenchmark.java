@@ -20,7 +20,7 @@ public final class NamespaceBenchmark implements Callable<Integer> {
     /** The factor by which the files of an unlink cell exceed those that the previous rate would remove. */
     private static final double SPARE_FILES = 1.2;
 
-    @Option(names = "--targets", split = ",", defaultValue = "postgresql,hdfs,juicefs,embedded,grpc,pipeline,jdbc,echo", description = "Which systems, of: ${DEFAULT-VALUE}, cluster: three processes, asked through a pipeline to the one that leads, follower: the same through another node, onenode: the same with a cluster of one, pgjdbc: the server over PostgreSQL's protocol, and inpostgres: as embedded, with the rows in a PostgreSQL database.")
+    @Option(names = "--targets", split = ",", defaultValue = "postgresql,hdfs,juicefs,embedded,grpc,pipeline,jdbc,echo", description = "Which systems, of: ${DEFAULT-VALUE}, cluster: a pipeline to the leader of three nodes with one region, follower: the same through another node, spread: a pipeline to one of three nodes that split and balance regions, onenode: a cluster of one node, pgjdbc: the server over PostgreSQL's protocol, and inpostgres: as embedded, with the rows in a PostgreSQL database.")
     private List<String> targets;
 
     @Option(names = "--clients", split = ",", defaultValue = "1,16", description = "Numbers of clients (default: ${DEFAULT-VALUE}).")
@@ -62,7 +62,7 @@ public final class NamespaceBenchmark implements Callable<Integer> {
     @Option(names = "--raw", description = "Writes every cell as a tab-separated line to this file.")
     private Path raw;
 
-    @Option(names = "--before", paramLabel = "TREE", description = "The source tree of another version: its server runs beside this one, for the targets grpc, pipeline and jdbc.")
+    @Option(names = "--before", paramLabel = "TREE", description = "The source tree of another version: its server runs beside this one, for every target that is a NoKV server or cluster.")
     private Path before;
 
     @Override

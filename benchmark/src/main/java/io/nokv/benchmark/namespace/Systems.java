@@ -30,6 +30,8 @@ import java.util.stream.Stream;
 /** The systems under test of one run, each started once, in processes of their own but for the embedded one. */
 final class Systems implements AutoCloseable {
     static final String BEFORE = "-before";
+    private static final Set<String> SERVER_TARGETS = Set.of("grpc", "pipeline", "jdbc", "pgjdbc", "cluster",
+            "spread", "follower", "onenode");
 
     private final List<Target> targets = new ArrayList<>();
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
@@ -53,7 +55,7 @@ final class Systems implements AutoCloseable {
     /** Adds the targets of the server once more, with the server of the source tree {@code tree}. */
     void addOtherVersion(Path tree, List<String> names, Path directory) throws IOException {
         Systems other = start(tree.toAbsolutePath().resolve("nokv"),
-                names.stream().filter(Set.of("grpc", "pipeline", "jdbc")::contains).map(name -> name + BEFORE).toList(),
+                names.stream().filter(SERVER_TARGETS::contains).map(name -> name + BEFORE).toList(),
                 directory.resolve("before"));
         open.push(other);
         targets.addAll(other.targets);
@@ -106,8 +108,9 @@ final class Systems implements AutoCloseable {
             }
             case "grpc" -> add(new NamespaceTarget(name, name, () -> client(directory, false), false));
             case "pipeline" -> add(new NamespaceTarget(name, name, () -> client(directory, true), true));
-            case "cluster", "onenode" -> {
-                String address = cluster(directory.resolve(name), name.equals("cluster") ? 3 : 1);
+            case "cluster", "spread", "onenode" -> {
+                String address = cluster(directory.resolve(name), name.startsWith("onenode") ? 1 : 3,
+                        name.startsWith("spread"));
                 add(new NamespaceTarget(name, name, () -> connect(address, true), true));
             }
             case "follower" -> {
@@ -167,16 +170,24 @@ final class Systems implements AutoCloseable {
         return addresses;
     }
 
-    /** Starts processes that hold one database; returns where the one that leads takes namespace calls. */
-    private String cluster(Path directory, int nodes) throws IOException {
-        String launcher = ServerProcess.launcher();
+    /**
+     * Starts a cluster, and returns the gRPC address of its leader.
+     *
+     * @param maySplit false to keep the data in one region, so that the leader stays the leader of all data
+     */
+    private String cluster(Path directory, int nodes, boolean maySplit) throws IOException {
+        String launcher = otherLauncher == null ? ServerProcess.launcher() : otherLauncher.toString();
         String place = directory.toAbsolutePath().toString();
         Map<String, String> environment = Map.of("NOKV_JAVA_OPTS", ServerProcess.JVM_OPTIONS);
         open.push(() -> ChildProcess.start(List.of(launcher, "cluster", "down", "--dir", place), environment,
-                line -> line.startsWith("ended ")));
+                line -> line.startsWith("stopped ") || line.startsWith("ended ")));
         ChildProcess up = ChildProcess.start(
                 List.of(launcher, "cluster", "up", "--dir", place, "--nodes", Integer.toString(nodes)), environment,
                 line -> line.startsWith("Connect "));
+        if (!maySplit) {
+            ChildProcess.start(List.of(launcher, "cluster", "operators", "--dir", place, "--pause"), environment,
+                    _ -> true).close();
+        }
         up.heard().stream().map(line -> line.strip().split("\\s+"))
                 .filter(words -> words.length > 5 && words[1].equals("follows")).findFirst()
                 .ifPresent(words -> follower = words[5]);

@@ -44,7 +44,8 @@ final class RaftReport {
     }
 
     private static boolean isOurs(System system) {
-        return system == System.NOKV || system == System.NOKV_64 || system == System.NOKV_3;
+        return system == System.NOKV || system == System.NOKV_64 || system == System.NOKV_3
+                || system == System.NOKV_COUNT;
     }
 
     private static Cell median(List<Cell> cells) {

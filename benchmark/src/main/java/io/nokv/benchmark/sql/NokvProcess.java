@@ -3,6 +3,7 @@ package io.nokv.benchmark.sql;
 import io.nokv.server.cli.Main;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -14,6 +15,7 @@ import java.util.regex.Pattern;
 
 /** A server in a process of its own, which the benchmarks reach with PostgreSQL's driver. */
 record NokvProcess(Process process, String postgresAddress) implements AutoCloseable {
+    private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
     private static final Pattern READY = Pattern.compile("^ready .*postgres=(\\S+)");
 
     /** Starts the {@code nokv} command with the JVM options of the launcher. */
@@ -23,6 +25,10 @@ record NokvProcess(Process process, String postgresAddress) implements AutoClose
                         "-XX:+UseCompactObjectHeaders", "-XX:+ExitOnOutOfMemoryError",
                         "-Djava.util.logging.config.file=", "-Dio.netty.leakDetection.level=disabled",
                         "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+        if (arguments[0].equals("server") && Files.isReadable(HUGE_PAGES)
+                && Files.readString(HUGE_PAGES).contains("[madvise]")) {
+            command.add("-XX:+UseTransparentHugePages");
+        }
         command.addAll(jvmOptions);
         String extra = System.getenv("NOKV_JAVA_OPTS");
         if (extra != null && !extra.isBlank()) {
