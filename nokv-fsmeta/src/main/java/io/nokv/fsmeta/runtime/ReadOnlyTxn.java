@@ -19,7 +19,7 @@ final class ReadOnlyTxn implements Txn {
 
     private static NokvException refused() {
         return new NokvException(FailureCode.READ_ONLY,
-                "cannot write: this replica is read-only; send changes to a regular port of the cluster");
+                "cannot write: this replica is read-only; connect to the main gRPC or SQL port of a node");
     }
 
     @Override

@@ -95,7 +95,7 @@ public record ClusterSummary(boolean serves, long answering, long needed) {
 
     private static String describeLoad(Region region) {
         return " with " + region.getCommitsPerSecond() + " commits/s and " + region.getReadsPerSecond() + " reads/s"
-                + (region.getHotDirectory().isEmpty() ? "" : ", most in " + region.getHotDirectory());
+                + (region.getHotDirectory().isEmpty() ? "" : ", busiest directory " + region.getHotDirectory());
     }
 
     /** Names the busiest few of the matching regions. */
