@@ -44,9 +44,19 @@ public final class Tier {
      * tiers print the build's fixed seed, and any other seed comes from {@code --all}.
      */
     public static int size(int normal, int full) {
+        return CURRENT.equals("all") || replaysFreshSeed() ? full : normal;
+    }
+
+    /**
+     * Returns the length of a search that could run for hours: {@code soak} with {@code -Dnokv.soak=true}, and {@code bounded} otherwise. The bounded
+     * search must be the beginning of the longer one, because a replay of either has the longer length.
+     */
+    public static int soak(int bounded, int soak) {
+        return Boolean.getBoolean("nokv.soak") || replaysFreshSeed() ? soak : bounded;
+    }
+
+    private static boolean replaysFreshSeed() {
         String seed = System.getProperty("nokv.seed");
-        boolean isFull = CURRENT.equals("all")
-                || (seed != null && !seed.equals(System.getProperty("nokv.seeds")));
-        return isFull ? full : normal;
+        return seed != null && !seed.equals(System.getProperty("nokv.seeds"));
     }
 }

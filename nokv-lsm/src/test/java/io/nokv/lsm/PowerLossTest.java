@@ -22,7 +22,7 @@ class PowerLossTest {
     @Test
     @Tag("slow")
     void atEveryCallOfLargerWorkloads() {
-        for (int run = 0; run < 5; run++) {
+        for (int run = 0; run < Tier.soak(1, 5); run++) {
             TestWorld.seeded(getClass(), random -> System.out.println(cutEverywhere(random, 300, 1)));
         }
     }

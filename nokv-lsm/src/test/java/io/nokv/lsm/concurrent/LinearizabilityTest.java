@@ -44,19 +44,19 @@ class LinearizabilityTest {
     @Tag("slow")
     @ValueSource(classes = {ConcurrentMemtable.Art.class, ConcurrentMemtable.Skip.class})
     void memtablesForLong(Class<?> memtable) {
-        stress(memtable, 100, 10_000);
+        stress(memtable, Tier.soak(20, 100), Tier.soak(1_000, 10_000));
     }
 
     @Test
     @Tag("slow")
     void theTreeForLong() {
-        modelCheck(ConcurrentMemtable.Art.class, 100, 5_000);
+        modelCheck(ConcurrentMemtable.Art.class, Tier.soak(10, 100), Tier.soak(500, 5_000));
     }
 
     @Test
     @Tag("slow")
     void anEngineForLong() {
-        engineUnderStress(100, 1_000);
+        engineUnderStress(Tier.soak(10, 100), Tier.soak(100, 1_000));
     }
 
     private static void engineUnderStress(int scenarios, int runs) {

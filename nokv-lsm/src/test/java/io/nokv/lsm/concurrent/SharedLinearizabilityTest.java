@@ -20,7 +20,7 @@ class SharedLinearizabilityTest {
     @Test
     @Tag("slow")
     void cachesFilesAndVersionsForLong() {
-        sharedUnderStress(100, 3_000);
+        sharedUnderStress(Tier.soak(10, 100), Tier.soak(450, 3_000));
     }
 
     private static void sharedUnderStress(int scenarios, int runs) {

@@ -37,8 +37,8 @@ class EngineKillTest {
 
     @Test
     @Tag("slow")
-    void twoHundredRounds() {
-        TestWorld.seeded(getClass(), random -> rounds(random, 200));
+    void manyRounds() {
+        TestWorld.seeded(getClass(), random -> rounds(random, Tier.soak(20, 200)));
     }
 
     private void rounds(TestWorld.Seeded random, int count) throws Exception {

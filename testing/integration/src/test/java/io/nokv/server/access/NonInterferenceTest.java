@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag(Tier.INTEGRATION)
 class NonInterferenceTest {
-    private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(700, 100_000));
+    private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(700, Tier.soak(5_000, 100_000)));
     private static final int STEPS_PER_ROUND = 300;
     /** After this many rounds the servers are replaced. */
     private static final int MAX_ROUNDS = 35;

@@ -46,8 +46,8 @@ class KillTest {
 
     @Test
     @Tag("slow")
-    void nothingAcknowledgedIsLostInFiftyRounds() throws Exception {
-        rounds(50);
+    void nothingAcknowledgedIsLostInManyRounds() throws Exception {
+        rounds(Tier.soak(6, 50));
     }
 
     private void rounds(int count) throws Exception {

@@ -72,7 +72,7 @@ class PowerCutSweepTest {
     @Test
     @Tag("slow")
     void everyCallOfManyRecordedWorkloads() {
-        Seeds.run(PowerCutSweepTest.class, "everyCallOfManyRecordedWorkloads", 20,
+        Seeds.run(PowerCutSweepTest.class, "everyCallOfManyRecordedWorkloads", Tier.soak(1, 20),
                 (seed, replay) -> sweep(seed, replay, 60, 1));
     }
 }
