@@ -80,7 +80,7 @@ class ConcurrentModelTest {
     @Tag("slow")
     void historiesOfAllPrimitivesAreLinearizableForLong(TestStore store) throws Exception {
         Replay.run(getClass(), "historiesOfAllPrimitivesAreLinearizableForLong", entropy -> {
-            int runs = Integer.getInteger("nokv.runs", 100) / (store == TestStore.POSTGRES ? 10 : 1);
+            int runs = Integer.getInteger("nokv.runs", Tier.soak(20, 100)) / (store == TestStore.POSTGRES ? 10 : 1);
             for (int i = 0; i < runs; i++) {
                 run(store, 1 + 2 * (i % 2), entropy, ConcurrentHashMap.newKeySet());
             }

@@ -106,7 +106,7 @@ class RandomOperationsTest {
     @Tag("slow")
     void theNamespaceDoesWhatAPlainFileSystemDoesForLong(TestStore store) throws Exception {
         Replay.run(getClass(), "theNamespaceDoesWhatAPlainFileSystemDoesForLong", entropy -> {
-            for (int i = 0; i < 20; i++) {
+            for (int i = 0; i < Tier.soak(1, 20); i++) {
                 try (NamespaceUnderTest fs = store.namespace()) {
                     new Run(store, fs, entropy).operations(OPERATIONS);
                 }
