@@ -340,6 +340,14 @@ public final class ReplicatedEngine extends RegionEngine {
 
     /** Deletions that are under way do not count: only rows that nobody reads any more are deleted in a family with tails. */
     @Override
+    public <T> T firstUpTo(Family family, byte[] key, long maxTail, EntryReader<T> reader) {
+        // The local engine skips the tables whose versions are all too old, but it lacks the pending writes.
+        return family == Family.WRITE && pending.first(family, key, VersionedKey.TIMESTAMP_BYTES) == null
+                ? engine.firstUpTo(family, key, maxTail, reader)
+                : super.firstUpTo(family, key, maxTail, reader);
+    }
+
+    @Override
     public <T> T first(Family family, byte[] key, Snapshot snapshot, EntryReader<T> reader) {
         Map.Entry<byte[], PendingWrites.Pending> write = snapshot != null || family != Family.WRITE
                 ? null
