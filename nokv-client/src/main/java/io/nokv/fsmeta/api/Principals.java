@@ -34,7 +34,8 @@ public final class Principals {
         } catch (NumberFormatException e) {
             throw new NamespaceException(Reason.NOT_AUTHENTICATED,
                     "authentication failed: the caller is identified as \"" + principal
-                            + "\", but the user id in that text is not a number", e);
+                            + "\", but the user id in that text is not a number",
+                    e);
         }
     }
 }

@@ -108,7 +108,8 @@ final class NamespaceParts {
         changeSets = new ChangeSets(runner, ports, options, counters, settings, mounts, numbers, usageCommits, quotas,
                 trash,
                 lockWaits, led, totals, this::isRestoring);
-        viewSources = new ViewSources(mounts, quotas, snapshots, trash, new PathHints(runner, options.ancestorCacheBytes()),
+        viewSources = new ViewSources(mounts, quotas, snapshots, trash,
+                new PathHints(runner, options.ancestorCacheBytes()),
                 new AncestorCache(runner), changeSets.liveSessions, changeSets.horizons, totals,
                 ColumnCache.open(runner, ports.clock(), options.columnCacheBytes(), options.columnPageRows()));
         transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,

@@ -114,7 +114,8 @@ final class ExternalSorter implements AutoCloseable {
     private NokvException failure(IOException cause) {
         return new NokvException(FailureCode.IO_ERROR,
                 "cannot sort the list of paths using the temporary directory " + scratch.directory()
-                        + ": " + cause, cause);
+                        + ": " + cause,
+                cause);
     }
 
     @Override

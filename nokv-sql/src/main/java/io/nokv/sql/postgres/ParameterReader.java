@@ -39,7 +39,8 @@ final class ParameterReader {
         if (known == null) {
             throw new SqlFailure("0A000", "NOT_SUPPORTED",
                     "parameter " + number + ": binary values of the type with OID " + type
-                            + " are not supported; send the value in text format", null);
+                            + " are not supported; send the value in text format",
+                    null);
         }
         if (known.size() > 0 && known.id() != Column.Type.NAME && known.size() != value.length) {
             throw new SqlFailure("22P03", "INVALID_PARAMETER",

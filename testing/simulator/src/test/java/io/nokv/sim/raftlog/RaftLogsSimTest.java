@@ -81,6 +81,7 @@ class RaftLogsSimTest {
     @Test
     @Tag("slow")
     void thePowerIsCutAtEveryCallOfManyWorkloads() {
-        Seeds.run(RaftLogsSimTest.class, "thePowerIsCutAtEveryCallOfManyWorkloads", Tier.soak(2, 20), RaftLogsSimTest::sweep);
+        Seeds.run(RaftLogsSimTest.class, "thePowerIsCutAtEveryCallOfManyWorkloads", Tier.soak(2, 20),
+                RaftLogsSimTest::sweep);
     }
 }
