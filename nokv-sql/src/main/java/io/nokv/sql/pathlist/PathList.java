@@ -33,6 +33,7 @@ public final class PathList implements AutoCloseable {
     private final Set<String> notices = new LinkedHashSet<>();
     private boolean hasAllXattrs;
     private boolean hasUnreadRows;
+    private boolean hasRejectedRows;
     private long size;
     private @Nullable TreeCursor cursor;
     private @Nullable PathEntry pending;
@@ -73,6 +74,7 @@ public final class PathList implements AutoCloseable {
     public void reject(Rejection rejection) {
         hasUnreadRows |= rejection.kind() == Rejection.Kind.MALFORMED
                 || rejection.kind() == Rejection.Kind.INVALID_VALUE;
+        hasRejectedRows = true;
         rejects.accept(rejection);
     }
 
@@ -149,7 +151,8 @@ public final class PathList implements AutoCloseable {
 
     /** Returns whether a rejected row may name an entry that exists. The list then does not show what the source has lost. */
     public boolean hasUnreadRows() {
-        return hasUnreadRows;
+        // If no row was accepted, a wrong prefix is more likely than an empty source.
+        return hasUnreadRows || (hasRejectedRows && size == 0);
     }
 
     void addNotice(String notice) {

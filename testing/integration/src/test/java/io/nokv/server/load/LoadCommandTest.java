@@ -188,6 +188,14 @@ class LoadCommandTest {
     }
 
     @Test
+    void aPrefixThatMatchesNoRowDeletesNothing() {
+        load("old\n").expect(0);
+        assertContains(load("path,size\ns3://bucket/old,0\n", "--strip-prefix", "s3://other", "--sync", "--delete",
+                "--rejects", directory.resolve("rejects.csv").toString()).expect(0).err(), "nothing is deleted");
+        assertEquals(List.of("/old 0"), tree());
+    }
+
+    @Test
     void aSyncWritesOnlyTheDifferencesAndKeepsOtherAttributes() {
         load("path,size,label\nsame,1,x\ngrown,1,x\ncleared,1,x\ngone/deep/f,1,\nfile,1,\ndir/f,1,\n").expect(0);
         client.apply(new Mutation.SetXattr(mount, inode("/grown"), XattrName.of("user.mine"), "y".getBytes(UTF_8),
