@@ -142,7 +142,8 @@ public final class ConfigLayers {
         try {
             if (type == List.class) {
                 value = ConfigJson.mapper().valueToTree(List.of(text.split(",")));
-            } else if (type == Boolean.class || type == Map.class) {
+            } else if (type == Boolean.class || type == Map.class
+                    || (type == Integer.class && Schema.bounds(field) == null)) {
                 value = ConfigJson.mapper().readTree(text);
             } else if (Schema.bounds(field) != null && Schema.bounds(field).parse(text) != null) {
                 value = LongNode.valueOf(Schema.bounds(field).parse(text));

@@ -105,6 +105,14 @@ class ConfigFileTest {
     }
 
     @Test
+    void theEnvironmentSetsTheNodeNumber() {
+        ConfigLayers layers = ConfigFile.layers(null, directory)
+                .environment(Map.of("NOKV_CLUSTER_NODE", "2", "NOKV_CLUSTER_MEMBERS", """
+                        {"1": "127.0.0.1:1", "2": "127.0.0.1:2", "3": "127.0.0.1:3"}"""));
+        assertEquals(2, layers.config().cluster().node());
+    }
+
+    @Test
     void theEnvironmentWinsOverTheFileAndTheCommandLineOverBoth() throws Exception {
         write(ConfigFile.DEFAULT_NAME, """
                 { "data": "/file", "mount": "file", "listen": "127.0.0.2", "retentionMillis": "90 min" }""");
