@@ -30,6 +30,7 @@ public final class VersionFunctions {
     public static final String AS_PERIOD = "nokv_version_period";
     /** Converts a duration to seconds. */
     public static final String SECONDS = "nokv_seconds";
+    private static final long HOURS_PER_YEAR = 8_766;
     private static final Column.Type TEXT = Column.Type.VARCHAR;
     private static final Column.Type BIGINT = Column.Type.BIGINT;
 
@@ -49,9 +50,15 @@ public final class VersionFunctions {
         table.add(AS_PERIOD, Signature.of(Column.Type.TIMESTAMP, List.of(BIGINT),
                 Computed.ofSession("VERSION", (v, frame) -> period(Values.whole(v[0]), (Execution) frame))));
         table.add(SECONDS, VersionFunctions::number);
-        table.add(SECONDS, BIGINT, List.of(Column.Type.INTERVAL), v -> Math.ceilDiv(((Interval) v[0]).millis(), 1_000));
+        table.add(SECONDS, BIGINT, List.of(Column.Type.INTERVAL), v -> seconds((Interval) v[0]));
         table.add("SNAPSHOT_EXPIRY", Signature.of(Column.Type.TIMESTAMP, List.of(TEXT, BIGINT, BIGINT),
                 Computed.ofSession("SNAPSHOT_EXPIRY", VersionFunctions::expiry)));
+    }
+
+    /** Counts 30 days for a month and 365.25 days for a year, as {@code extract(epoch FROM interval)} does. */
+    private static long seconds(Interval interval) {
+        long hours = (interval.months() / 12) * HOURS_PER_YEAR + 24L * Interval.MONTH_DAYS * (interval.months() % 12);
+        return hours * 3_600 + Math.ceilDiv(interval.millis(), 1_000);
     }
 
     /** Passes a number or a NULL on as it is. */

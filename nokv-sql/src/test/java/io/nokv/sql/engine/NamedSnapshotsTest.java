@@ -61,6 +61,13 @@ final class NamedSnapshotsTest {
     }
 
     @Test
+    void yearsAndMonthsCountTowardsTheTimeToLive() {
+        sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', ttl => INTERVAL '4 years 1 month 1 day')");
+        assertEquals(List.of(Long.toString(ManualClock.START_MILLIS + (1_461 + 30 + 1) * 86_400_000L)),
+                sql.lines("SELECT snapshot_expiry(mount, root_inode, read_version) FROM snapshots"));
+    }
+
+    @Test
     void anExpiredSnapshotIsRetired() {
         sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'short', ttl => INTERVAL '1' HOUR)");
         sql.rows("SELECT * FROM SNAPSHOT_SUBTREE('/', label => 'always')");
