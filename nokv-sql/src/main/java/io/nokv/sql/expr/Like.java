@@ -16,11 +16,22 @@ public final class Like {
     private final boolean ignoreCase;
     /** What texts must end with when that is all the pattern asks; else null. */
     private final String suffix;
+    /** The required start of the text if the pattern demands nothing else; otherwise null. */
+    private final String start;
 
     private Like(int[] pattern, boolean ignoreCase) {
         this.pattern = pattern;
         this.ignoreCase = ignoreCase;
         this.suffix = ignoreCase ? null : suffix(pattern);
+        this.start = ignoreCase ? null : start(pattern);
+    }
+
+    private static String start(int[] pattern) {
+        int length = 0;
+        while (length < pattern.length && pattern[length] >= 0 && pattern[length] < Character.MIN_SURROGATE) {
+            length++;
+        }
+        return length == pattern.length - 1 && pattern[length] == ANY_RUN ? new String(pattern, 0, length) : null;
     }
 
     /** Not with characters of two chars: one could be found in the middle of another. */
@@ -97,6 +108,9 @@ public final class Like {
 
     /** @param checkPoint called every few thousand steps; may throw */
     public boolean matches(String text, Runnable checkPoint) {
+        if (start != null) {
+            return text.startsWith(start);
+        }
         if (suffix != null) {
             return text.endsWith(suffix);
         }

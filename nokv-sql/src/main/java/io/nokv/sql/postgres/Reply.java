@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.type.DataType;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
@@ -164,7 +165,8 @@ final class Reply {
 
     private static void value(ByteBuf out, Object value, Column.Type type, boolean binary, ZoneId zone) {
         if (type == Column.Type.VARCHAR) {
-            ByteBufUtil.writeUtf8(out, (String) value);
+            // One bulk copy is faster than encoding character by character into a direct buffer.
+            out.writeBytes(((String) value).getBytes(StandardCharsets.UTF_8));
         } else if (binary) {
             DataTypes.of(type).write(value, out);
         } else {
