@@ -23,15 +23,9 @@ public final class Like {
         this.pattern = pattern;
         this.ignoreCase = ignoreCase;
         this.suffix = ignoreCase ? null : suffix(pattern);
-        this.start = ignoreCase ? null : start(pattern);
-    }
-
-    private static String start(int[] pattern) {
-        int length = 0;
-        while (length < pattern.length && pattern[length] >= 0 && pattern[length] < Character.MIN_SURROGATE) {
-            length++;
-        }
-        return length == pattern.length - 1 && pattern[length] == ANY_RUN ? new String(pattern, 0, length) : null;
+        boolean isPlainPrefix = !ignoreCase && isPrefixOnly()
+                && java.util.Arrays.stream(pattern).allMatch(c -> c < Character.MIN_SURROGATE);
+        this.start = isPlainPrefix ? prefix() : null;
     }
 
     /** Not with characters of two chars: one could be found in the middle of another. */
