@@ -366,6 +366,9 @@
         <test.excludedGroups/>
         <test.timeout>1d</test.timeout>
         <test.seeds/>
+        <!-- Long tests are limited by the CPU: the optimizing compiler pays off, and a third JVM only delays the other two. -->
+        <test.compilerLevel>4</test.compilerLevel>
+        <test.waitingForks>2</test.waitingForks>
         <!-- SimulatedScaleTest keeps the disks and memtables of 100 stores in one heap. -->
         <test.simulatorHeap>6g</test.simulatorHeap>
       </properties>
