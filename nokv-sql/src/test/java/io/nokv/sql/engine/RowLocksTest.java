@@ -251,6 +251,16 @@ final class RowLocksTest {
     }
 
     @Test
+    void aChangeOverTheNamespaceApiIsDetectedAfterTheHolderHasAdvancedPastIt() {
+        long inode = Long.parseLong(run(a, "SELECT inode FROM files WHERE path = '/q/1' FOR UPDATE"));
+        SQL.fs.namespace().apply(new Mutation.SetXattr(NamespaceUnderTest.MOUNT, inode, XattrName.ofEscaped("user.a"),
+                new byte[1], Mutation.XattrMode.CREATE), null);
+        assertEquals("0", run(a, file(2, "FOR UPDATE")));
+        assertEquals("changed 1", run(a, grow(1)));
+        assertEquals("40001", run(a, "COMMIT"));
+    }
+
+    @Test
     void theUsualStatementsOfAWorkerStartOnAThreadForShortWork() {
         String claim = "SELECT inode FROM files WHERE path LIKE '/q/%' ORDER BY path LIMIT 1 FOR UPDATE SKIP LOCKED";
         for (String sql : List.of(FREE, claim,

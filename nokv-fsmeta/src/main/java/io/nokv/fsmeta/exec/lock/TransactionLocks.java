@@ -21,9 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** The row locks of one transaction. It is used by the thread of the transaction, and read by the renewal of leases. */
 public final class TransactionLocks {
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    private record LockedRow(byte[] key, long readVersion) {}
+
     private final RowLocks locks;
     private final TxnRunner runner;
     private final Txn txn;
@@ -34,6 +38,8 @@ public final class TransactionLocks {
     private final LinkedHashSet<Lock> held = new LinkedHashSet<>();
     /** The key of the row with the attributes, for each lock other than WRITE. */
     private final Map<Lock, byte[]> guarded = new HashMap<>();
+    /** The guarded rows that were current when they were locked. The commit itself detects only changes after the transaction's final version. */
+    private final Map<Lock, LockedRow> lockedRows = new HashMap<>();
     /** Whether the table may have a lock of this owner. */
     private boolean registered;
     private volatile boolean lost;
@@ -112,15 +118,24 @@ public final class TransactionLocks {
             }
         }
         View latest = runner.latest();
-        if (latest.version() <= txn.version()) {
-            return List.of();
+        List<View.Versioned> now = latest.version() <= txn.version() ? null : latest.multiGetVersioned(keys);
+        List<Integer> changed = new ArrayList<>();
+        for (int i = 0; i < keys.size(); i++) {
+            // The commit validates the rows that this transaction has written.
+            if (rows.get(i) == null || txn.written(keys.get(i)) != null) {
+                continue;
+            }
+            if (now != null && hasChanged(now.get(i), txn.version())) {
+                changed.add(i);
+            } else if (granted.get(i).mode() != Mode.WRITE) {
+                lockedRows.putIfAbsent(granted.get(i), new LockedRow(keys.get(i), txn.version()));
+            }
         }
-        List<View.Versioned> now = latest.multiGetVersioned(keys);
-        // The commit validates the rows that this transaction has written.
-        return IntStream.range(0, keys.size())
-                .filter(i -> rows.get(i) != null && txn.written(keys.get(i)) == null
-                        && (now.get(i) == null || now.get(i).version() > txn.version()))
-                .boxed().toList();
+        return changed;
+    }
+
+    private static boolean hasChanged(View.@Nullable Versioned row, long since) {
+        return row == null || row.version() > since;
     }
 
     /** Returns the number of locks, which is a mark for {@link #releaseSince}. */
@@ -162,6 +177,7 @@ public final class TransactionLocks {
             mutex.unlock();
         }
         some.forEach(guarded::remove);
+        some.forEach(lockedRows::remove);
         locks.release(owner, some);
     }
 
@@ -180,6 +196,15 @@ public final class TransactionLocks {
     public void prepareCommit() {
         requireNotLost();
         guarded.values().forEach(txn::check);
+        List<LockedRow> earlier = lockedRows.values().stream().filter(row -> row.readVersion < txn.version()).toList();
+        if (!earlier.isEmpty()) {
+            List<View.Versioned> now = runner.viewAt(txn.version())
+                    .multiGetVersioned(earlier.stream().map(LockedRow::key).toList());
+            if (IntStream.range(0, earlier.size()).anyMatch(i -> hasChanged(now.get(i), earlier.get(i).readVersion))) {
+                throw new NamespaceException(Reason.CONFLICT,
+                        "another client changed a row that this transaction had locked; retry the transaction");
+            }
+        }
     }
 
     /** Releases all locks. The version is 0 unless the transaction has committed changes. */
