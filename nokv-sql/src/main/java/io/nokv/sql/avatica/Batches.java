@@ -44,7 +44,7 @@ final class Batches {
     static Meta.ExecuteBatchResult run(ClientConnection c, Supplier<long[]> changes) {
         c.requireTransaction();
         SqlSession session = c.session;
-        boolean own = session.autoCommit();
+        boolean own = session.autoCommit() && !session.inTransaction();
         long[] counts;
         if (own) {
             session.setAutoCommit(false);
