@@ -66,6 +66,8 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
     /** Do not wait for the answers of the started ones. */
     private volatile boolean cut;
 
+    /** Whether calls arrived after {@link #ending} was set. They get no reply, so the stream must not end with OK. */
+    private volatile boolean dropped;
     /** Written and read by the sender only. */
     private boolean closed;
 
@@ -95,6 +97,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
                     + " calls, not " + count + "; calls without a response were not started");
         }
         if (ending != null) {
+            dropped = true;
             unanswered.addAndGet(-count);
             send();
             return;
@@ -388,7 +391,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
         if (closed || ended.get() || unanswered.get() != 0 && !cut) {
             return;
         }
-        if (halfClosed && !cut) {
+        if (halfClosed && !cut && !dropped) {
             closed = true;
             call.close(Status.OK, new Metadata());
         } else if (end != null) {

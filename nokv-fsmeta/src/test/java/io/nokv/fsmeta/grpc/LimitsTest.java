@@ -283,6 +283,27 @@ class LimitsTest {
     }
 
     @Test
+    void aHalfClosedPipelineReportsRejectedCalls() throws Exception {
+        Gate gate = new Gate();
+        namespace.answer(_ -> {
+            gate.pass();
+            return 5L;
+        });
+        try (Served served = new Served(namespace)) {
+            RawPipeline pipeline = served.pipeline();
+            pipeline.send(message(1));
+            gate.awaitEntered(1);
+            pipeline.send(message(1_025));
+            pipeline.halfClose();
+            // This stream shares the connection, so the server has seen the half-close when it ends.
+            assertTrue(served.pipeline().finish().status().isOk());
+            gate.open(1);
+            assertEquals(5, pipeline.reply().getReadVersion().getVersion());
+            assertEquals(Reason.TOO_LARGE, pipeline.end().reason().reason());
+        }
+    }
+
+    @Test
     void theCallsOfOneMessageOfAPipeline() throws Exception {
         namespace.answer(_ -> 5L);
         try (Served served = new Served(namespace)) {
