@@ -149,6 +149,9 @@ final class HttpLink implements DatabaseLink {
                 return WireNames.fromWire(answer);
             } catch (SocketTimeoutException e) {
                 drop();
+                if (!sent && first != null) {
+                    throw unknown(first);
+                }
                 throw new LinkFailure(sent ? "08S01" : "08001", sent
                         ? "no response from " + server + " within " + options.networkTimeoutMillis()
                                 + " ms; the request may or may not have taken effect"
@@ -161,7 +164,7 @@ final class HttpLink implements DatabaseLink {
                                     + (servers.size() == 1 ? server + ": " : "any server: ") + e.getMessage(), e)
                             : unknown(first);
                 }
-                if (e instanceof SSLHandshakeException) {
+                if (e instanceof SSLHandshakeException && first == null) {
                     // With TLS 1.3 a client hears with the first answer that its certificate is refused.
                     throw new LinkFailure("08001", server + " rejected the connection: " + e.getMessage(), e);
                 }
