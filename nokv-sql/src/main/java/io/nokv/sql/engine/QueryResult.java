@@ -89,6 +89,7 @@ final class QueryResult implements SqlResult {
         }
         ArrayDeque<Object[]> rest = new ArrayDeque<>();
         kept = execution.furtherBudget();
+        execution.goOn();
         try {
             while (rest.size() < rowsLeft) {
                 Object[] row = cursor.next();
