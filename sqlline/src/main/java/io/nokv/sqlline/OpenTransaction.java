@@ -13,7 +13,18 @@ final class OpenTransaction {
 
     /** @param command as {@link Script} cuts it */
     static boolean isChange(String command) {
-        return CHANGES.contains(SqlLexer.firstWord(command));
+        String first = SqlLexer.firstWord(command);
+        if (!first.equals("WITH")) {
+            return CHANGES.contains(first);
+        }
+        // The main statement follows the closing parenthesis of the last WITH query.
+        SqlLexer lexer = new SqlLexer(command);
+        for (boolean follows = false; lexer.nextSignificant() != SqlLexer.Kind.END; follows = lexer.is(')')) {
+            if (follows && CHANGES.contains(lexer.word())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     void changed(long affected) {
