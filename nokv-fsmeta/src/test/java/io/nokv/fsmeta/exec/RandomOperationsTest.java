@@ -164,6 +164,8 @@ class RandomOperationsTest {
                     }
                 }
                 compareEverything();
+                // Only some runs try to change an entry of the trash.
+                refusals.remove(Reason.NOT_PERMITTED);
                 assertEquals(REFUSALS, refusals, "which refusals the run met");
             } catch (RuntimeException | Error e) {
                 recent.forEach(System.err::println);

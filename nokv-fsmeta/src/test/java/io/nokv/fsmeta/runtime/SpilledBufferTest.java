@@ -51,8 +51,11 @@ class SpilledBufferTest {
     void readsAndRollbacksAreTheSame() throws Exception {
         Replay.run(getClass(), "readsAndRollbacksAreTheSame", entropy -> {
             try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
-                compare(entropy, new TransactionSpace(new Ports(new ManualClock(), entropy, scheduler, new MemVfs()),
-                        new AtomicLong()));
+                // A single transaction with all the steps would exceed the heap limit of a database without a disk.
+                for (int round = 0; round < Tier.size(1, 20); round++) {
+                    compare(entropy, new TransactionSpace(
+                            new Ports(new ManualClock(), entropy, scheduler, new MemVfs()), new AtomicLong()));
+                }
             }
         });
     }
@@ -62,7 +65,7 @@ class SpilledBufferTest {
         WriteBuffer spilling = new WriteBuffer();
         List<Integer> marks = new ArrayList<>();
         int number = 0;
-        for (int step = 0; step < Tier.size(15_000, 500_000); step++) {
+        for (int step = 0; step < Tier.size(15_000, 25_000); step++) {
             // Runs of ascending keys split pages differently.
             number = entropy.nextInt(20) == 0 ? entropy.nextInt(KEYS) : (number + 1) % KEYS;
             byte[] key = key(number);

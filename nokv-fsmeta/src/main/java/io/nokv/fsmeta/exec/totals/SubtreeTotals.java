@@ -220,6 +220,8 @@ public final class SubtreeTotals {
 
     /** Runs the background work that is due on this node, and waits for it. */
     public void await() {
+        // After a start, a mount is followed only once its totals have been looked for.
+        builds.await();
         rounds.wake();
         rounds.await();
         builds.await();
