@@ -302,6 +302,7 @@
           <properties>
             <configurationParameters>
               junit.jupiter.execution.timeout.default = ${test.timeout}
+              junit.jupiter.execution.timeout.mode = disabled_on_debug
               junit.jupiter.execution.timeout.threaddump.enabled = true
             </configurationParameters>
           </properties>
