@@ -12,11 +12,13 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNumericLiteral;
 import org.apache.calcite.sql.SqlOperatorTable;
+import org.apache.calcite.sql.SqlTableFunction;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorCatalogReader;
 import org.apache.calcite.sql.validate.SqlValidatorImpl;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
+import org.apache.calcite.util.Static;
 import org.jspecify.annotations.Nullable;
 
 /** A validator that types scalar calls by the rules of a {@link FunctionTable}. */
@@ -37,6 +39,16 @@ public abstract class TypedValidator extends SqlValidatorImpl {
     /** Returns the type that the client declared for a parameter, or null if the type is to be inferred. */
     protected @Nullable RelDataType declaredType(SqlDynamicParam parameter) {
         return null;
+    }
+
+    @Override
+    public RelDataType deriveType(SqlValidatorScope scope, SqlNode node) {
+        // Calcite makes this check only after it has typed the alias, which fails for a table function.
+        if (node.getKind() == SqlKind.AS && ((SqlCall) node).operand(0) instanceof SqlCall call
+                && call.getOperator() instanceof SqlTableFunction) {
+            throw Static.RESOURCE.cannotCallTableFunctionHere(call.getOperator().getName()).ex();
+        }
+        return super.deriveType(scope, node);
     }
 
     @Override

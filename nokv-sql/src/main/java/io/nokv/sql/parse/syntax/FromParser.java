@@ -12,7 +12,6 @@ import java.util.Set;
 import org.apache.calcite.sql.JoinConditionType;
 import org.apache.calcite.sql.JoinType;
 import org.apache.calcite.sql.SqlCall;
-import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlFunctionCategory;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlJoin;
@@ -21,6 +20,7 @@ import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSnapshot;
+import org.apache.calcite.sql.SqlTableFunction;
 import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWindow;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -261,7 +261,7 @@ final class FromParser {
             in.expect(")");
         }
         if (!function.equals("unnest") && OperatorTable.named(function).stream()
-                .anyMatch(operator -> operator.isAggregator() || !(operator instanceof SqlFunction))) {
+                .anyMatch(operator -> !(operator instanceof SqlTableFunction))) {
             throw SqlState.UNDEFINED_FUNCTION
                     .failure(
                             function + " cannot be called in FROM; call it in the select list instead"
