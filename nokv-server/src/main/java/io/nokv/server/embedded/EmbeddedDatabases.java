@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.jdbc.DatabaseLink;
 import io.nokv.jdbc.EmbeddedProvider;
 import io.nokv.server.config.ConfigException;
+import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
 import io.nokv.server.database.SharedDatabases.Lease;
@@ -12,10 +13,19 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Opens databases of this process for the JDBC driver. Thread-safe. */
 public final class EmbeddedDatabases implements EmbeddedProvider {
     private static final String CANNOT_OPEN = "08001";
+    private static final Map<String, DatabaseOptions> CONFIGURED = new ConcurrentHashMap<>();
+
+    /** Makes later connections to {@code directory} keep trash and history as long as {@code config} says, because a URL cannot specify that. */
+    public static void useRetentionOf(NokvConfig config, Path directory) {
+        DatabaseOptions defaults = DatabaseOptions.defaults();
+        CONFIGURED.put(directory.toString(), new DatabaseOptions(defaults.engine(),
+                DatabaseOptions.of(config).transactions(), config.trashMillis(), defaults.mount()));
+    }
 
     @Override
     public boolean accepts(String kind) {
@@ -31,7 +41,7 @@ public final class EmbeddedDatabases implements EmbeddedProvider {
             }
             Lease lease = kind.equals("mem")
                     ? SharedDatabases.inMemory(target, options)
-                    : SharedDatabases.ofDirectory(Path.of(target), options);
+                    : SharedDatabases.ofDirectory(Path.of(target), CONFIGURED.getOrDefault(target, options));
             return new EmbeddedLink(lease.database().sql(), lease.database().ports(), options.mount(), lease::close);
         } catch (NokvException | NamespaceException | InvalidPathException | ConfigException e) {
             throw new SQLException("cannot open " + target + ": " + e.getMessage(), CANNOT_OPEN, e);

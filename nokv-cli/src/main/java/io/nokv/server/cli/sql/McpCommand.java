@@ -60,7 +60,7 @@ public final class McpCommand implements Callable<Integer> {
         if (url == null) {
             where.requireDatabase();
         }
-        String at = url != null ? url : SqlCommand.url(where.dataDirectory(), where.config().mount());
+        String at = url != null ? url : SqlCommand.configuredUrl(where, where.config().mount());
         try (DatabaseTools tools = DatabaseTools.open(at, new Limits(seconds, rows, (int) bytes))) {
             McpServer.serve(tools, VersionCommand.versions(), terminal.in(), terminal.out());
             return ExitCode.OK;

@@ -4,6 +4,7 @@ import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ConfigArguments;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
+import io.nokv.server.embedded.EmbeddedDatabases;
 import io.nokv.sqlline.Shell;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -94,7 +95,7 @@ public final class SqlCommand implements Callable<Integer> {
         }
         String at = url != null
                 ? withMount(url, mount)
-                : url(where.dataDirectory(), mount == null ? where.config().mount() : mount);
+                : configuredUrl(where, mount == null ? where.config().mount() : mount);
         if (output == null && !parquet) {
             return Shell.run(at, statements, file, settings, terminal.shell());
         }
@@ -150,6 +151,12 @@ public final class SqlCommand implements Callable<Integer> {
     public static boolean isTyped(String statement, byte[] commandLine) {
         return new String(commandLine, StandardCharsets.ISO_8859_1)
                 .contains(new String(statement.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
+    }
+
+    /** Returns the URL of the data directory, whose connections will apply the configured retention of trash and history. */
+    public static String configuredUrl(ConfigArguments where, String mount) {
+        EmbeddedDatabases.useRetentionOf(where.config(), where.dataDirectory());
+        return url(where.dataDirectory(), mount);
     }
 
     public static String url(Path directory, String mount) {

@@ -77,7 +77,7 @@ public final class UserCommand implements Runnable {
             if (url == null) {
                 where.requireFiles();
             }
-            String at = url != null ? url : SqlCommand.url(where.dataDirectory(), where.config().mount());
+            String at = url != null ? url : SqlCommand.configuredUrl(where, where.config().mount());
             try (Connection connection = DriverManager.getConnection(at);
                     Statement statement = connection.createStatement()) {
                 run(statement);

@@ -5,8 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.server.cli.sql.SqlCommand;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class SqlCommandTest {
     @Test
@@ -28,6 +32,19 @@ class SqlCommandTest {
                         SELECT name /* a /* b */ ; DELETE FROM entries; -- */ FROM entries""");
         assertEquals("\"name\"\n\"keep\"\n", run.out(), run.err());
         assertFalse(run.err().contains("rolled back"), run.err());
+    }
+
+    @Test
+    void aDataDirectoryIsOpenedWithTheConfiguredTrashPeriod(@TempDir Path directory) throws IOException {
+        String data = directory.resolve("data").toString();
+        String config = Files.writeString(directory.resolve("nokv.json"), "{\"trashMillis\": 0}").toString();
+        CapturedRun.of("sql", "--data", data, "-e", "INSERT INTO files (path) VALUES ('/d/kept')").expect(0);
+        String version = CapturedRun.of("sql", "--data", data, "--format", "csv", "-e", "SELECT max(version) FROM entries")
+                .expect(0).out().replaceAll("(?s).*?(\\d{10,}).*", "$1");
+        CapturedRun.of("sql", "--data", data, "--config", config, "-e",
+                "INSERT INTO files (path) VALUES ('/d/added'); SELECT * FROM RESTORE_SUBTREE('/d', " + version + ")").expect(0);
+        String trash = CapturedRun.of("trash", "list", "--data", data).expect(0).out();
+        assertFalse(trash.contains("/d"), trash);
     }
 
     /** What RETURNING gives stands in the output; a transaction that is left open is told all the same. */
