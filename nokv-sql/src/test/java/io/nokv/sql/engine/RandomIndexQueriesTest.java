@@ -55,7 +55,7 @@ final class RandomIndexQueriesTest {
             "SELECT name FROM dentries WHERE name > {name} AND name <= {name}",
             "SELECT parent, name FROM entries WHERE gid = {id} AND name < {name}",
             "SELECT path FROM files WHERE extension IS NULL AND size = {size}",
-            "SELECT path FROM files WHERE extension IN ('gz', 't') OR extension IS NULL AND size = 7",
+            "SELECT path FROM files WHERE (extension IN ('gz', 't') OR extension IS NULL) AND size = 7",
             "SELECT path FROM files ORDER BY extension DESC NULLS LAST, path LIMIT {count}",
             "SELECT path FROM files WHERE extension = {extension} ORDER BY size DESC, path LIMIT {count}",
             "SELECT path FROM files WHERE uid = {id} ORDER BY mtime_ns, path LIMIT {count}",

@@ -1,5 +1,6 @@
 package io.nokv.server.access;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -12,6 +13,9 @@ import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.nokv.fsmeta.api.Caller;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.grpc.wire.PackedEntries;
+import io.nokv.fsmeta.grpc.wire.WireValues;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
@@ -90,7 +94,24 @@ final class UserConnection implements AutoCloseable {
     }
 
     private static String text(Message message) {
-        return TextFormat.printer().emittingSingleLine(true).printToString(message);
+        return TextFormat.printer().emittingSingleLine(true).printToString(unpacked(message));
+    }
+
+    /** Replaces packed directory entries by their text, so that their versions are compared like all others. */
+    private static Message unpacked(Message message) {
+        Message.Builder result = message.toBuilder();
+        message.getAllFields().forEach((field, value) -> {
+            if (field.getName().equals("packed_entries")) {
+                result.setField(field, ByteString.copyFromUtf8(PackedEntries.decode(Namespace.ROOT_INODE, (ByteString) value)
+                        .stream().map(entry -> text(WireValues.pageEntry(entry))).toList().toString()));
+            } else if (value instanceof Message nested) {
+                result.setField(field, unpacked(nested));
+            } else if (value instanceof List<?> items) {
+                result.setField(field,
+                        items.stream().map(item -> item instanceof Message nested ? unpacked(nested) : item).toList());
+            }
+        });
+        return result.build();
     }
 
     /** Sends one request and returns the responses until the call ends, or until a watch has caught up. */

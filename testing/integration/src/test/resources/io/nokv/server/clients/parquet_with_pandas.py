@@ -1,4 +1,5 @@
 """Writes a file list as Parquet, or checks what NoKV wrote after it loaded that list."""
+import os
 import sys
 from decimal import Decimal
 
@@ -16,3 +17,6 @@ else:
     row = pd.read_parquet(sys.argv[3]).iloc[0]
     assert (row["name"], row["fixed"], str(row["d"]), row["absent"]) == ("é", Decimal("5.00"), "2026-01-02", None), row
     assert list(row["list"]) == [5, 1] and row["name_bytes"] == "é".encode(), row
+# Arrow's threads can abort the process while the interpreter shuts down.
+sys.stdout.flush()
+os._exit(0)
