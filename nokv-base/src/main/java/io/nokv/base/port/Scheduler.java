@@ -33,6 +33,9 @@ public interface Scheduler {
      */
     default void makeWay() {}
 
+    /** Lets other runnable tasks go first. A task of {@link #execute} is never preempted, so a loop that may never wait must call this. */
+    default void yieldToOthers() {}
+
     /** Returns false if long work on the calling thread would hold up other tasks, so that it belongs in {@link #executeLong}. */
     default boolean mayWorkLong() {
         return true;

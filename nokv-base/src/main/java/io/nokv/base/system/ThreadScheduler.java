@@ -98,6 +98,11 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     }
 
     @Override
+    public void yieldToOthers() {
+        Thread.yield();
+    }
+
+    @Override
     public <T> T atNormalPriority(String name, Supplier<T> work) {
         if (!LongThreads.isLowered()) {
             return work.get();

@@ -84,7 +84,8 @@ final class PeerProbes {
 
     /**
      * Hands this node's leaderships to voters that reach the coordinator while this node does not: without timestamps it cannot commit, and no
-     * operator can reach it. Two checks in a row must agree, so that the end of an election moves nothing.
+     * operator can reach it. Two checks in a row must agree, so that the end of an election moves nothing. A coordinator that responds to
+     * the probe is only slow, and moving every leader would slow it further.
      */
     void checkLink(boolean reachesCoordinator) {
         Set<Long> before = connected;
@@ -95,14 +96,20 @@ final class PeerProbes {
         if (reachesCoordinator || (root != null && root.isLeader())) {
             return;
         }
+        Route route = routes.get(Bytes.EMPTY);
+        long coordinator = route == null ? 0 : route.leader();
         List<RegionStatus> led = store.regions().stream().filter(status -> status.isLeader() && status.region() != null)
                 .toList();
         Collection<Long> voters = new TreeSet<>();
         led.forEach(status -> voters.addAll(Replicas.voters(status.region())));
+        if (coordinator != 0) {
+            voters.add(coordinator);
+        }
         voters.remove(store.storeId());
         for (long voter : voters) {
             rpc.send(voter, ControlCalls.PROBE, true, timeoutNanos).whenDone((probe, _) -> {
-                if (probe != null && probe.reachesCoordinator() && now.add(voter) && before.contains(voter)) {
+                if (probe != null && probe.reachesCoordinator() && now.add(voter) && before.contains(voter)
+                        && !before.contains(coordinator)) {
                     LOG.log(System.Logger.Level.WARNING,
                             "this node cannot reach the leader of the root region; "
                                     + "transferring the leadership of the regions that this node leads to node {0}",

@@ -88,7 +88,9 @@ public final class RegionScheduler {
     }
 
     private @Nullable Operator requestedSplit(RegionView region) {
-        List<Boundary> keys = view.ranges().splits().stream().filter(key -> key.isInside(region.descriptor()))
+        Boundary start = Boundary.startOf(region.descriptor());
+        List<Boundary> keys = view.ranges().splits().tailSet(start).stream().dropWhile(start::equals)
+                .takeWhile(key -> key.isInside(region.descriptor()))
                 .limit(MAX_SPLIT_KEYS).toList();
         return keys.isEmpty() ? null : region.operator(Kind.SPLIT_REGION, new Operator.Split(keys));
     }

@@ -28,7 +28,6 @@ import io.nokv.lsm.Engine;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStore;
-import io.nokv.raft.store.RegionStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -36,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -209,12 +207,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         if (hosted == null) {
             return List.of();
         }
-        Route cached = routes.get(key);
-        RegionStatus likely = cached == null ? null : hosted.status(cached.region().id());
-        Predicate<RegionStatus> hasKey = status -> status.region() != null && status.region().range().contains(key);
-        return (likely != null && likely.state() == RegionStatus.State.SERVING && hasKey.test(likely)
-                ? Stream.of(likely)
-                : hosted.regions().stream().filter(hasKey)).map(status -> Route.of(status, hosted.storeId())).toList();
+        return hosted.regionsAt(key).stream().map(status -> Route.of(status, hosted.storeId())).toList();
     }
 
     // ---- leadership ----------------------------------------------------------------------------------------------

@@ -145,6 +145,12 @@ public interface RaftStore extends AutoCloseable {
     /** All regions here, by id. */
     List<RegionStatus> regions();
 
+    /** Returns the regions here that contain {@code key}. During a split or a merge, there can be two, or one can be missing. */
+    default List<RegionStatus> regionsAt(byte[] key) {
+        return regions().stream().filter(status -> status.region() != null && status.region().range().contains(key))
+                .toList();
+    }
+
     /** What became of requests, topology changes and restarts. */
     ExecutionStatus execution();
 

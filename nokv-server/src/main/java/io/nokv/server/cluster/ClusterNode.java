@@ -667,7 +667,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         }
         String problem = status != null && status.state() != RegionStatus.State.SERVING && !isEndedByFullDisk()
                 ? status.state().name()
-                : regions.hasSpace() && !isEndedByFullDisk() ? this.regions.layout().problem() : DISK_FULL;
+                : regions.hasSpace() && !isEndedByFullDisk() ? this.regions.recentLayout().problem() : DISK_FULL;
         node.setLeaderId(this.regions.rootLeader()).setProblem(problem);
         return status == null
                 ? node.setTerm(control.node().tenure()).build()

@@ -105,7 +105,7 @@ final class NodeHealth implements AutoCloseable {
         if (regions.namespace().executor().ifOpen() == null) {
             return "the namespace is not open yet";
         }
-        ReplicaLayout own = regions.layout();
+        ReplicaLayout own = regions.recentLayout();
         int factor = regions.replicationFactor();
         if (own.isWhole() && (factor == Scheduling.EVERY_NODE || membership.members().present().stream()
                 .filter(member -> member.state().votes()).count() <= factor)) {

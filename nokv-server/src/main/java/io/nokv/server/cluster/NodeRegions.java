@@ -23,6 +23,7 @@ import java.util.function.LongFunction;
 final class NodeRegions implements ApplyObserver {
     /** The root: the region that a cluster begins with. */
     static final long FIRST = RootRows.REGION;
+    private static final long STALE_NANOS_PER_REPLICA = 200_000;
 
     private final KvNode kv;
     private final ControlNode control;
@@ -32,6 +33,7 @@ final class NodeRegions implements ApplyObserver {
     private final GatewayLeases gateways;
     private volatile RaftStore store;
     private volatile ReplicaLayout layout = ReplicaLayout.NONE;
+    private volatile long layoutNanos = System.nanoTime();
 
     /** @param addressOf where the other nodes are, by id */
     NodeRegions(KvNode kv, ControlNode control, RootFollower follower, NodeNamespace namespace,
@@ -107,8 +109,15 @@ final class NodeRegions implements ApplyObserver {
         if (hosted != null && cached.revision() != hosted.revision()) {
             cached = ReplicaLayout.of(hosted);
             layout = cached;
+            layoutNanos = System.nanoTime();
         }
         return cached;
+    }
+
+    /** Like {@link #layout}, for frequent checks. The result may be outdated by one second per 5,000 replicas, which bounds the cost of rebuilding it. */
+    ReplicaLayout recentLayout() {
+        ReplicaLayout cached = layout;
+        return System.nanoTime() - layoutNanos < cached.all().size() * STALE_NANOS_PER_REPLICA ? cached : layout();
     }
 
     /** Returns one region for each node that leads some, by the root's events; none before the first heartbeat is answered. */

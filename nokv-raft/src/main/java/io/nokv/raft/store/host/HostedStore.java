@@ -4,6 +4,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.raft.core.Message;
+import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.region.RegionHeader;
 import io.nokv.raft.region.RegionRefusal;
@@ -49,6 +50,7 @@ import io.nokv.raft.store.topology.AutoMerge;
 import io.nokv.raft.store.topology.MergeResponder;
 import io.nokv.raft.store.topology.Topology;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -395,6 +397,13 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
     @Override
     public List<RegionStatus> regions() {
         return table.hosted().stream().map(HostedRegion::status).toList();
+    }
+
+    @Override
+    public List<RegionStatus> regionsAt(byte[] key) {
+        return table.overlapping(new KeyRange(key, Arrays.copyOf(key, key.length + 1))).stream()
+                .map(HostedRegion::status)
+                .filter(status -> status.region() != null && status.region().range().contains(key)).toList();
     }
 
     @Override

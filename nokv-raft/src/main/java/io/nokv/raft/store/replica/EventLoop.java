@@ -23,6 +23,9 @@ import java.util.function.LongConsumer;
  * who waits hears of it.
  */
 public final class EventLoop {
+    /** A loop whose inbox never empties would otherwise keep its core from the tasks that apply entries and send heartbeats. */
+    private static final int TURNS_PER_YIELD = 4;
+
     /** Something that a replica gave out and that is not reported back to it yet. */
     private record Owed(long position, HostedRegion region, int life, Ready ready) {}
 
@@ -157,7 +160,10 @@ public final class EventLoop {
     // ---- the flow ------------------------------------------------------------------------------------------------
 
     private void run() {
-        while (true) {
+        for (long turn = 1;; turn++) {
+            if (turn % TURNS_PER_YIELD == 0) {
+                scheduler.yieldToOthers();
+            }
             guard.lock();
             try {
                 if (inbox.isEmpty()) {

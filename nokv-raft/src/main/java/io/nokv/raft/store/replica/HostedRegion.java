@@ -619,6 +619,9 @@ public final class HostedRegion implements LogSource {
                     running.lacksEntries());
         }
         if (before != null && before != status && differsInLayout(before, status)) {
+            if (region != null && region != before.region()) {
+                table.rangeChanged(this, region.range());
+            }
             counters.revision.incrementAndGet();
         }
     }

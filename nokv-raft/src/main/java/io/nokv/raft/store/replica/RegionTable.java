@@ -4,6 +4,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.raft.core.Restored;
+import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.storage.RaftLogs;
 import io.nokv.raft.store.ApplyObserver;
 import io.nokv.raft.store.RaftStoreSetup;
@@ -13,6 +14,7 @@ import io.nokv.raft.store.state.StoreKeys;
 import io.nokv.raft.store.state.Tombstone;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -30,6 +32,7 @@ public final class RegionTable {
     private final BiFunction<Long, EventLoop, HostedRegion> factory;
     private final ConcurrentSkipListMap<Long, HostedRegion> regions = new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<Long, Tombstone> tombstones = new ConcurrentSkipListMap<>();
+    private final RangeIndex ranges = new RangeIndex();
     private final AtomicInteger lives = new AtomicInteger();
 
     public RegionTable(RaftStoreSetup setup, Counters counters, ExecutionLog executionLog, StoreHealth health,
@@ -66,6 +69,18 @@ public final class RegionTable {
     /** Returns a live view of all regions in any state, ordered by id. */
     public Collection<HostedRegion> hosted() {
         return regions.values();
+    }
+
+    /** Returns the regions that have a key of {@code range}. During a split or a merge, the wider of two regions may be missing. */
+    public List<HostedRegion> overlapping(KeyRange range) {
+        return ranges.overlapping(range).stream().map(regions::get).filter(Objects::nonNull).toList();
+    }
+
+    /** Records the new range of a region. Must be called on its loop. */
+    void rangeChanged(HostedRegion region, KeyRange range) {
+        if (region.equals(regions.get(region.id))) {
+            ranges.put(region.id, range);
+        }
     }
 
     public List<EventLoop> loops() {
@@ -134,7 +149,9 @@ public final class RegionTable {
             region.merge().ended(tombstone);
             logs.remove(region.id);
             executionLog.mended(region.id);
-            regions.remove(region.id, region);
+            if (regions.remove(region.id, region)) {
+                ranges.remove(region.id);
+            }
             counters.revision.incrementAndGet();
             observer.gone(tombstone.last());
         });
