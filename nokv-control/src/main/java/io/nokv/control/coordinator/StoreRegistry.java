@@ -126,7 +126,7 @@ final class StoreRegistry {
                 views.put(member.id(),
                         new StoreView(member.id(), member.state(), store.heartbeats > 0 ? stats.zone() : member.zone(),
                                 liveness(member.id(), scheduling), stats.hasSpace(), stats.capacityBytes(),
-                                stats.freeBytes(), Set.copyOf(stats.damaged())));
+                                stats.freeBytes(), Set.copyOf(stats.damaged()), stats.cpu()));
             }
         }
         return views;

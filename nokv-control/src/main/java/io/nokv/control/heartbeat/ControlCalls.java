@@ -8,6 +8,7 @@ import io.nokv.control.root.RootEvent;
 import io.nokv.control.route.Route;
 import io.nokv.control.rpc.Call;
 import io.nokv.control.rpc.Codec;
+import io.nokv.control.schedule.IdleCpu;
 import io.nokv.control.schedule.Operator;
 import io.nokv.control.schedule.Scheduling;
 import io.nokv.raft.region.RegionEpoch;
@@ -58,6 +59,7 @@ public final class ControlCalls {
         Codec.BOOLEAN.write(out, stats.hasSpace());
         out.varint(stats.capacityBytes()).varint(stats.freeBytes()).varint(stats.replicas());
         Codec.LONG.list().write(out, stats.damaged());
+        out.varint(stats.cpu().capacity()).varint(stats.cpu().lowest()).varint(stats.cpu().highest());
         REGION.list().write(out, beat.regions());
         Codec.LONG.list().write(out, beat.released());
         RESULT.list().write(out, beat.results());
@@ -66,7 +68,7 @@ public final class ControlCalls {
     private static Heartbeat heartbeat(ByteReader in) {
         return new Heartbeat(in.varint(), in.u64(), in.varint(), Codec.BOOLEAN.read(in), in.signedVarint(),
                 new StoreStats(Codec.TEXT.read(in), Codec.BOOLEAN.read(in), in.varint(), in.varint(),
-                        in.varint(Integer.MAX_VALUE), Codec.LONG.list().read(in)),
+                        in.varint(Integer.MAX_VALUE), Codec.LONG.list().read(in), new IdleCpu(in.varint(Integer.MAX_VALUE), in.varint(Integer.MAX_VALUE), in.varint(Integer.MAX_VALUE))),
                 REGION.list().read(in), Codec.LONG.list().read(in), RESULT.list().read(in));
     }
 

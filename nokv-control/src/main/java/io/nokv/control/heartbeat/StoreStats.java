@@ -1,5 +1,6 @@
 package io.nokv.control.heartbeat;
 
+import io.nokv.control.schedule.IdleCpu;
 import java.util.List;
 
 /**
@@ -12,7 +13,7 @@ import java.util.List;
  * @param damaged the regions whose replica has stopped
  */
 public record StoreStats(String zone, boolean hasSpace, long capacityBytes, long freeBytes, int replicas,
-        List<Long> damaged) {
+        List<Long> damaged, IdleCpu cpu) {
     /** The state of a store that has not reported yet. */
-    public static final StoreStats UNKNOWN = new StoreStats("", false, 0, 0, 0, List.of());
+    public static final StoreStats UNKNOWN = new StoreStats("", false, 0, 0, 0, List.of(), IdleCpu.UNKNOWN);
 }

@@ -20,6 +20,7 @@ import io.nokv.control.route.RouteCache;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Patience;
 import io.nokv.control.rpc.Rpc;
+import io.nokv.control.schedule.IdleCpu;
 import io.nokv.control.schedule.Operator;
 import io.nokv.control.schedule.Scheduling;
 import io.nokv.raft.store.PeerChange;
@@ -38,7 +39,7 @@ public final class ControlNode implements AutoCloseable {
      * @param isWritable false after a failure of the storage engine
      * @param capacityBytes of the disk; 0 if unknown
      */
-    public record Machine(String zone, boolean isWritable, long capacityBytes, long freeBytes) {}
+    public record Machine(String zone, boolean isWritable, long capacityBytes, long freeBytes, IdleCpu cpu) {}
 
     /** The process that runs the control plane. */
     public interface Host {

@@ -67,7 +67,15 @@ final class StoreUsage {
 
     /** Returns whether a split by load can help: the region has more than half of the mean load of a store, and another store could take a part. */
     boolean isWorthSplitting(RegionView region) {
-        return active.size() > 1 && 2 * region.load() * active.size() > totalLoad;
+        return active.size() > 1 && 2 * region.load() * active.size() > totalLoad
+                && (view.scheduling().splitAbove() != Scheduling.DEFAULT.splitAbove()
+                        || active.stream().anyMatch(store -> canRelieve(store, region)));
+    }
+
+    /** A store with a replica already applies every write. It can only take over the leader's work, which costs further messages. */
+    private boolean canRelieve(StoreView store, RegionView region) {
+        return region.descriptor().peerOn(store.id()) == null
+                || (store.id() != region.leader() && store.cpu().canRelieve(view.store(region.leader()).cpu()));
     }
 
     boolean isPlacedByLoad(RegionView region) {

@@ -12,7 +12,7 @@ import java.util.Set;
  * @param damaged the regions whose replica on this store has stopped
  */
 public record StoreView(long id, Member.State state, String zone, Liveness liveness, boolean hasSpace,
-        long capacityBytes, long freeBytes, Set<Long> damaged) {
+        long capacityBytes, long freeBytes, Set<Long> damaged, IdleCpu cpu) {
     /** How recently a store has sent a heartbeat. */
     public enum Liveness {
         UP,

@@ -30,6 +30,7 @@ import io.nokv.control.root.RootRows;
 import io.nokv.control.route.Route;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Codec;
+import io.nokv.control.schedule.IdleCpu;
 import io.nokv.control.schedule.RegionView;
 import io.nokv.control.schedule.Scheduling;
 import io.nokv.lsm.Durability;
@@ -107,7 +108,7 @@ class CoordinatorTest {
     }
 
     private Heartbeat beat(long store, boolean full, long revision, Route... led) {
-        return new Heartbeat(store, 7, ++sequence, full, revision, new StoreStats("", true, 0, 0, 1, List.of()),
+        return new Heartbeat(store, 7, ++sequence, full, revision, new StoreStats("", true, 0, 0, 1, List.of(), IdleCpu.UNKNOWN),
                 Stream.of(led).map(route -> new Heartbeat.Region(route, new RegionLoad(10, 0, 0, null, null, null)))
                         .toList(),
                 List.of(), List.of());

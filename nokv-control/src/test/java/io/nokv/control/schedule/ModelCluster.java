@@ -76,11 +76,15 @@ final class ModelCluster {
     }
 
     void store(long id, State state, Liveness liveness, String zone) {
-        stores.put(id, new StoreView(id, state, zone, liveness, true, CAPACITY, CAPACITY / 2, Set.of()));
+        stores.put(id, new StoreView(id, state, zone, liveness, true, CAPACITY, CAPACITY / 2, Set.of(), IdleCpu.UNKNOWN));
     }
 
     void store(long id, State state, Liveness liveness) {
         store(id, state, liveness, stores.containsKey(id) ? stores.get(id).zone() : "");
+    }
+
+    void cpu(long id, IdleCpu cpu) {
+        stores.put(id, new StoreView(id, State.ACTIVE, "", Liveness.UP, true, CAPACITY, CAPACITY / 2, Set.of(), cpu));
     }
 
     Region region(long id) {

@@ -2,6 +2,7 @@ package io.nokv.control.schedule;
 
 import static io.nokv.control.schedule.ModelCluster.key;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -75,6 +76,31 @@ class RegionSchedulerTest {
         cluster.region(4).rate = 2_000;
         assertEquals(List.of("split-hot-region:4"),
                 cluster.operators().stream().map(Operator::id).filter(id -> id.startsWith("split")).toList());
+    }
+
+    @Test
+    void aRegionOnEveryStoreIsSplitByLoadOnlyIfAnotherStoreHasIdleCpu() {
+        ModelCluster cluster = new ModelCluster(3, 2);
+        cluster.set(settings -> settings.replicas = 3);
+        cluster.region(2).rate = 2_000;
+        cluster.region(2).loadSplit = key(2.5);
+        LongStream.rangeClosed(1, 3).forEach(id -> cluster.cpu(id, new IdleCpu(2_000, 100, 900)));
+        assertFalse(splitsByLoad(cluster));
+        cluster.cpu(3, new IdleCpu(2_000, 1_400, 1_500));
+        assertTrue(splitsByLoad(cluster));
+        cluster.cpu(3, new IdleCpu(2_000, 1_399, 2_000));
+        assertFalse(splitsByLoad(cluster));
+
+        cluster.set(settings -> settings.splitAbove = 1_000);
+        assertTrue(splitsByLoad(cluster));
+        cluster.set(settings -> settings.splitAbove = Scheduling.DEFAULT.splitAbove());
+        cluster.store(4, State.ACTIVE, Liveness.UP);
+        cluster.cpu(4, new IdleCpu(2_000, 0, 0));
+        assertTrue(splitsByLoad(cluster));
+    }
+
+    private static boolean splitsByLoad(ModelCluster cluster) {
+        return cluster.operators().stream().anyMatch(operator -> operator.kind() == Operator.Kind.SPLIT_HOT_REGION);
     }
 
     @Test
@@ -164,7 +190,7 @@ class RegionSchedulerTest {
             settings.replicas = 3;
             settings.paused = true;
         });
-        cluster.stores.put(2L, new StoreView(2, State.ACTIVE, "", Liveness.UP, true, 0, 0, Set.of(2L)));
+        cluster.stores.put(2L, new StoreView(2, State.ACTIVE, "", Liveness.UP, true, 0, 0, Set.of(2L), IdleCpu.UNKNOWN));
         cluster.converge(random);
         assertEquals(List.of(1L, 3L, 4L), Replicas.voters(cluster.region(2).descriptor));
     }
@@ -173,7 +199,7 @@ class RegionSchedulerTest {
     void aStoreWithoutRoomGetsNoReplica() {
         ModelCluster cluster = new ModelCluster(5, 10);
         cluster.set(settings -> settings.replicas = 3);
-        cluster.stores.put(4L, new StoreView(4, State.ACTIVE, "", Liveness.UP, true, 1L << 40, 1 << 20, Set.of()));
+        cluster.stores.put(4L, new StoreView(4, State.ACTIVE, "", Liveness.UP, true, 1L << 40, 1 << 20, Set.of(), IdleCpu.UNKNOWN));
         cluster.converge(random);
         assertEquals(0, cluster.replicasOn(4));
         assertTrue(cluster.replicasOn(5) > 0);

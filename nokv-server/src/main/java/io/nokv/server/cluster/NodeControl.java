@@ -17,6 +17,7 @@ final class NodeControl implements ControlNode.Host {
     private final File disk;
     private final String zone;
     private final Consumer<String> end;
+    private final CpuMeter cpu = new CpuMeter();
 
     /** @param end ends the node with a reason */
     NodeControl(Membership membership, Engine engine, File disk, String zone, Consumer<String> end) {
@@ -30,7 +31,7 @@ final class NodeControl implements ControlNode.Host {
     @Override
     public ControlNode.Machine machine() {
         return new ControlNode.Machine(zone, !engine.isEndedByFullDevice() && !engine.hasFailed(),
-                disk.getTotalSpace(), disk.getUsableSpace());
+                disk.getTotalSpace(), disk.getUsableSpace(), cpu.idle());
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.nokv.control.node.ControlNode;
 import io.nokv.control.node.MajorityClock;
 import io.nokv.control.node.RootFollower;
 import io.nokv.control.rpc.Rpc;
+import io.nokv.control.schedule.IdleCpu;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
@@ -203,7 +204,7 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
 
     @Override
     public ControlNode.Machine machine() {
-        return new ControlNode.Machine("", true, 0, 0);
+        return new ControlNode.Machine("", true, 0, 0, IdleCpu.UNKNOWN);
     }
 
     @Override
