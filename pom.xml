@@ -370,6 +370,8 @@
         <!-- Long tests are limited by the CPU: the optimizing compiler pays off, and a third JVM only delays the other two. -->
         <test.compilerLevel>4</test.compilerLevel>
         <test.waitingForks>2</test.waitingForks>
+        <!-- RegionScansTest keeps five nodes with a million entries in one heap. -->
+        <test.heap>3g</test.heap>
         <!-- SimulatedScaleTest keeps the disks and memtables of 100 stores in one heap. -->
         <test.simulatorHeap>6g</test.simulatorHeap>
       </properties>

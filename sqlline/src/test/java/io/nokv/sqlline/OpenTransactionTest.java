@@ -8,7 +8,8 @@ import org.junit.jupiter.api.Test;
 final class OpenTransactionTest {
     @Test
     void recognizesAChangeAfterAWithClause() {
-        assertTrue(OpenTransaction.isChange("WITH a (n) AS (SELECT max(1)), b AS (SELECT ')') update files SET size = 1"));
+        assertTrue(
+                OpenTransaction.isChange("WITH a (n) AS (SELECT max(1)), b AS (SELECT ')') update files SET size = 1"));
         assertFalse(OpenTransaction.isChange("WITH a AS (SELECT 1) SELECT * FROM files WHERE (size = 1) FOR UPDATE"));
     }
 }

@@ -52,6 +52,11 @@ public interface Scheduler {
     /** Runs {@code work} once, {@code delayNanos} (≥ 0) from now by the monotonic clock, on a flow of its own. */
     Timer after(long delayNanos, String name, Runnable work);
 
+    /** Completes {@code wait} after the delay. A scheduler that closes earlier fails it, because a task that waits forever keeps all its memory. */
+    default Timer wakeAfter(long delayNanos, String name, Promise<Void> wait) {
+        return after(delayNanos, name, () -> wait.complete(null));
+    }
+
     /**
      * Runs {@code job}, which wants a core and touches no shared mutable state, on a bounded pool of platform threads;
      * in simulation at a random later virtual time. Its result or failure settles the promise.
@@ -84,7 +89,7 @@ public interface Scheduler {
     /** Suspends the calling flow for {@code nanos} of this scheduler's time. */
     default void pause(long nanos) {
         Promise<Void> p = promise();
-        after(nanos, "pause", () -> p.complete(null));
+        wakeAfter(nanos, "pause", p);
         p.await();
     }
 }

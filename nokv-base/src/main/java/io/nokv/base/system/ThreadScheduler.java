@@ -3,6 +3,8 @@ package io.nokv.base.system;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.port.Waiter;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,6 +26,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     private final ExecutorService pool;
     private final ScheduledThreadPoolExecutor timers;
     private final LongThreads longThreads;
+    private final Set<Promise<Void>> timedWaits = ConcurrentHashMap.newKeySet();
     /** Never shut down, because callers wait for its tasks. An idle thread ends after a second. */
     private final Executor blocking = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS,
             new SynchronousQueue<>(), daemons("nokv-blocking-"));
@@ -130,6 +133,19 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     }
 
     @Override
+    public Timer wakeAfter(long delayNanos, String name, Promise<Void> wait) {
+        timedWaits.add(wait);
+        Timer timer = after(delayNanos, name, () -> {
+            timedWaits.remove(wait);
+            wait.complete(null);
+        });
+        return () -> {
+            timedWaits.remove(wait);
+            return timer.cancel();
+        };
+    }
+
+    @Override
     public <T> Promise<T> offload(String name, Supplier<T> job) {
         Promise<T> promise = promise();
         pool.execute(() -> settle(promise, job));
@@ -147,6 +163,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
     public void close() {
         timers.shutdownNow();
         pool.shutdown();
+        timedWaits.forEach(wait -> wait.fail(new RejectedExecutionException("the scheduler is closed")));
     }
 
     /** Parks a thread. An interrupt does not end the wait: it is kept and set again when the wait is over. */

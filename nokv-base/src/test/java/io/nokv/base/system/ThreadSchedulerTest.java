@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,15 @@ class ThreadSchedulerTest {
         scheduler.execute("flow", () -> flow.complete(Thread.currentThread().isVirtual()));
         assertTrue(flow.await());
         assertFalse(scheduler.offload("job", () -> Thread.currentThread().isVirtual()).await());
+    }
+
+    @Test
+    void closingEndsAWaitThatHasAlreadyBegun() {
+        Promise<Void> wait = scheduler.promise();
+        scheduler.wakeAfter(Long.MAX_VALUE, "wait", wait);
+        scheduler.close();
+        assertTrue(wait.isDone());
+        assertThrows(RejectedExecutionException.class, wait::await);
     }
 
     /** One that works every second has no other way to learn that it is over. */

@@ -68,7 +68,9 @@ public final class ControlCalls {
     private static Heartbeat heartbeat(ByteReader in) {
         return new Heartbeat(in.varint(), in.u64(), in.varint(), Codec.BOOLEAN.read(in), in.signedVarint(),
                 new StoreStats(Codec.TEXT.read(in), Codec.BOOLEAN.read(in), in.varint(), in.varint(),
-                        in.varint(Integer.MAX_VALUE), Codec.LONG.list().read(in), new IdleCpu(in.varint(Integer.MAX_VALUE), in.varint(Integer.MAX_VALUE), in.varint(Integer.MAX_VALUE))),
+                        in.varint(Integer.MAX_VALUE), Codec.LONG.list().read(in),
+                        new IdleCpu(in.varint(Integer.MAX_VALUE), in.varint(Integer.MAX_VALUE),
+                                in.varint(Integer.MAX_VALUE))),
                 REGION.list().read(in), Codec.LONG.list().read(in), RESULT.list().read(in));
     }
 

@@ -70,7 +70,8 @@ final class HeartbeatAgent {
         }
         ControlNode.Machine now = machine.get();
         return new Heartbeat(store.storeId(), life, ++sequence, isFull, revision, new StoreStats(now.zone(),
-                store.hasSpace() && now.isWritable(), now.capacityBytes(), now.freeBytes(), replicas, damaged, now.cpu()),
+                store.hasSpace() && now.isWritable(), now.capacityBytes(), now.freeBytes(), replicas, damaged,
+                now.cpu()),
                 changed, released, results);
     }
 

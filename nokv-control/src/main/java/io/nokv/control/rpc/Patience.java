@@ -67,9 +67,9 @@ public final class Patience {
             return promise.isDone();
         }
         WaitFree.refuse();
-        Promise<Boolean> woken = scheduler.promise();
-        Scheduler.Timer timer = scheduler.after(nanos, "wait-limit", () -> woken.complete(false));
-        promise.whenDone((_, _) -> woken.complete(true));
+        Promise<Void> woken = scheduler.promise();
+        Scheduler.Timer timer = scheduler.wakeAfter(nanos, "wait-limit", woken);
+        promise.whenDone((_, _) -> woken.complete(null));
         woken.await();
         timer.cancel();
         return promise.isDone();

@@ -41,7 +41,8 @@ public record ClusterView(SortedMap<Long, StoreView> stores, List<RegionView> re
         StoreView store = stores.get(id);
         return store != null
                 ? store
-                : new StoreView(id, Member.State.ACTIVE, "", StoreView.Liveness.SILENT, false, 0, 0, Set.of(), IdleCpu.UNKNOWN);
+                : new StoreView(id, Member.State.ACTIVE, "", StoreView.Liveness.SILENT, false, 0, 0, Set.of(),
+                        IdleCpu.UNKNOWN);
     }
 
     /** Returns how many voters each region should have with the present members. */

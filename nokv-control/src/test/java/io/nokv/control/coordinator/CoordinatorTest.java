@@ -108,7 +108,8 @@ class CoordinatorTest {
     }
 
     private Heartbeat beat(long store, boolean full, long revision, Route... led) {
-        return new Heartbeat(store, 7, ++sequence, full, revision, new StoreStats("", true, 0, 0, 1, List.of(), IdleCpu.UNKNOWN),
+        return new Heartbeat(store, 7, ++sequence, full, revision,
+                new StoreStats("", true, 0, 0, 1, List.of(), IdleCpu.UNKNOWN),
                 Stream.of(led).map(route -> new Heartbeat.Region(route, new RegionLoad(10, 0, 0, null, null, null)))
                         .toList(),
                 List.of(), List.of());

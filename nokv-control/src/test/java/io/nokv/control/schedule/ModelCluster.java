@@ -76,7 +76,8 @@ final class ModelCluster {
     }
 
     void store(long id, State state, Liveness liveness, String zone) {
-        stores.put(id, new StoreView(id, state, zone, liveness, true, CAPACITY, CAPACITY / 2, Set.of(), IdleCpu.UNKNOWN));
+        stores.put(id,
+                new StoreView(id, state, zone, liveness, true, CAPACITY, CAPACITY / 2, Set.of(), IdleCpu.UNKNOWN));
     }
 
     void store(long id, State state, Liveness liveness) {

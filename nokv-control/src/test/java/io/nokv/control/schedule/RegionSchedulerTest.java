@@ -190,7 +190,8 @@ class RegionSchedulerTest {
             settings.replicas = 3;
             settings.paused = true;
         });
-        cluster.stores.put(2L, new StoreView(2, State.ACTIVE, "", Liveness.UP, true, 0, 0, Set.of(2L), IdleCpu.UNKNOWN));
+        cluster.stores.put(2L,
+                new StoreView(2, State.ACTIVE, "", Liveness.UP, true, 0, 0, Set.of(2L), IdleCpu.UNKNOWN));
         cluster.converge(random);
         assertEquals(List.of(1L, 3L, 4L), Replicas.voters(cluster.region(2).descriptor));
     }
@@ -199,7 +200,8 @@ class RegionSchedulerTest {
     void aStoreWithoutRoomGetsNoReplica() {
         ModelCluster cluster = new ModelCluster(5, 10);
         cluster.set(settings -> settings.replicas = 3);
-        cluster.stores.put(4L, new StoreView(4, State.ACTIVE, "", Liveness.UP, true, 1L << 40, 1 << 20, Set.of(), IdleCpu.UNKNOWN));
+        cluster.stores.put(4L,
+                new StoreView(4, State.ACTIVE, "", Liveness.UP, true, 1L << 40, 1 << 20, Set.of(), IdleCpu.UNKNOWN));
         cluster.converge(random);
         assertEquals(0, cluster.replicasOn(4));
         assertTrue(cluster.replicasOn(5) > 0);

@@ -93,7 +93,8 @@ public final class SnapshotInstaller {
 
     /** Returns whether {@link #isWelcome} would reject the snapshot now, because another region here has a part of its range. */
     private boolean isRangeTaken(HostedRegion region, RegionRecord record) {
-        return table.overlapping(record.region().range()).stream().filter(other -> other.id != region.id).map(HostedRegion::record)
+        return table.overlapping(record.region().range()).stream().filter(other -> other.id != region.id)
+                .map(HostedRegion::record)
                 .anyMatch(other -> other != null && overlap(other.region(), record.region())
                         && (other.frozen() == null || other.frozen().targetId() != region.id));
     }

@@ -68,7 +68,8 @@ final class ExpressionParser {
     private static SqlNode asCondition(SqlNode node) {
         if (node.getKind() == SqlKind.ROW && ((SqlCall) node).operandCount() != 1) {
             throw SqlState.DATATYPE_MISMATCH.failure(
-                    "a condition must be a boolean, not a row of values" + TokenStream.locate(node.getParserPosition()));
+                    "a condition must be a boolean, not a row of values"
+                            + TokenStream.locate(node.getParserPosition()));
         }
         SqlCall innermost = null;
         SqlNode first = node;

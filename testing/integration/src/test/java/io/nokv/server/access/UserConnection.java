@@ -102,8 +102,9 @@ final class UserConnection implements AutoCloseable {
         Message.Builder result = message.toBuilder();
         message.getAllFields().forEach((field, value) -> {
             if (field.getName().equals("packed_entries")) {
-                result.setField(field, ByteString.copyFromUtf8(PackedEntries.decode(Namespace.ROOT_INODE, (ByteString) value)
-                        .stream().map(entry -> text(WireValues.pageEntry(entry))).toList().toString()));
+                result.setField(field,
+                        ByteString.copyFromUtf8(PackedEntries.decode(Namespace.ROOT_INODE, (ByteString) value)
+                                .stream().map(entry -> text(WireValues.pageEntry(entry))).toList().toString()));
             } else if (value instanceof Message nested) {
                 result.setField(field, unpacked(nested));
             } else if (value instanceof List<?> items) {

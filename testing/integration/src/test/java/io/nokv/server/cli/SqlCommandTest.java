@@ -39,10 +39,12 @@ class SqlCommandTest {
         String data = directory.resolve("data").toString();
         String config = Files.writeString(directory.resolve("nokv.json"), "{\"trashMillis\": 0}").toString();
         CapturedRun.of("sql", "--data", data, "-e", "INSERT INTO files (path) VALUES ('/d/kept')").expect(0);
-        String version = CapturedRun.of("sql", "--data", data, "--format", "csv", "-e", "SELECT max(version) FROM entries")
+        String version = CapturedRun
+                .of("sql", "--data", data, "--format", "csv", "-e", "SELECT max(version) FROM entries")
                 .expect(0).out().replaceAll("(?s).*?(\\d{10,}).*", "$1");
         CapturedRun.of("sql", "--data", data, "--config", config, "-e",
-                "INSERT INTO files (path) VALUES ('/d/added'); SELECT * FROM RESTORE_SUBTREE('/d', " + version + ")").expect(0);
+                "INSERT INTO files (path) VALUES ('/d/added'); SELECT * FROM RESTORE_SUBTREE('/d', " + version + ")")
+                .expect(0);
         String trash = CapturedRun.of("trash", "list", "--data", data).expect(0).out();
         assertFalse(trash.contains("/d"), trash);
     }
