@@ -406,12 +406,17 @@ public final class SubtreeRestore {
         rows.stream().filter(row -> row.before() != null && (row.is() || row.after() != null))
                 .forEach(row -> needed.add(row.before().path()));
         List<Step> steps = new ArrayList<>();
-        for (Found row : rows) {
-            if (row.kind() == Kind.REMOVED && !row.is() && isDispensable(row, needed, now, then)) {
-                steps.add(new Step(row, r -> r.remove(row)));
-            } else if (row.kind() != Kind.REMOVED && row.kind() != Kind.CREATED && !row.changes().isEmpty()
-                    && then.reads.getAttr(row.inode()).size() < now.reads.getAttr(row.inode()).size()) {
-                steps.add(new Step(row, r -> r.change(row)));
+        for (List<Found> batch : rows.stream().filter(row -> row.kind() != Kind.CREATED)
+                .gather(Gatherers.windowFixed(AT_ONCE)).toList()) {
+            Restoration.rowsOf(batch, new RowPrefetch(now.reads)).run();
+            Restoration.rowsOf(batch, new RowPrefetch(then.reads)).run();
+            for (Found row : batch) {
+                if (row.kind() == Kind.REMOVED && !row.is() && isDispensable(row, needed, now, then)) {
+                    steps.add(new Step(row, r -> r.remove(row)));
+                } else if (row.kind() != Kind.REMOVED && !row.changes().isEmpty()
+                        && then.reads.getAttr(row.inode()).size() < now.reads.getAttr(row.inode()).size()) {
+                    steps.add(new Step(row, r -> r.change(row)));
+                }
             }
         }
         return steps;
