@@ -37,8 +37,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Phaser;
 import java.util.function.Supplier;
 
@@ -61,13 +63,14 @@ final class TwinServer implements AutoCloseable, ConsoleHost {
 
     private final NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
     private final ManualClock clock = new ManualClock();
-    private final Random entropy = new Random(0);
+    /** One sequence for each calling class, because background work draws numbers at different times in the two servers. */
+    private final Map<String, Random> entropy = new ConcurrentHashMap<>();
     private final ThreadScheduler threads = new ThreadScheduler(1);
     private final Phaser background = new Phaser(1);
     private final Console console;
 
     TwinServer() throws IOException {
-        Ports ports = new Ports(clock, entropy::nextLong, new TrackingScheduler(), new MemVfs());
+        Ports ports = new Ports(clock, this::nextRandom, new TrackingScheduler(), new MemVfs());
         DatabaseOptions options = DatabaseOptions.of(config);
         database = Database.open("twin", ports, new DatabaseOptions(options.engine(),
                 options.transactions().withSafePointIntervalMillis(Duration.ofDays(1).toMillis()),
@@ -84,6 +87,12 @@ final class TwinServer implements AutoCloseable, ConsoleHost {
                 database::statsGroups, () -> clients.metrics(true), () -> null, clients::mayAdminister, console);
     }
 
+    private long nextRandom() {
+        String caller = StackWalker.getInstance().walk(frames -> frames.skip(1).findFirst()).orElseThrow()
+                .getClassName();
+        return entropy.computeIfAbsent(caller, _ -> new Random(31 * clock.wallMillis() + caller.hashCode())).nextLong();
+    }
+
     /** Waits for the background work of the namespace and returns the latest version. */
     long settle() {
         background.arriveAndAwaitAdvance();
@@ -97,7 +106,7 @@ final class TwinServer implements AutoCloseable, ConsoleHost {
         admin.apply(new Mutation.SetAttr("default", Namespace.ROOT_INODE, 0755, null, null, null, null, null, null),
                 null);
         clock.passMillis(1);
-        entropy.setSeed(clock.wallMillis());
+        entropy.clear();
     }
 
     /** Returns the names of the services at the gRPC port. */
