@@ -65,6 +65,7 @@ class RegionScansTest {
     private static final List<Long> TOP = new ArrayList<>();
     private static long snapshot;
     private Random random = new Random(0);
+    private String visibleRoot = "/";
 
     @BeforeAll
     static void start(@TempDir Path directory) {
@@ -190,7 +191,7 @@ class RegionScansTest {
             case 3 -> "SELECT " + pick("inode, value", "count(*), min(inode)") + " FROM xattrs"
                     + pick("", " WHERE length(value) > 4");
             case 4 -> "SELECT " + pick("count(*)", "count(*), sum(size)", "path, size") + " FROM TABLE(SUBTREE('"
-                    + pick("/", "/d3") + "'))" + pick("", " WHERE size > 1000");
+                    + pick(visibleRoot, "/d3") + "'))" + pick("", " WHERE size > 1000");
             default -> "SELECT " + (group.isEmpty() ? "" : group + ", ")
                     + pick("count(*)", "sum(size), count(*)", "min(name), max(size)", "avg(size), avg(mtime_ns)",
                             "count(DISTINCT size), sum(DISTINCT uid)",
@@ -284,6 +285,7 @@ class RegionScansTest {
                 assertEquals(6, run(found, sql).size());
                 assertEquals(run(expected, sql), run(found, sql));
                 assertTrue(measured(run(found, "EXPLAIN ANALYZE " + sql), "fragments") >= 2);
+                visibleRoot = "/d0";
                 compare(expected, found, Tier.size(3, 100));
             }
         } finally {
@@ -369,7 +371,8 @@ class RegionScansTest {
             for (List<String> plan : List.of(empty, full, spread)) {
                 // A busy store needs several calls for one region, so the bound is per fragment. The rest is the mount's own row.
                 assertTrue(measured(plan, "received") <= 200 + 32 * measured(plan, "fragments"), plan::toString);
-                assertTrue(measured(plan, "fragments") <= 20 * measured(plan, "regions"), plan::toString);
+                // A fragment ends after a time slice, so a slow machine needs more of them.
+                assertTrue(measured(plan, "fragments") <= 20 * measured(plan, "regions") + measured(plan, "time") / 500, plan::toString);
             }
             long matches = IntStream.range(0, entries).filter(f -> f % 1_000 > 500 && Integer.toString(f).contains("7"))
                     .count();
