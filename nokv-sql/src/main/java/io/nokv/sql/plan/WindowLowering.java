@@ -54,8 +54,11 @@ final class WindowLowering {
             groups.add(new Window.Group(partition, Lowering.order(group.orderKeys), frame, calls));
         }
         Operator rows = input.operator();
+        Operator inMemory = new Window(rows, groups);
+        // Each partition must fit into memory, so a window over all rows gains nothing from a file.
+        boolean maySpill = window.groups.stream().noneMatch(group -> group.keys.isEmpty());
         return new PlanNode("Window", String.join(", ", shown), List.of(input), window.getRowType(), input.rows(),
-                RowOrdering.NONE, new Spilling(new Window(rows, groups), ExternalWindow.of(rows, groups)));
+                RowOrdering.NONE, maySpill ? new Spilling(inMemory, ExternalWindow.of(rows, groups)) : inMemory);
     }
 
     /** The fields of the input that it or anybody above looks at. */

@@ -17,6 +17,8 @@ public final class ExternalSort implements Operator {
     /** A run may have this size even if no memory can be reserved, so that a sort always proceeds. */
     private static final long MIN_RUN_BYTES = 256L << 10;
     private static final int MAX_MERGED_RUNS = 128;
+    /** A merge may use this much for the current rows of its runs without reserving it. */
+    private static final long MIN_MERGE_BYTES = 1L << 20;
 
     private final Operator input;
     private final Comparator<Object[]> order;
@@ -37,6 +39,8 @@ public final class ExternalSort implements Operator {
 
     private final class Sorting implements Cursor {
         private final Execution x;
+        private final MemoryBudget mergeBudget;
+        private long widestRow = 1;
         private RowLog log;
         /** The number of the first row of each run. */
         private List<Integer> runs = new ArrayList<>();
@@ -44,6 +48,7 @@ public final class ExternalSort implements Operator {
 
         Sorting(Execution x) {
             this.x = x;
+            this.mergeBudget = x.furtherBudget();
             this.log = new RowLog(x.terms().workspace().scratch());
         }
 
@@ -51,8 +56,9 @@ public final class ExternalSort implements Operator {
         public Object @Nullable [] next() {
             if (merged == null) {
                 writeRuns();
-                while (runs.size() > MAX_MERGED_RUNS) {
-                    mergePass();
+                int width = reserveMerge();
+                while (runs.size() > width) {
+                    mergePass(width);
                 }
                 merged = new Merge(0, runs.size());
             }
@@ -85,6 +91,7 @@ public final class ExternalSort implements Operator {
                 run.add(row);
                 long weight = MemoryBudget.weight(row);
                 bytes += weight;
+                widestRow = Math.max(widestRow, weight);
                 if (bytes > MAX_RUN_BYTES || (bytes > MIN_RUN_BYTES && !budget.tryCharge(weight))) {
                     return true;
                 }
@@ -92,13 +99,22 @@ public final class ExternalSort implements Operator {
             return false;
         }
 
-        private void mergePass() {
+        /** Returns how many runs to merge at a time. A merge keeps one row of each run, both encoded and decoded. */
+        private int reserveMerge() {
+            int width = Math.clamp(runs.size(), 2, MAX_MERGED_RUNS);
+            while (width > 2 && 2 * widestRow * width > MIN_MERGE_BYTES && !mergeBudget.tryCharge(2 * widestRow * width)) {
+                width = (width + 1) / 2;
+            }
+            return width;
+        }
+
+        private void mergePass(int width) {
             RowLog longer = new RowLog(x.terms().workspace().scratch());
             List<Integer> starts = new ArrayList<>();
             try {
-                for (int first = 0; first < runs.size(); first += MAX_MERGED_RUNS) {
+                for (int first = 0; first < runs.size(); first += width) {
                     starts.add(longer.size());
-                    Merge merge = new Merge(first, Math.min(runs.size(), first + MAX_MERGED_RUNS));
+                    Merge merge = new Merge(first, Math.min(runs.size(), first + width));
                     for (Object[] row = merge.next(); row != null; row = merge.next()) {
                         longer.append(row);
                     }
@@ -114,6 +130,7 @@ public final class ExternalSort implements Operator {
         @Override
         public void close() {
             merged = Cursor.empty();
+            mergeBudget.close();
             log.close();
         }
 

@@ -175,9 +175,12 @@ class SmallHeapTest {
                 }
                 clients.getLast().watch("default", Namespace.ROOT_INODE, 0, 10);
             }
+            // A client with the default options would retry each rejected watch until its deadline.
+            clients.add(NamespaceClient.connect(NamespaceClientOptions
+                    .of("127.0.0.1", Integer.parseInt(server.address("grpc").split(":")[1])).withMaxAttempts(1)));
             for (int i = 0; i < 9 * limit; i++) {
                 assertEquals(Reason.OVERLOADED, assertThrows(NamespaceException.class,
-                        () -> other.watch("default", Namespace.ROOT_INODE, 0, 10)).reason());
+                        () -> clients.getLast().watch("default", Namespace.ROOT_INODE, 0, 10)).reason());
             }
             create(other, "seen-by-all");
         } finally {
@@ -226,9 +229,13 @@ class SmallHeapTest {
             // One window partition must fit into memory; a sort would continue on disk.
             String sort = "SELECT x, count(*) OVER () FROM (SELECT a.name || repeat('x', 100000) AS x FROM entries a, entries b LIMIT ?) t";
             assertEquals(Collections.nCopies(CLIENTS, "53200"), atOnce(sort, 7_000), "ten times what one may have");
-            List<String> many = atOnce(sort, 550);
+            // A window counts each row twice, so these rows take most of a statement's 64 MiB.
+            List<String> many = atOnce(sort, 275);
             assertTrue(many.contains("rows") && many.stream().allMatch(s -> s.equals("rows") || s.equals("53200")),
                     many::toString);
+            assertEquals(Collections.nCopies(CLIENTS, "rows"), atOnce("SELECT max(char_length(x)) FROM (SELECT x FROM (SELECT"
+                    + " a.name || repeat('x', 500000) AS x FROM entries a LIMIT ?) t ORDER BY x OFFSET 1) s", ENTRIES),
+                    "external sorts of wide rows");
             List<String> large = atOnce("SELECT char_length(CAST(? AS VARCHAR))",
                     "x".repeat(EndpointOptions.defaults().maxRequestBytes() - 2_000));
             assertTrue(large.contains("rows") && large.stream().allMatch(s -> s.equals("rows") || s.equals("53000")),
