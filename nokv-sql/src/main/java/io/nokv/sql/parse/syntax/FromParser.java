@@ -3,6 +3,7 @@ package io.nokv.sql.parse.syntax;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.dataset.DatasetFunctions;
+import io.nokv.sql.parse.LateralJoins;
 import io.nokv.sql.parse.OperatorTable;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -56,7 +57,7 @@ final class FromParser {
             SqlParserPos position = in.position();
             tables = join(position, tables, JoinType.COMMA, joined(item(clause, false), clause), null);
         }
-        return tables;
+        return LateralJoins.regroup(tables);
     }
 
     /** Reads the name of a table. Tables have no descendants, so ONLY and * have no effect. */

@@ -51,8 +51,9 @@ final class Changes {
             // The value uses only the target, because any of several matching rows may be taken.
             case 3 -> joined(text("UPDATE ", table, " SET size = ", below(1_000_000, ENTRIES), " FROM "), which);
             case 4 -> upsert(table);
+            // With IN, PostgreSQL may run the locking subquery again for each row, and then skips the rows that it has just changed.
             case 5 ->
-                text("UPDATE ", table, " SET size = size + 1", which, " AND entries.inode IN (", claims.get(), ")");
+                text("UPDATE ", table, " SET size = size + 1", which, " AND entries.inode = ANY (ARRAY(", claims.get(), "))");
             default -> insert(table);
         });
     }

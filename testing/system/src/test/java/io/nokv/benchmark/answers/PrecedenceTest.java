@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.calcite.sql.SqlCall;
@@ -42,6 +43,8 @@ import org.junit.jupiter.api.Test;
 final class PrecedenceTest {
     private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(400, 20_000));
     private static final int MAX_OPERANDS = 6;
+    /** In a condition, NoKV deliberately reads {@code a ~ b || c} as {@code a ~ (b || c)}. */
+    private static final Pattern MATCH_BEFORE_CONCATENATION = Pattern.compile(" (~|!~\\*) .* \\|\\| ");
     private static final List<String> SYMBOLS = List.of("+", "-", "*", "/", "%", "^", "||", "&", "|", "#", "<<", "->",
             "->>", "@>", "~", "!~*", "~~", "~~*", "!~~", "!~~*");
     private static final List<String> INFIX = Stream.concat(SYMBOLS.stream(), Stream.of("=", "<>", "<", ">=", "AND",
@@ -66,7 +69,7 @@ final class PrecedenceTest {
                     String expression = expression(random, 1 + random.nextInt(MAX_OPERANDS));
                     String expected = treeOf(tree, expression);
                     // NoKV accepts more than PostgreSQL, for example a = b = c.
-                    if (!expected.isEmpty()) {
+                    if (!expected.isEmpty() && !MATCH_BEFORE_CONCATENATION.matcher(expression).find()) {
                         assertEquals(expected, treeOf(tree, parenthesized(expression)), expression);
                         compared++;
                     }
