@@ -84,7 +84,8 @@ public final class ChangeRewriter {
         boolean othersFirst = others != null && LateralJoins.hasLateralJoin(others);
         return select(pos, items, others == null
                 ? target.scan()
-                : new SqlJoin(pos, othersFirst ? others : target.scan(), SqlLiteral.createBoolean(false, pos), JoinType.COMMA.symbol(pos),
+                : new SqlJoin(pos, othersFirst ? others : target.scan(), SqlLiteral.createBoolean(false, pos),
+                        JoinType.COMMA.symbol(pos),
                         othersFirst ? target.scan() : others,
                         JoinConditionType.NONE.symbol(pos), null),
                 condition);

@@ -63,7 +63,8 @@ public final class LateralJoins {
 
     private static boolean hasColumn(SqlNode node) {
         return switch (node) {
-            case SqlCall call -> call.getOperandList().stream().filter(Objects::nonNull).anyMatch(LateralJoins::hasColumn);
+            case SqlCall call ->
+                call.getOperandList().stream().filter(Objects::nonNull).anyMatch(LateralJoins::hasColumn);
             case SqlNodeList list -> list.stream().anyMatch(LateralJoins::hasColumn);
             default -> node instanceof SqlIdentifier;
         };

@@ -102,7 +102,8 @@ public final class ExternalSort implements Operator {
         /** Returns how many runs to merge at a time. A merge keeps one row of each run, both encoded and decoded. */
         private int reserveMerge() {
             int width = Math.clamp(runs.size(), 2, MAX_MERGED_RUNS);
-            while (width > 2 && 2 * widestRow * width > MIN_MERGE_BYTES && !mergeBudget.tryCharge(2 * widestRow * width)) {
+            while (width > 2 && 2 * widestRow * width > MIN_MERGE_BYTES
+                    && !mergeBudget.tryCharge(2 * widestRow * width)) {
                 width = (width + 1) / 2;
             }
             return width;

@@ -372,7 +372,8 @@ class RegionScansTest {
                 // A busy store needs several calls for one region, so the bound is per fragment. The rest is the mount's own row.
                 assertTrue(measured(plan, "received") <= 200 + 32 * measured(plan, "fragments"), plan::toString);
                 // A fragment ends after a time slice, so a slow machine needs more of them.
-                assertTrue(measured(plan, "fragments") <= 20 * measured(plan, "regions") + measured(plan, "time") / 500, plan::toString);
+                assertTrue(measured(plan, "fragments") <= 20 * measured(plan, "regions") + measured(plan, "time") / 500,
+                        plan::toString);
             }
             long matches = IntStream.range(0, entries).filter(f -> f % 1_000 > 500 && Integer.toString(f).contains("7"))
                     .count();

@@ -233,8 +233,10 @@ class SmallHeapTest {
             List<String> many = atOnce(sort, 275);
             assertTrue(many.contains("rows") && many.stream().allMatch(s -> s.equals("rows") || s.equals("53200")),
                     many::toString);
-            assertEquals(Collections.nCopies(CLIENTS, "rows"), atOnce("SELECT max(char_length(x)) FROM (SELECT x FROM (SELECT"
-                    + " a.name || repeat('x', 500000) AS x FROM entries a LIMIT ?) t ORDER BY x OFFSET 1) s", ENTRIES),
+            assertEquals(Collections.nCopies(CLIENTS, "rows"),
+                    atOnce("SELECT max(char_length(x)) FROM (SELECT x FROM (SELECT"
+                            + " a.name || repeat('x', 500000) AS x FROM entries a LIMIT ?) t ORDER BY x OFFSET 1) s",
+                            ENTRIES),
                     "external sorts of wide rows");
             List<String> large = atOnce("SELECT char_length(CAST(? AS VARCHAR))",
                     "x".repeat(EndpointOptions.defaults().maxRequestBytes() - 2_000));

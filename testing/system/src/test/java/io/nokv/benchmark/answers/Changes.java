@@ -53,7 +53,8 @@ final class Changes {
             case 4 -> upsert(table);
             // With IN, PostgreSQL may run the locking subquery again for each row, and then skips the rows that it has just changed.
             case 5 ->
-                text("UPDATE ", table, " SET size = size + 1", which, " AND entries.inode = ANY (ARRAY(", claims.get(), "))");
+                text("UPDATE ", table, " SET size = size + 1", which, " AND entries.inode = ANY (ARRAY(", claims.get(),
+                        "))");
             default -> insert(table);
         });
     }
