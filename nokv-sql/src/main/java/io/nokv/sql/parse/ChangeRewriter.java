@@ -81,12 +81,10 @@ public final class ChangeRewriter {
         SqlParserPos pos = target.position();
         List<SqlNode> items = new ArrayList<>(change.known().stream().map(target::column).toList());
         items.addAll(values);
-        boolean othersFirst = others != null && LateralJoins.hasLateralJoin(others);
         return select(pos, items, others == null
                 ? target.scan()
-                : new SqlJoin(pos, othersFirst ? others : target.scan(), SqlLiteral.createBoolean(false, pos),
-                        JoinType.COMMA.symbol(pos),
-                        othersFirst ? target.scan() : others,
+                : new SqlJoin(pos, target.scan(), SqlLiteral.createBoolean(false, pos), JoinType.COMMA.symbol(pos),
+                        others,
                         JoinConditionType.NONE.symbol(pos), null),
                 condition);
     }

@@ -2,7 +2,6 @@ package io.nokv.sql.parse;
 
 import io.nokv.sql.error.SqlState;
 import java.util.Objects;
-import org.apache.calcite.sql.JoinConditionType;
 import org.apache.calcite.sql.JoinType;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -14,31 +13,28 @@ import org.apache.calcite.sql.SqlNodeList;
  * Keeps lateral joins at the start of a FROM clause. Calcite numbers the tables that a lateral item can see from the start of its join, but looks
  * them up from the start of the clause. It would read another table's column if the join were the right operand of another one.
  */
-public final class LateralJoins {
+final class LateralJoins {
     private LateralJoins() {}
 
-    /** Returns an equivalent of {@code tables} in which no right operand has a lateral join. Fails with 0A000 if the joins cannot be regrouped. */
-    public static SqlNode regroup(SqlNode tables) {
+    /** Returns an equivalent of {@code tables} whose right operand has no lateral join. Fails with 0A000 if the joins cannot be regrouped. */
+    static SqlCall regroup(SqlCall tables) {
         if (!(tables instanceof SqlJoin join)) {
             return tables;
         }
-        if (join.getRight() instanceof SqlJoin nested && hasLateralItem(nested)) {
+        if (join.getRight() instanceof SqlJoin nested && hasLateralJoin(nested)) {
             if (isProduct(join) && commutesWithProduct(nested)) {
                 join.setRight(nested.getLeft());
                 nested.setLeft(join);
                 return regroup(nested);
             }
-            if (hasLateralJoin(nested)) {
-                throw SqlState.NOT_SUPPORTED.failure("a lateral join is not supported inside this nested join; move the"
-                        + " nested join to the start of FROM, or into a subquery");
-            }
+            throw SqlState.NOT_SUPPORTED.failure("a lateral join is not supported inside this nested join; move the"
+                    + " nested join to the start of FROM, or into a subquery");
         }
-        join.setLeft(regroup(join.getLeft()));
         return join;
     }
 
     /** Returns whether a lateral item follows another item in {@code tables}. */
-    static boolean hasLateralJoin(SqlNode tables) {
+    private static boolean hasLateralJoin(SqlNode tables) {
         return tables instanceof SqlJoin join && (hasLateralItem(join.getRight()) || hasLateralJoin(join.getLeft()));
     }
 
@@ -47,8 +43,7 @@ public final class LateralJoins {
     }
 
     private static boolean commutesWithProduct(SqlJoin join) {
-        return !join.getJoinType().generatesNullsOnLeft() && !join.isNatural()
-                && join.getConditionType() != JoinConditionType.USING;
+        return !join.getJoinType().generatesNullsOnLeft() && !join.isNatural();
     }
 
     private static boolean hasLateralItem(SqlNode node) {

@@ -75,7 +75,7 @@ final class TreeRewriter extends SqlShuttle {
     @Override
     public SqlNode visit(SqlCall written) {
         ScalarAliases.resolve(written, NamespaceTable::isColumn);
-        SqlCall parsed = CommaJoins.flattened(OutputNames.resolved(written));
+        SqlCall parsed = LateralJoins.regroup(CommaJoins.flattened(OutputNames.resolved(written)));
         SqlNode recursive = RecursiveQuery.rewritten(parsed, this);
         if (recursive != null) {
             return recursive;

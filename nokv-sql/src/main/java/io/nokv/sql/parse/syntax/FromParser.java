@@ -3,7 +3,7 @@ package io.nokv.sql.parse.syntax;
 import io.nokv.sql.dataset.VersionFunctions;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.dataset.DatasetFunctions;
-import io.nokv.sql.parse.LateralJoins;
+import io.nokv.sql.parse.FunctionOperator;
 import io.nokv.sql.parse.OperatorTable;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,6 +13,7 @@ import java.util.Set;
 import org.apache.calcite.sql.JoinConditionType;
 import org.apache.calcite.sql.JoinType;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlFunctionCategory;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlJoin;
@@ -21,7 +22,6 @@ import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSnapshot;
-import org.apache.calcite.sql.SqlTableFunction;
 import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWindow;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -57,7 +57,7 @@ final class FromParser {
             SqlParserPos position = in.position();
             tables = join(position, tables, JoinType.COMMA, joined(item(clause, false), clause), null);
         }
-        return LateralJoins.regroup(tables);
+        return tables;
     }
 
     /** Reads the name of a table. Tables have no descendants, so ONLY and * have no effect. */
@@ -262,7 +262,8 @@ final class FromParser {
             in.expect(")");
         }
         if (!function.equals("unnest") && OperatorTable.named(function).stream()
-                .anyMatch(operator -> !(operator instanceof SqlTableFunction))) {
+                .anyMatch(operator -> operator.isAggregator() || !(operator instanceof SqlFunction)
+ || operator.equals(FunctionOperator.INODE_OF) || operator.equals(FunctionOperator.PATH_OF))) {
             throw SqlState.UNDEFINED_FUNCTION
                     .failure(
                             function + " cannot be called in FROM; call it in the select list instead"
