@@ -143,6 +143,9 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     public void restartAt(int mark) {
         call(() -> {
             undo(mark);
+            if (locks != null) {
+                locks.restartAt(marks.get(mark).locks);
+            }
             changes.advance();
             return null;
         });

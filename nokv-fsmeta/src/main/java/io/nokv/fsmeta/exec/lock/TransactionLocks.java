@@ -163,7 +163,16 @@ public final class TransactionLocks {
     }
 
     public void releaseSince(int mark) {
-        release(held.reversed().stream().limit(Math.max(0, held.size() - mark)).toList());
+        release(since(mark));
+    }
+
+    /** Notes that the statement which began at {@code mark} starts again, so its client has not seen the rows that it locked. */
+    public void restartAt(int mark) {
+        since(mark).forEach(lockedRows::remove);
+    }
+
+    private List<Lock> since(int mark) {
+        return held.reversed().stream().limit(Math.max(0, held.size() - mark)).toList();
     }
 
     private void release(List<Lock> some) {
