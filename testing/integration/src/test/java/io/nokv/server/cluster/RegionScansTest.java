@@ -18,6 +18,7 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.exec.Replay;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.proto.cluster.v1.MergeRegionRequest;
+import io.nokv.proto.cluster.v1.SetSchedulingRequest;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.trees.Node;
 import io.nokv.server.trees.Trees;
@@ -70,6 +71,8 @@ class RegionScansTest {
     @BeforeAll
     static void start(@TempDir Path directory) {
         cluster = new GatewayCluster(directory, Tier.size(3, 5));
+        // The tests count regions, so a fast machine must not split them by load.
+        cluster.retry(node -> node.setScheduling(SetSchedulingRequest.newBuilder().setSplitAbove(0).build()));
         namespace = cluster.gateway().database().namespace();
         plain = NokvSqlEngine.open(withoutRegions(LocalNamespace.class, namespace),
                 cluster.gateway().database().ports());
