@@ -95,7 +95,38 @@ public final class TimestampClient {
 
     /** Returns a version that has every commit that was acknowledged before this call. */
     public Timestamp now(Patience patience) {
-        return await(List.of(), true, patience).version;
+        Timestamp version = localVersion();
+        return version != null ? version : await(List.of(), true, patience).version;
+    }
+
+    /** Returns null unless this node leads the root and knows all its marks. */
+    private @Nullable Timestamp localVersion() {
+        TimestampService service = local.get();
+        if (service == null) {
+            return null;
+        }
+        Timestamp version;
+        try {
+            version = service.readVersion(latest);
+        } catch (NokvException _) {
+            // The general path retries or reports the failure.
+            return null;
+        }
+        if (version == null) {
+            return null;
+        }
+        requests.increment();
+        if (version.isAfter(latest)) {
+            long lifetime = service.lifetimeMillis();
+            guard.lock();
+            try {
+                latest = Timestamp.max(latest, version);
+                lifetimeMillis = lifetime;
+            } finally {
+                guard.unlock();
+            }
+        }
+        return version;
     }
 
     /** Learns the newest marks, without making the root write anything. */

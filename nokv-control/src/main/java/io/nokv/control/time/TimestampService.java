@@ -62,6 +62,36 @@ public final class TimestampService {
         }
     }
 
+    /**
+     * Returns a read version for this node, without issuing start timestamps. Returns null if the caller needs a full {@link #answer}, because its
+     * marks are complete only up to {@code known}.
+     */
+    @Nullable
+    Timestamp readVersion(Timestamp known) {
+        lease.run();
+        oracle.catchUp();
+        guard.lock();
+        try {
+            // Any version above the floor came with an answer of this service.
+            if (!known.isAfter(floor) || hasMarksAfter(known)) {
+                return null;
+            }
+            Timestamp version = oracle.current();
+            issued = Timestamp.max(issued, version);
+            return version;
+        } finally {
+            guard.unlock();
+        }
+    }
+
+    long lifetimeMillis() {
+        return lifetimeMillis.getAsLong();
+    }
+
+    private boolean hasMarksAfter(Timestamp known) {
+        return !announcements.isEmpty() && announcements.lastKey().isAfter(known);
+    }
+
     /** Returns null if the oracle's window is too short. */
     private @Nullable Answer tryAnswer(Request request, int needed, @Nullable NokvException refusal) {
         long lifetime = lifetimeMillis.getAsLong();
@@ -110,7 +140,7 @@ public final class TimestampService {
     }
 
     private Map<Long, Timestamp> marksAfter(Timestamp known) {
-        if (announcements.isEmpty() || !announcements.lastKey().isAfter(known)) {
+        if (!hasMarksAfter(known)) {
             return Map.of();
         }
         Map<Long, Timestamp> changed = new TreeMap<>();

@@ -263,7 +263,7 @@ final class FromParser {
         }
         if (!function.equals("unnest") && OperatorTable.named(function).stream()
                 .anyMatch(operator -> operator.isAggregator() || !(operator instanceof SqlFunction)
- || operator.equals(FunctionOperator.INODE_OF) || operator.equals(FunctionOperator.PATH_OF))) {
+                        || operator.equals(FunctionOperator.INODE_OF) || operator.equals(FunctionOperator.PATH_OF))) {
             throw SqlState.UNDEFINED_FUNCTION
                     .failure(
                             function + " cannot be called in FROM; call it in the select list instead"
