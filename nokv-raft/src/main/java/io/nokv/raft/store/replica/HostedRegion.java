@@ -267,7 +267,7 @@ public final class HostedRegion implements LogSource {
         applied = machine;
         owed = 0;
         life = machine.life;
-        record = machine.record;
+        setRecord(machine.record);
         state = machine.record.frozen() == null ? State.SERVING : State.FROZEN;
         // It may have voted since the log was read, as long as it was not here.
         replica = new Replica(peerId, options.replica(), entropy,
@@ -303,7 +303,7 @@ public final class HostedRegion implements LogSource {
     public void degrade(RegionRecord as, String why) {
         Peer own = as.region().peerOn(ownStoreId);
         peerId = own == null ? 0 : own.id();
-        record = as;
+        setRecord(as);
         heartbeats.peersChanged();
         stop(why);
     }
@@ -326,6 +326,11 @@ public final class HostedRegion implements LogSource {
         requests.endFollowing();
         // Readers check the status after each read, so it must change before the rows are deleted.
         publish();
+    }
+
+    private void setRecord(RegionRecord next) {
+        record = next;
+        table.rangeChanged(this, next.region().range());
     }
 
     private void announce(boolean leads) {
@@ -520,7 +525,7 @@ public final class HostedRegion implements LogSource {
         }
         try {
             if (changed != null) {
-                record = changed;
+                setRecord(changed);
                 state = changed.frozen() == null ? State.SERVING : State.FROZEN;
                 if (state == State.FROZEN) {
                     requests.refuseReads(new RegionRefusal.Frozen(id));
@@ -619,9 +624,6 @@ public final class HostedRegion implements LogSource {
                     running.lacksEntries());
         }
         if (before != null && before != status && differsInLayout(before, status)) {
-            if (region != null && region != before.region()) {
-                table.rangeChanged(this, region.range());
-            }
             counters.revision.incrementAndGet();
         }
     }
