@@ -85,6 +85,7 @@ final class PrecedenceTest {
                 "CREATE TABLE t (a bool, b bool, c bool, d bool, flags bool[])",
                 "CREATE FUNCTION unary(bool) RETURNS bool RETURN $1",
                 "CREATE FUNCTION pg_catalog.similar_to_escape(bool) RETURNS bool RETURN $1",
+                "CREATE FUNCTION pg_catalog.similar_to_escape(bool, bool) RETURNS bool RETURN $1",
                 "CREATE FUNCTION pg_catalog.like_escape(bool, bool) RETURNS bool RETURN $1",
                 "CREATE FUNCTION pg_catalog.timezone(bool, bool) RETURNS bool RETURN $1", """
                         CREATE FUNCTION tree(expression text) RETURNS text LANGUAGE plpgsql AS $$
