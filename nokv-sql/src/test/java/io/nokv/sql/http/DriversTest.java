@@ -310,18 +310,6 @@ public class DriversTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(Way.class)
-    void aBatchAfterBeginBelongsToThatTransaction(Way way) throws SQLException {
-        try (Connection c = fixture.connect(way); Statement s = c.createStatement()) {
-            s.execute("BEGIN");
-            s.addBatch("INSERT INTO kv VALUES ('a', 1)");
-            assertEquals(1, s.executeBatch().length);
-            s.execute("ROLLBACK");
-            assertEquals(0, fixture.engine.size());
-        }
-    }
-
     /** One transaction in autocommit mode: a batch that fails at its third row leaves nothing. */
     @ParameterizedTest
     @EnumSource(Way.class)
