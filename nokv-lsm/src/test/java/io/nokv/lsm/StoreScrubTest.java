@@ -23,9 +23,16 @@ import org.junit.jupiter.api.Test;
 /** The offline verification names exactly the damaged files, and reports nothing after a mere crash. */
 class StoreScrubTest {
     private static final EngineOptions OPTIONS = EngineOptions.tiny();
+    /** Never compacts. A compaction that the close interrupts leaves files that are no part of the store, and are therefore not verified. */
+    private static final EngineOptions UNCOMPACTED = OPTIONS
+            .withLevels(new EngineOptions.Levels(20, 30, 40, 2, 16 << 10, 3, 1 << 20, 4 << 10, 256 << 10, 512 << 10));
 
     private static Engine open(Vfs vfs, Entropy random) {
-        return Engine.open("db", OPTIONS, TestWorld.ports(vfs, new StepScheduler(random)));
+        return open(vfs, UNCOMPACTED, random);
+    }
+
+    private static Engine open(Vfs vfs, EngineOptions options, Entropy random) {
+        return Engine.open("db", options, TestWorld.ports(vfs, new StepScheduler(random)));
     }
 
     private static void write(Engine engine, Entropy random, int rows) {
@@ -153,7 +160,7 @@ class StoreScrubTest {
     private static boolean completes(Vfs vfs, Entropy random) {
         try {
             for (int opening = 0; opening < 2; opening++) {
-                try (Engine engine = open(vfs, random)) {
+                try (Engine engine = open(vfs, OPTIONS, random)) {
                     write(engine, random, 30);
                     engine.flush();
                     engine.compact(Family.DEFAULT, Range.ALL);
