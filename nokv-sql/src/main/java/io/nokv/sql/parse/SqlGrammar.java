@@ -135,6 +135,7 @@ public final class SqlGrammar {
 
         @Override
         protected void validateSelect(SqlSelect select, RelDataType targetRowType) {
+            NestedLaterals.extendScopes(select, this);
             super.validateSelect(select, targetRowType);
             CommonColumns.rejoin(select.getFrom(), this);
         }

@@ -75,7 +75,7 @@ final class TreeRewriter extends SqlShuttle {
     @Override
     public SqlNode visit(SqlCall written) {
         ScalarAliases.resolve(written, NamespaceTable::isColumn);
-        SqlCall parsed = LateralJoins.regroup(CommaJoins.flattened(OutputNames.resolved(written)));
+        SqlCall parsed = CommaJoins.flattened(OutputNames.resolved(written));
         SqlNode recursive = RecursiveQuery.rewritten(parsed, this);
         if (recursive != null) {
             return recursive;
@@ -103,6 +103,7 @@ final class TreeRewriter extends SqlShuttle {
         if (copy instanceof SqlSelect select) {
             OuterColumns.hide(select);
             DerivedColumns.name(select);
+            NestedLaterals.wrap(select);
             if (select.getHaving() != null && select.getHaving().isA(SqlKind.QUERY)) {
                 // The validator takes the type of the row for that of its value.
                 select.setHaving(SqlStdOperatorTable.IS_TRUE.createCall(SqlParserPos.ZERO, select.getHaving()));

@@ -42,7 +42,6 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.SqlWithItem;
-import org.apache.calcite.sql2rel.SqlToRelConverter;
 import org.apache.calcite.util.CancelFlag;
 
 /** The pipeline from text to a {@link PlannedStatement}. Thread-safe; a plan takes at most thirty seconds, the first one sixty. */
@@ -303,9 +302,9 @@ public final class SqlPlanner {
                     scoped.guards().isEmpty() && Briefness.of(optimised, plan));
         }
 
-        private static RelRoot convert(SqlNode validated, SqlToRelConverter converter) {
+        private static RelRoot convert(SqlNode validated, TimedConverter converter) {
             try {
-                return converter.convertQuery(validated, false, true);
+                return converter.convertStatement(validated);
             } catch (AssertionError e) {
                 // A column of grouping sets can be NULL; for a subquery that names it Calcite forgets this, and notices.
                 if (String.valueOf(e.getMessage()).contains("failed to preserve datatypes")) {

@@ -20,6 +20,7 @@ import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.prepare.CalciteCatalogReader;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelRoot;
+import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.core.RepeatUnion;
 import org.apache.calcite.rel.core.SetOp;
 import org.apache.calcite.rel.hint.RelHint;
@@ -34,6 +35,7 @@ import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlDynamicParam;
+import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
@@ -62,6 +64,7 @@ final class TimedConverter extends SqlToRelConverter {
     private final Runnable deadline;
     private final ParameterTypes parameters;
     private final LockedTables lockedTables;
+    private final NestedLateralJoins nestedLaterals;
     /** The lock for the item of FROM that is being converted, or null. */
     private LockedTables.Table lockOfItem;
     private int choices;
@@ -76,6 +79,13 @@ final class TimedConverter extends SqlToRelConverter {
         this.deadline = deadline;
         this.parameters = validator.parameters();
         this.lockedTables = new LockedTables(validator);
+        this.nestedLaterals = new NestedLateralJoins(validator, cluster);
+    }
+
+    /** Converts a whole validated statement. */
+    RelRoot convertStatement(SqlNode validated) {
+        RelRoot root = convertQuery(validated, false, true);
+        return root.withRel(nestedLaterals.withVariables(root.rel));
     }
 
     /** Returns whether the converted statement locks rows of the namespace. */
@@ -92,7 +102,14 @@ final class TimedConverter extends SqlToRelConverter {
     @Override
     protected void convertFrom(Blackboard blackboard, SqlNode from, List<String> fieldNames) {
         lockOfItem = lockedTables.named(from);
-        super.convertFrom(blackboard, from, fieldNames);
+        nestedLaterals.convert(from, () -> super.convertFrom(blackboard, from, fieldNames));
+    }
+
+    @Override
+    protected RelNode createJoin(Blackboard blackboard, RelNode left, RelNode right, RexNode condition,
+            JoinRelType type) {
+        RelNode lateral = nestedLaterals.join(left, right, condition, type);
+        return lateral != null ? lateral : super.createJoin(blackboard, left, right, condition, type);
     }
 
     /** Marks the scan of a locked table with a hint, by which {@link LockingRel} finds it. */
@@ -109,6 +126,9 @@ final class TimedConverter extends SqlToRelConverter {
             } finally {
                 converting.remove(node);
             }
+        }
+        if (node instanceof SqlIdentifier name) {
+            return nestedLaterals.reference(name, blackboard.scope);
         }
         return node instanceof SqlDynamicParam parameter
                 ? parameters.convert(rexBuilder, parameter, blackboard.getValidator().getValidatedNodeTypeIfKnown(node))

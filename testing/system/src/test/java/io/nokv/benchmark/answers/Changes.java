@@ -61,10 +61,6 @@ final class Changes {
 
     private Tree joined(Tree start, Tree which) {
         Sources.Source other = sources.source(Scope.NONE, 1);
-        // NoKV rejects these joins after a lateral one, unless they start the FROM clause. Here the target table does.
-        while (other.tree().sql().matches("(?s).*LATERAL .* (RIGHT|FULL) JOIN .*")) {
-            other = sources.source(Scope.NONE, 1);
-        }
         return text(start, other.tree(), which, " AND ", expressions.of(BOOL, ENTRIES.and(other.scope()), 2));
     }
 

@@ -116,13 +116,7 @@ final class Sources {
 
     private Source join(Source left, Scope outer, int depth) {
         if (Queries.CORRELATED && depth > 0 && dice.oneIn(4)) {
-            String alias = "t" + ++aliases;
-            Scope around = new Scope(left.scope.columns(), left.scope.key(), outer);
-            Source lateral = subquery("LATERAL ", alias, around, depth);
-            Scope scope = left.scope.and(lateral.scope);
-            return new Source(dice.oneIn(2)
-                    ? Tree.of("source", left.tree, " CROSS JOIN ", lateral.tree)
-                    : Tree.of("source", left.tree, " LEFT JOIN ", lateral.tree, " ON TRUE"), scope);
+            return dice.oneIn(3) ? nested(left, outer, depth) : lateral(left, left.scope, outer, depth);
         }
         Source right = one(outer, depth);
         Scope scope = left.scope.and(right.scope);
@@ -135,6 +129,30 @@ final class Sources {
                         dice.pick(" JOIN ", " JOIN ", " LEFT JOIN ", " RIGHT JOIN ", " FULL JOIN "),
                         right.tree, " ON ", equal, optional(" AND ", expressions.of(BOOL, scope, Math.min(1, depth)))),
                 scope);
+    }
+
+    /** Returns a join with a subquery that may refer to the columns of {@code visible}. */
+    private Source lateral(Source left, Scope visible, Scope outer, int depth) {
+        Source lateral = subquery("LATERAL ", "t" + ++aliases, new Scope(visible.columns(), visible.key(), outer),
+                depth);
+        Scope scope = left.scope.and(lateral.scope);
+        return new Source(dice.oneIn(2)
+                ? Tree.of("source", left.tree, " CROSS JOIN ", lateral.tree)
+                : Tree.of("source", left.tree, " LEFT JOIN ", lateral.tree, " ON TRUE"), scope);
+    }
+
+    /** Returns a join whose right operand contains a lateral join. */
+    private Source nested(Source left, Scope outer, int depth) {
+        String type = dice.pick(" JOIN ", " LEFT JOIN ", " RIGHT JOIN ", " FULL JOIN ");
+        boolean seesLeft = type.equals(" JOIN ") || type.equals(" LEFT JOIN ");
+        Source first = one(outer, depth);
+        Source right = lateral(first, seesLeft ? left.scope.and(first.scope) : first.scope, outer, depth);
+        if (dice.oneIn(3)) {
+            right = join(right, outer, depth);
+        }
+        return new Source(
+                Tree.of("source", left.tree, type, "(", right.tree, ") ON ", equality(left.scope, right.scope)),
+                left.scope.and(right.scope));
     }
 
     /** A column that two tables have in common is also named without one; in parentheses, so that no subquery takes it for its own. */
