@@ -29,6 +29,7 @@ import org.apache.calcite.sql.SqlNumericLiteral;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlSnapshot;
 import org.apache.calcite.sql.fun.SqlCase;
+import org.apache.calcite.sql.fun.SqlPosixRegexOperator;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.fun.SqlTrimFunction;
 import org.apache.calcite.sql.parser.SqlParserPos;
@@ -121,6 +122,7 @@ final class CallRewriter extends SqlShuttle {
                 ? function.getSqlIdentifier()
                 : null;
         boolean comparesRows = !(call.getOperator() instanceof SqlFunction)
+                && !(call.getOperator() instanceof SqlPosixRegexOperator)
                 && call.getOperandList().stream().anyMatch(CallRewriter::isRow);
         if (table.find(name) == null || comparesRows || (identifier != null && !identifier.isSimple())) {
             return call;
