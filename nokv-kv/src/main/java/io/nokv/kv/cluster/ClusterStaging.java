@@ -26,7 +26,9 @@ import io.nokv.kv.staged.FinalCommit;
 import io.nokv.kv.staged.StageRequest;
 import io.nokv.kv.staged.StagedCommit;
 import io.nokv.kv.store.WriteSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +43,9 @@ final class ClusterStaging implements Decisions {
     private static final long STAGE_NANOS = 3 * Patience.CLIENT_NANOS;
 
     private record Versions(List<byte[]> keys, Timestamp at) {}
+
+    /** The newest heartbeat of a transaction that this node has read, and when it first did. */
+    private record Heartbeat(Timestamp version, long seenAtNanos) {}
 
     /** The response is empty on success. */
     private static final Call<StageRequest, List<CommitAnswer>> STAGE = new Call<>(31, "stage",
@@ -65,6 +70,8 @@ final class ClusterStaging implements Decisions {
     private final KvOptions options;
     private final Router.Endpoint<StageRequest, List<CommitAnswer>> stage;
     private final Router.Endpoint<Versions, List<Timestamp>> versions;
+    /** By start timestamp. Belongs to the task that calls {@link #abortAbandoned}. */
+    private final Map<Timestamp, Heartbeat> heartbeats = new HashMap<>();
 
     ClusterStaging(Regions regions, TimestampClient timestamps, CommitClient commits, LockResolver resolver,
             KvOptions options) {
@@ -134,14 +141,24 @@ final class ClusterStaging implements Decisions {
                 .stream().flatMap(List::stream).toList();
     }
 
-    /** Aborts a transaction that is undecided and has had no heartbeat for the duration of a lease. */
-    void abortIfAbandoned(Timestamp startTs) {
+    /** Aborts the undecided transactions that have had no heartbeat for the duration of a lease. One task calls this. */
+    void abortAbandoned(List<Timestamp> running) {
+        heartbeats.keySet().retainAll(running);
+        running.stream().filter(this::isAbandoned).forEach(this::abort);
+    }
+
+    /** Timestamps measure a lease across restarts. The monotonic clock measures it while they stand still, after a wall clock has stepped back. */
+    private boolean isAbandoned(Timestamp startTs) {
         Timestamp now = now();
-        if (now.millis() - startTs.millis() > options.stagingLeaseMillis()
-                && now.millis() - read(startTs, now, DecisionKey.HEARTBEAT).getFirst().millis() > options
-                        .stagingLeaseMillis()) {
-            abort(startTs);
+        Timestamp newest = Timestamp.max(startTs, read(startTs, now, DecisionKey.HEARTBEAT).getFirst());
+        long nowNanos = regions.ports().clock().monotonicNanos();
+        Heartbeat seen = heartbeats.get(startTs);
+        if (seen == null || !seen.version.equals(newest)) {
+            seen = new Heartbeat(newest, nowNanos);
+            heartbeats.put(startTs, seen);
         }
+        long silentMillis = Math.max(now.millis() - newest.millis(), (nowNanos - seen.seenAtNanos) / 1_000_000L);
+        return silentMillis > options.stagingLeaseMillis();
     }
 
     /** Aborts a transaction unless it is decided. If its commit comes first, the abort conflicts with it. */

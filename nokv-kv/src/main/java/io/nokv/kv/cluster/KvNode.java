@@ -149,8 +149,8 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         repeat("holds", 0, Math.min(REPORT_NANOS, collectNanos), () -> garbage.report(regions.patience(REPORT_NANOS)));
         repeat("lock-sweep", SWEEP_NANOS, SWEEP_NANOS, this::sweepLocks);
         repeat("segment-leases", SWEEP_NANOS, SWEEP_NANOS,
-                () -> withSegments().flatMap(region -> region.staged().running().stream()).distinct().toList()
-                        .forEach(staging::abortIfAbandoned));
+                () -> staging.abortAbandoned(
+                        withSegments().flatMap(region -> region.staged().running().stream()).distinct().toList()));
         repeat("segments", SWEEP_NANOS, SWEEP_NANOS,
                 () -> withSegments().toList().forEach(region -> attempt("segments", region::resolveSegments)));
         repeat("idle-regions", IDLE_NANOS, IDLE_NANOS,

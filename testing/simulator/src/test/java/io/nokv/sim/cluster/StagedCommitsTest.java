@@ -137,6 +137,21 @@ class StagedCommitsTest {
     }
 
     @Test
+    void aLeaseExpiresWhileTheClocksAreBehindTheTimestamps() {
+        ThreeRegions.run(c -> {
+            stage(c);
+            long leaseNanos = KvOptions.defaults().stagingLeaseMillis() * MILLI;
+            c.cluster.running().forEach(process -> process.node().clock().step(-86_400 * SECOND));
+            c.cluster.pause(2 * leaseNanos + 3 * SECOND);
+            assertEquals(2, c.cluster.locks(), "heartbeats still renew the lease");
+            c.cluster.process(CLIENT).node().freeze();
+            c.cluster.pause(leaseNanos + 3 * SECOND);
+            assertEquals(0, c.cluster.locks());
+            c.cluster.process(CLIENT).node().thaw();
+        });
+    }
+
+    @Test
     void theSafePointStaysBelowTheDecisionWhileASegmentNeedsIt() {
         ThreeRegions.run(KvOptions.defaults().withRetentionMillis(1).withSafePointIntervalMillis(100), c -> {
             Runnable release = c.calls.holdAll(message -> message.isRequest(NodeCall.DECISION));
