@@ -118,7 +118,10 @@ final class StoreProcess implements AutoCloseable {
         if (!total.find()) {
             throw new IOException("jcmd printed no histogram: " + histogram);
         }
-        return Long.parseLong(total.group(1));
+        // A full collection leaves up to 5% of the heap uncompacted, and the histogram lists these gaps as filler objects.
+        long gaps = Pattern.compile("(?m)^ *\\d+: +\\d+ +(\\d+) +\\S*jdk\\.internal\\.vm\\.Filler").matcher(histogram)
+                .results().mapToLong(filler -> Long.parseLong(filler.group(1))).sum();
+        return Long.parseLong(total.group(1)) - gaps;
     }
 
     /** Returns how many replicas of the store do not hibernate. */
