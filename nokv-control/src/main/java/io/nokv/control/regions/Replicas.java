@@ -2,7 +2,10 @@ package io.nokv.control.regions;
 
 import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Queries about the replicas of a region. Stores are returned in ascending order. */
 public final class Replicas {
@@ -10,17 +13,27 @@ public final class Replicas {
 
     /** Returns the stores that vote, in either half of a joint membership. */
     public static List<Long> voters(RegionDescriptor region) {
-        return region.peers().stream().filter(peer -> peer.role() != Peer.Role.LEARNER).map(Peer::storeId).sorted()
-                .toList();
+        return stores(region, role -> role != Peer.Role.LEARNER);
     }
 
     public static List<Long> learners(RegionDescriptor region) {
-        return region.peers().stream().filter(peer -> peer.role() == Peer.Role.LEARNER).map(Peer::storeId).sorted()
-                .toList();
+        return stores(region, role -> role == Peer.Role.LEARNER);
     }
 
     public static List<Long> stores(RegionDescriptor region) {
-        return region.peers().stream().map(Peer::storeId).sorted().toList();
+        return stores(region, _ -> true);
+    }
+
+    /** Uses no stream, because a scheduling round calls this about ten times for each region. */
+    private static List<Long> stores(RegionDescriptor region, Predicate<Peer.Role> hasRole) {
+        List<Long> stores = new ArrayList<>(region.peers().size());
+        for (Peer peer : region.peers()) {
+            if (hasRole.test(peer.role())) {
+                stores.add(peer.storeId());
+            }
+        }
+        stores.sort(null);
+        return Collections.unmodifiableList(stores);
     }
 
     /** Returns whether a joint membership change is in progress. */

@@ -24,6 +24,8 @@ public final class RegionScheduler {
     private static final int MAX_SPLIT_KEYS = 63;
 
     private final ClusterView view;
+    /** The regions that have a leader and no joint membership. */
+    private final List<RegionView> schedulable;
     private final List<Operator> operators = new ArrayList<>();
     /** The regions that have an operator which will run. */
     private final Set<Long> busy = new HashSet<>();
@@ -36,6 +38,8 @@ public final class RegionScheduler {
 
     private RegionScheduler(ClusterView view) {
         this.view = view;
+        this.schedulable = view.regions().stream()
+                .filter(region -> region.leader() != 0 && !Replicas.isJoint(region.descriptor())).toList();
         this.usage = new StoreUsage(view);
         this.leaders = new LeaderBalance(view, usage);
         this.placement = view.scheduling().replicas() == Scheduling.EVERY_NODE
@@ -70,8 +74,8 @@ public final class RegionScheduler {
     }
 
     private void pass(Function<RegionView, @Nullable Operator> rule) {
-        for (RegionView region : view.regions()) {
-            if (region.leader() != 0 && !busy.contains(region.id()) && !Replicas.isJoint(region.descriptor())) {
+        for (RegionView region : schedulable) {
+            if (!busy.contains(region.id())) {
                 Operator operator = rule.apply(region);
                 if (operator != null) {
                     operators.add(operator);

@@ -6,6 +6,7 @@ import io.nokv.kv.layout.WriteRecord;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +84,8 @@ public final class DeadRows implements WriteObserver {
     /** Guards what follows, and all changes of {@link #runs}; memory only. */
     private final ReentrantLock guard = new ReentrantLock();
     private final List<WriteBatch> underWay = new ArrayList<>();
-    private final byte[][] recent = new byte[RECENT_KEYS][];
+    /** Grows to {@link #RECENT_KEYS}, because a node has one for each region that it leads. */
+    private byte[][] recent = new byte[1][];
     private final List<Lesson> lessons = new ArrayList<>();
     private volatile long written;
     /** Of {@link #runs}, which does not know its size. */
@@ -264,7 +266,11 @@ public final class DeadRows implements WriteObserver {
             many = countDeletions(writes);
             underWay.remove(writes);
             forEachRow(writes, key -> {
-                recent[(int) (written % RECENT_KEYS)] = key;
+                int slot = (int) (written % RECENT_KEYS);
+                if (slot == recent.length) {
+                    recent = Arrays.copyOf(recent, 2 * slot);
+                }
+                recent[slot] = key;
                 written++;
                 lessons.forEach(lesson -> lesson.missed.add(key));
             });

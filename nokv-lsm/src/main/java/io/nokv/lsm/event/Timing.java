@@ -18,6 +18,7 @@ public final class Timing {
     private final LongAdder nanos = new LongAdder();
     private final LongAccumulator longest = new LongAccumulator(Math::max, 0);
     private final Histogram histogram = new ConcurrentHistogram(LONGEST_TOLD_NANOS, DIGITS);
+    private volatile Totals latest = new Totals(0, 0, 0, 0, 0, 0, 0);
 
     /**
      * All of them since opening; 0 when there was none. Percentiles are upper bounds, at most 1 % too high, and told up
@@ -40,7 +41,14 @@ public final class Timing {
     }
 
     public Totals totals() {
-        return new Totals(histogram.getTotalCount(), nanos.sum(), at(50), at(90), at(99), at(99.9), longest.get());
+        long count = histogram.getTotalCount();
+        Totals totals = latest;
+        if (totals.count != count) {
+            // Each percentile scans the histogram, so it is computed only after a change.
+            totals = new Totals(count, nanos.sum(), at(50), at(90), at(99), at(99.9), longest.get());
+            latest = totals;
+        }
+        return totals;
     }
 
     private long at(double percentile) {

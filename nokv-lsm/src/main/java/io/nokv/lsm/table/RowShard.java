@@ -88,6 +88,8 @@ final class RowShard {
         }
         lock.lock();
         try {
+            // The ring may have grown meanwhile.
+            seen = memory;
             int slot = slotOf(seen, identity, reader, lookup);
             if (slot < 0) {
                 return false;
@@ -145,10 +147,11 @@ final class RowShard {
         try {
             Memory into = memory;
             if (into == null) {
-                into = new Memory(new byte[ringBytes], new int[slots], new int[slots], new byte[slots], new int[slots]);
+                into = new Memory(new byte[0], new int[slots], new int[slots], new byte[slots], new int[slots]);
                 memory = into;
             }
             if (wasAsked(into, identity) && slotOf(into, identity, reader, lookup) < 0) {
+                into = grownTo(into, tail + bytes);
                 int at = room(into, (int) bytes);
                 int slot = slot(into, identity);
                 write(into.ring, at, (int) bytes, slot, reader, lookup, first);
@@ -161,6 +164,16 @@ final class RowShard {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** Doubles the ring until it has {@code bytes} or its full size, which it therefore has before it first wraps around. */
+    private Memory grownTo(Memory in, long bytes) {
+        if (in.ring.length >= Math.min(bytes, ringBytes)) {
+            return in;
+        }
+        int length = (int) Math.min(Math.max(bytes, 2L * in.ring.length), ringBytes);
+        memory = new Memory(Arrays.copyOf(in.ring, length), in.tags, in.places, in.uses, in.asked);
+        return memory;
     }
 
     private boolean wasAsked(Memory in, long identity) {
@@ -260,7 +273,8 @@ final class RowShard {
 
     /** Heap bytes. */
     long bytes() {
-        return OBJECT_BYTES + (memory == null ? 0 : ringBytes + (long) slots * SLOT_BYTES);
+        Memory seen = memory;
+        return OBJECT_BYTES + (seen == null ? 0 : seen.ring.length + (long) slots * SLOT_BYTES);
     }
 
     @Override

@@ -81,6 +81,24 @@ class RowShardTest {
     }
 
     @Test
+    void memoryGrowsWithTheRowsUpToTheBudget() {
+        int budget = 1 << 20;
+        RowShard shard = new RowShard(budget);
+        byte[] value = new byte[1_000];
+        for (int i = 0; i < 20; i++) {
+            keep(shard, 1, "key " + i, value);
+        }
+        assertTrue(shard.bytes() < budget / 8, () -> shard.bytes() + " bytes");
+        for (int i = 0; i < 20; i++) {
+            assertTrue(find(shard, 1, exact("key " + i)), "key " + i);
+        }
+        for (int i = 0; i < 2_000; i++) {
+            keep(shard, 2, "key " + i, value);
+        }
+        assertEquals(budget, shard.bytes());
+    }
+
+    @Test
     void whatIsAskedForStaysAndTheOthersLeaveInTurn() {
         RowShard shard = new RowShard(32 << 10);
         byte[] value = new byte[500];
