@@ -44,6 +44,11 @@ final class Shared {
         this.visible = visible;
     }
 
+    /** Returns the size of {@code memtable} as a share of the size at which it is replaced. */
+    double fill(Memtable memtable) {
+        return (double) memtable.bytes() / memtableBytes;
+    }
+
     /**
      * Makes {@code next} current. Who holds a version may read the memtables of all states that had it: they are held until it is
      * released. Called under the lock.

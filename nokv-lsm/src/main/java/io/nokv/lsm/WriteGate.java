@@ -59,7 +59,9 @@ final class WriteGate {
             awaitOpen(ownBooks);
         }
         long inMemtable = bytes + (long) Memtable.ENTRY_OVERHEAD_BYTES * operations;
-        long wait = throttle.admit(clock.monotonicNanos(), inMemtable, shared.current().waiting().size());
+        ReadState state = shared.current();
+        long wait = throttle.admit(clock.monotonicNanos(), inMemtable, state.waiting().size(),
+                shared.fill(state.active()));
         if (wait > 0) {
             counters.slowed.increment();
             StallSpan span = events.beginStall();

@@ -40,9 +40,16 @@ final class WriteThrottle {
         return Math.max(tables, Math.max(inLevelZero, bytes));
     }
 
-    /** One memtable on its way to a table is none; as many as may wait are 1. */
-    private double memtableLag(int waiting) {
-        return waiting < 2 ? 0 : share(waiting - 1, levels.immutableMemtables() - 1);
+    /**
+     * Returns 0 while at most one memtable waits for its flush. If writes will block once the active memtable is full, the lag is at least the filled
+     * share of that memtable. At a constant lag, it would fill in the time of an average flush, and every slower flush would block writes.
+     */
+    private double memtableLag(int waiting, double activeFill) {
+        if (waiting < 2) {
+            return 0;
+        }
+        double lag = share(waiting - 1, levels.immutableMemtables() - 1);
+        return waiting + 1 < levels.immutableMemtables() ? lag : Math.max(lag, Math.min(MOST_LAG, activeFill));
     }
 
     private static double share(long of, long limit) {
@@ -77,10 +84,11 @@ final class WriteThrottle {
      * Lets {@code bytes} in; answers how many nanoseconds the writer is to wait first, 0 for not at all.
      *
      * @param waiting memtables that are being written to tables, or wait for it
+     * @param activeFill the filled share of the active memtable
      */
-    long admit(long nowNanos, long bytes, int waiting) {
+    long admit(long nowNanos, long bytes, int waiting, double activeFill) {
         double ofTables = tableLag;
-        double ofMemtables = memtableLag(waiting);
+        double ofMemtables = memtableLag(waiting, activeFill);
         if (ofTables == 0 && ofMemtables == 0) {
             return 0;
         }

@@ -38,7 +38,7 @@ class WriteThrottleTest {
     void nobodyWaitsBeforeThereIsALag() {
         WriteThrottle throttle = at(11);
         for (int i = 0; i < 100; i++) {
-            assertEquals(0, throttle.admit(0, 10 * MIB, 1));
+            assertEquals(0, throttle.admit(0, 10 * MIB, 1, 0));
         }
     }
 
@@ -46,12 +46,12 @@ class WriteThrottleTest {
     void eachTableMoreSlowsDownMore() {
         long before = 0;
         for (int tables = 12; tables < 24; tables++) {
-            long wait = at(tables).admit(1_000, 64 << 10, 0);
+            long wait = at(tables).admit(1_000, 64 << 10, 0, 0);
             assertTrue(wait == 0 || wait > before, "at " + tables + ": " + wait + " after " + before);
             before = wait;
         }
         assertTrue(before > 0);
-        assertEquals(WriteThrottle.LONGEST_WAIT_NANOS, at(24).admit(1_000, 100 * MIB, 0));
+        assertEquals(WriteThrottle.LONGEST_WAIT_NANOS, at(24).admit(1_000, 100 * MIB, 0, 0));
     }
 
     @Test
@@ -61,9 +61,22 @@ class WriteThrottleTest {
             throttle.flushes().began(i * 1_000_000_000L);
             throttle.flushes().ended((i + 1) * 1_000_000_000L, MIB);
         }
-        assertEquals(0, throttle.admit(0, MIB, 1));
-        long wait = throttle.admit(0, MIB / 32, 2);
+        assertEquals(0, throttle.admit(0, MIB, 1, 0));
+        long wait = throttle.admit(0, MIB / 32, 2, 0);
         assertTrue(wait > 30_000_000 && wait < 33_000_000, "a 32nd of a MiB at 1 MiB/s, not " + wait);
+    }
+
+    @Test
+    void lastMemtableOutlastsAFlushOfThreeTimesTheUsualDuration() {
+        long second = 1_000_000_000L;
+        WriteThrottle throttle = at(0);
+        throttle.flushes().began(0);
+        throttle.flushes().ended(second, MIB);
+        long now = second;
+        for (long filled = 0; filled < MIB; filled += 512) {
+            now += throttle.admit(now, 512, LEVELS.immutableMemtables() - 1, (double) filled / MIB);
+        }
+        assertTrue(now - second > 3 * second, "the memtable was full after " + (now - second) + " ns");
     }
 
     @Test
@@ -127,7 +140,7 @@ class WriteThrottleTest {
             throttle.installed(levelZero(tables), LevelTargets.of(new long[Version.LEVELS], 256 * MIB, 8));
             throttle.compactions().began(now);
             throttle.compactions().ended(now + (long) (4 * MIB / drainPerNano), 4 * MIB);
-            long wait = throttle.admit(now, batch, 1);
+            long wait = throttle.admit(now, batch, 1, 0);
             long taken = wait + (long) (batch / drainPerNano / 10);
             now += taken;
             levelZeroBytes = Math.max(0, levelZeroBytes + batch - taken * drainPerNano);
