@@ -154,10 +154,10 @@ public final class MountScope extends RelHomogeneousShuttle {
             Set<Reference> done = new HashSet<>();
             for (HalfNamed or : here) {
                 if (done.add(or.reference())) {
-                    or.terms().forEach(i -> terms.set(i, rex.makeCall(SqlStdOperatorTable.AND,
-                            rex.makeCall(SqlStdOperatorTable.EQUALS, or.column(),
+                    or.terms().forEach(i -> terms.set(i, RexUtil.composeConjunction(rex,
+                            List.of(rex.makeCall(SqlStdOperatorTable.EQUALS, or.column(),
                                     rex.makeCall(SqlStdOperatorTable.CURRENT_CATALOG)),
-                            terms.get(i))));
+                                    terms.get(i)))));
                 }
             }
             return rex.makeCall(SqlStdOperatorTable.OR, terms);

@@ -100,6 +100,7 @@ final class TreeRewriter extends SqlShuttle {
         if (copy.getKind() == SqlKind.AS) {
             return namedFunction((SqlCall) copy);
         }
+        SubqueryValues.wrap(copy);
         if (copy instanceof SqlSelect select) {
             OuterColumns.hide(select);
             DerivedColumns.name(select);

@@ -26,6 +26,7 @@ import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlNumericLiteral;
+import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlSnapshot;
 import org.apache.calcite.sql.fun.SqlCase;
@@ -46,6 +47,10 @@ final class CallRewriter extends SqlShuttle {
     private static final Set<String> OF_CONDITIONS = Set.of("IS UNKNOWN", "IS NOT UNKNOWN", "BOOL_AND", "BOOL_OR",
             "EVERY");
 
+    /** Calcite evaluates these comparisons with a list as IN, but without its implicit casts. */
+    private static final Map<SqlOperator, SqlOperator> MEMBERSHIPS = Map.of(SqlStdOperatorTable.SOME_EQ,
+            SqlStdOperatorTable.IN, SqlStdOperatorTable.ALL_NE, SqlStdOperatorTable.NOT_IN);
+
     private final FunctionTable table;
 
     CallRewriter(FunctionTable table) {
@@ -63,6 +68,10 @@ final class CallRewriter extends SqlShuttle {
                 && Coercions.isNumber(CastTarget.of(written.<SqlNode>operand(1), table.dialect()).id())) {
             return visit(SqlStdOperatorTable.CAST.createCall(written.getParserPosition(), units(difference),
                     written.operand(1)));
+        }
+        SqlOperator membership = MEMBERSHIPS.get(written.getOperator());
+        if (membership != null && written.operand(1) instanceof SqlNodeList) {
+            return visit(membership.createCall(written.getParserPosition(), written.getOperandList()));
         }
         SqlCall call = (SqlCall) Objects.requireNonNull(super.visit(written));
         if (call.getOperator() instanceof TypedCall || call.getFunctionQuantifier() != null) {

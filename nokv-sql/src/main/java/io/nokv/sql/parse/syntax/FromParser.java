@@ -22,6 +22,7 @@ import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
 import org.apache.calcite.sql.SqlSnapshot;
+import org.apache.calcite.sql.SqlTableFunction;
 import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWindow;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -263,6 +264,7 @@ final class FromParser {
         }
         if (!function.equals("unnest") && OperatorTable.named(function).stream()
                 .anyMatch(operator -> operator.isAggregator() || !(operator instanceof SqlFunction)
+                        || operator.getKind() == SqlKind.CAST
                         || operator.equals(FunctionOperator.INODE_OF) || operator.equals(FunctionOperator.PATH_OF))) {
             throw SqlState.UNDEFINED_FUNCTION
                     .failure(
@@ -284,7 +286,10 @@ final class FromParser {
         if (numbered) {
             return numbered(rows, ownName, lateral);
         }
-        return aliased(pivots.pivoted(lateral(rows, lateral, start)), clause.functions.add(function) ? ownName : null);
+        // Only a table function may be repeated without an alias.
+        boolean isNamed = clause.functions.add(function)
+                || OperatorTable.named(function).stream().noneMatch(SqlTableFunction.class::isInstance);
+        return aliased(pivots.pivoted(lateral(rows, lateral, start)), isNamed ? ownName : null);
     }
 
     /** Reads the alias of a function WITH ORDINALITY, and returns a subquery that numbers the function's rows. */
