@@ -133,8 +133,9 @@ final class ModelClient {
         return oneIn(4) ? ROOT : oneIn(40) ? file() : any(shared.directories, ROOT);
     }
 
+    /** Until a file is known, returns a number that no run allocates. The model cannot know the numbers that a rejected transaction used. */
     long file() {
-        return any(shared.files, ROOT + 1);
+        return any(shared.files, ROOT + 1_000_000);
     }
 
     long inode() {

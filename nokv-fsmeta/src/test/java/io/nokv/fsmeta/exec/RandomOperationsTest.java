@@ -150,6 +150,8 @@ class RandomOperationsTest {
         void operations(int count) {
             OWNERS.forEach(owner -> fs.namespace().setQuota(MOUNT, owner, 1L << 60, 0));
             ColumnIndexModel.createAll(fs.namespace());
+            // The end of a build changes the mount's settings, which would fail an open transaction.
+            onAllNodes(NamespaceExecutor::awaitIndexes);
             try {
                 for (int i = 0; i < count; i++) {
                     if (i == count / 2) {
