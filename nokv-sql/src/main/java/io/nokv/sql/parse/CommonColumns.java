@@ -23,6 +23,7 @@ import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.validate.SqlValidatorImpl;
 import org.apache.calcite.sql.validate.SqlValidatorNamespace;
 import org.apache.calcite.sql.validate.SqlValidatorUtil;
+import org.apache.calcite.util.Static;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +46,12 @@ final class CommonColumns {
     /** Whether names are those of an ON that {@link CommaJoins} has moved, which mean the tables after the comma first. */
     private final boolean afterComma;
 
-    private CommonColumns(SqlValidatorImpl validator, SqlJoin from, boolean afterComma) {
+    /** The names of output columns that the clause can refer to. */
+    private final List<String> outputs;
+
+    private CommonColumns(SqlValidatorImpl validator, SqlJoin from, boolean afterComma, List<String> outputs) {
         this.afterComma = afterComma;
+        this.outputs = outputs;
         this.validator = validator;
         this.from = from;
     }
@@ -56,10 +61,11 @@ final class CommonColumns {
         if (!(select.getFrom() instanceof SqlJoin join) || !hasMerged(join)) {
             return;
         }
-        CommonColumns columns = new CommonColumns(validator, join, false);
         List<String> labels = select.getSelectList().stream().map(CommonColumns::label).toList();
+        CommonColumns inputs = new CommonColumns(validator, join, false, List.of());
+        CommonColumns columns = new CommonColumns(validator, join, false, labels);
         select.getSelectList().replaceAll(item -> {
-            SqlNode resolved = columns.resolve(item);
+            SqlNode resolved = inputs.resolve(item);
             return item instanceof SqlIdentifier name && !(resolved instanceof SqlIdentifier)
                     ? SqlStdOperatorTable.AS.createCall(name.getParserPosition(), resolved, name)
                     : resolved;
@@ -94,7 +100,7 @@ final class CommonColumns {
         }
         if (join.getConditionType() == JoinConditionType.ON && (afterComma || hasMerged(join))) {
             setCondition(join,
-                    new CommonColumns(validator, join, afterComma)
+                    new CommonColumns(validator, join, afterComma, List.of())
                             .resolve(Objects.requireNonNull(join.getCondition())));
         }
     }
@@ -107,7 +113,7 @@ final class CommonColumns {
         if (!(from instanceof SqlJoin join) || !hasMerged(join)) {
             return;
         }
-        CommonColumns columns = new CommonColumns(validator, join, false);
+        CommonColumns columns = new CommonColumns(validator, join, false, List.of());
         SqlParserPos position = join.getParserPosition();
         List<SqlNode> equalities = new ArrayList<>();
         boolean needed = false;
@@ -158,6 +164,11 @@ final class CommonColumns {
         switch (node) {
             case SqlIdentifier name when name.isSimple() && !name.isStar() -> {
                 Source source = source(from, name.getSimple());
+                if (source == null && !firstTable(from, name.getSimple()).isEmpty()
+                        && outputs.stream().noneMatch(name.getSimple()::equalsIgnoreCase)) {
+                    // Calcite would take the first two tables if any join merges the name.
+                    throw validator.newValidationError(name, Static.RESOURCE.columnAmbiguous(name.getSimple()));
+                }
                 return source == null || !(source.merged || afterComma)
                         ? name
                         : value(source, name.getSimple(), name.getParserPosition());

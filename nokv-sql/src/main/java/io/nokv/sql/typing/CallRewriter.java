@@ -74,6 +74,7 @@ final class CallRewriter extends SqlShuttle {
             return visit(membership.createCall(written.getParserPosition(), written.getOperandList()));
         }
         SqlCall call = (SqlCall) Objects.requireNonNull(super.visit(written));
+        rejectUnknownArgumentNames(call);
         if (call.getOperator() instanceof TypedCall || call.getFunctionQuantifier() != null) {
             return call;
         }
@@ -139,9 +140,26 @@ final class CallRewriter extends SqlShuttle {
         return typed(name, call.getParserPosition(), positional(name, call).stream().map(CallRewriter::plain).toList());
     }
 
+    private static boolean hasNamedArgument(SqlCall call) {
+        return call.getOperandList().stream()
+                .anyMatch(operand -> operand != null && operand.getKind() == SqlKind.ARGUMENT_ASSIGNMENT);
+    }
+
+    /** Calcite's own functions have no parameter names, and it does not check that. */
+    private void rejectUnknownArgumentNames(SqlCall call) {
+        if (!(call.getOperator() instanceof SqlFunction function) || !hasNamedArgument(call)) {
+            return;
+        }
+        String name = function.getName();
+        if (call.getFunctionQuantifier() != null || table.find(name.toUpperCase(Locale.ROOT)) == null) {
+            throw SqlState.UNDEFINED_FUNCTION
+                    .failure("there is no function " + name.toLowerCase(Locale.ROOT) + " with named parameters");
+        }
+    }
+
     /** Puts the arguments that are given by name in their places. */
     private List<SqlNode> positional(String name, SqlCall call) {
-        if (call.getOperandList().stream().noneMatch(operand -> operand.getKind() == SqlKind.ARGUMENT_ASSIGNMENT)) {
+        if (!hasNamedArgument(call)) {
             return call.getOperandList();
         }
         List<String> names = table.parameterNames(name);

@@ -44,11 +44,16 @@ public abstract class TypedValidator extends SqlValidatorImpl {
     @Override
     public RelDataType deriveType(SqlValidatorScope scope, SqlNode node) {
         // Calcite makes this check only after it has typed the alias, which fails for a table function.
-        if (node.getKind() == SqlKind.AS && ((SqlCall) node).operand(0) instanceof SqlCall call
-                && call.getOperator() instanceof SqlTableFunction) {
-            throw Static.RESOURCE.cannotCallTableFunctionHere(call.getOperator().getName()).ex();
+        if (node.getKind() == SqlKind.AS) {
+            rejectTableFunction(((SqlCall) node).operand(0));
         }
         return super.deriveType(scope, node);
+    }
+
+    private static void rejectTableFunction(SqlNode value) {
+        if (value instanceof SqlCall call && call.getOperator() instanceof SqlTableFunction) {
+            throw Static.RESOURCE.cannotCallTableFunctionHere(call.getOperator().getName()).ex();
+        }
     }
 
     @Override
@@ -67,6 +72,7 @@ public abstract class TypedValidator extends SqlValidatorImpl {
     protected void validateValues(SqlCall values, RelDataType target, SqlValidatorScope scope) {
         List<SqlCall> rows = values.getOperandList().stream().filter(row -> row.getKind() == SqlKind.ROW)
                 .map(SqlCall.class::cast).toList();
+        rows.forEach(row -> row.getOperandList().forEach(TypedValidator::rejectTableFunction));
         int columns = rows.size() < 2 ? 0 : rows.stream().mapToInt(SqlCall::operandCount).min().orElse(0);
         for (int i = 0; i < columns; i++) {
             int column = i;
