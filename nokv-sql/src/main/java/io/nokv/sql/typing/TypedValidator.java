@@ -47,6 +47,15 @@ public abstract class TypedValidator extends SqlValidatorImpl {
         if (node.getKind() == SqlKind.AS) {
             rejectTableFunction(((SqlCall) node).operand(0));
         }
+        // Calcite checks these only after it has typed the operand as an aggregate.
+        if ((node.getKind() == SqlKind.OVER || node.getKind() == SqlKind.FILTER)
+                && ((SqlCall) node).operand(0) instanceof SqlCall call
+                && call.getOperator() instanceof TypedCall) {
+            throw newValidationError(call,
+                    node.getKind() == SqlKind.OVER
+                            ? Static.RESOURCE.overNonAggregate()
+                            : Static.RESOURCE.filterNonAggregate());
+        }
         return super.deriveType(scope, node);
     }
 
