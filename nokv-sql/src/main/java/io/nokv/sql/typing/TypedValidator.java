@@ -3,8 +3,10 @@ package io.nokv.sql.typing;
 import io.nokv.sql.expr.DataTypes;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.runtime.Resources;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlCharStringLiteral;
 import org.apache.calcite.sql.SqlDynamicParam;
@@ -16,6 +18,7 @@ import org.apache.calcite.sql.SqlTableFunction;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.sql.validate.SqlValidator;
 import org.apache.calcite.sql.validate.SqlValidatorCatalogReader;
+import org.apache.calcite.sql.validate.SqlValidatorException;
 import org.apache.calcite.sql.validate.SqlValidatorImpl;
 import org.apache.calcite.sql.validate.SqlValidatorScope;
 import org.apache.calcite.util.Static;
@@ -43,20 +46,22 @@ public abstract class TypedValidator extends SqlValidatorImpl {
 
     @Override
     public RelDataType deriveType(SqlValidatorScope scope, SqlNode node) {
-        // Calcite makes this check only after it has typed the alias, which fails for a table function.
-        if (node.getKind() == SqlKind.AS) {
-            rejectTableFunction(((SqlCall) node).operand(0));
-        }
-        // Calcite checks these only after it has typed the operand as an aggregate.
-        if ((node.getKind() == SqlKind.OVER || node.getKind() == SqlKind.FILTER)
-                && ((SqlCall) node).operand(0) instanceof SqlCall call
-                && call.getOperator() instanceof TypedCall) {
-            throw newValidationError(call,
-                    node.getKind() == SqlKind.OVER
-                            ? Static.RESOURCE.overNonAggregate()
-                            : Static.RESOURCE.filterNonAggregate());
+        // Calcite makes these checks only after it has typed the node, which fails for such an operand.
+        switch (node.getKind()) {
+            case AS -> rejectTableFunction(((SqlCall) node).operand(0));
+            case OVER -> requireAggregate(((SqlCall) node).operand(0), Static.RESOURCE::overNonAggregate);
+            case FILTER -> requireAggregate(((SqlCall) node).operand(0), Static.RESOURCE::filterNonAggregate);
+            default -> {
+            }
         }
         return super.deriveType(scope, node);
+    }
+
+    private void requireAggregate(SqlNode function, Supplier<Resources.ExInst<SqlValidatorException>> error) {
+        if (function instanceof SqlCall call
+                && (call.getOperator() instanceof TypedCall || call.getOperator() instanceof SqlTableFunction)) {
+            throw newValidationError(call, error.get());
+        }
     }
 
     private static void rejectTableFunction(SqlNode value) {
