@@ -228,12 +228,15 @@ final class RandomExpressions {
     }
 
     Expression<Boolean> compared(Expression<Long> left, Expression<Long> right) {
-        return compared(left, right, random.nextInt(8) == 0);
+        return compared(left, right, false);
     }
 
-    Expression<Boolean> compared(Expression<Long> left, Expression<Long> right, boolean bySubtraction) {
+    /** @param naming whether the comparison must give the left side the mount of the right side */
+    Expression<Boolean> compared(Expression<Long> left, Expression<Long> right, boolean naming) {
+        boolean bySubtraction = !naming && random.nextInt(8) == 0;
         String operator = one("=", "=", "=", "<>", "<", ">=");
-        if (random.nextInt(10) == 0) {
+        // An inequality of rows is an OR over their columns, and one term of an OR names no mount.
+        if (random.nextInt(10) == 0 && !(naming && operator.equals("<>"))) {
             return new Expression<>("(" + left.sql + ", 0) " + operator + " (" + right.sql + ", 0)",
                     (b, row) -> compare(left.of(b, row), operator, right.of(b, row)));
         }

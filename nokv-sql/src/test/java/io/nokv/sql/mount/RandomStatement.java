@@ -78,7 +78,7 @@ final class RandomStatement {
         Expression<Long> column = expressions.disguised(expressions.column(t));
         Expression<Boolean> naming = switch (anchor) {
             case 0 -> expressions.member(column, expressions.numbers(null, 0, true));
-            case 1 -> expressions.compared(column, expressions.scalar(null, 0, true), false);
+            case 1 -> expressions.compared(column, expressions.scalar(null, 0, true), true);
             case 2 -> new Expression<>(t + ".parent = INODE_OF(" + expressions.qualified("/a") + ")",
                     (b, row) -> b.model().inodeOf(row.mount(), row.version(), "/a") == row.parent());
             default -> new Expression<>(expressions.naming(t), (_, _) -> true);
