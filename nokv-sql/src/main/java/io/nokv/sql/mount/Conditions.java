@@ -84,12 +84,19 @@ final class Conditions {
         terms.forEach(common::retainAll);
         if (wanted) {
             for (Fact fact : all(terms)) {
-                if (fact instanceof Fact.Named named && !common.contains(named)) {
+                if (fact instanceof Fact.Named named && !common.contains(named)
+                        && !namesOnlySession(named, terms)) {
                     half(or, named, terms);
                 }
             }
         }
         return common;
+    }
+
+    /** Returns whether every term that names the table's mount names the session's, which the other terms read as well. */
+    private boolean namesOnlySession(Fact.Named named, List<Set<Fact>> terms) {
+        Fact session = new Fact.Known(named.target(), Paths.session(node.getCluster().getRexBuilder()), true);
+        return terms.stream().allMatch(term -> !term.contains(named) || term.contains(session));
     }
 
     private void half(RexNode or, Fact.Named named, List<Set<Fact>> terms) {

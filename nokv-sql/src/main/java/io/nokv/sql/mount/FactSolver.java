@@ -70,11 +70,16 @@ final class FactSolver {
         return changed;
     }
 
-    /** Binds the outermost unbound table that is compared with a path in a parameter to the mount of that path. */
+    /**
+     * Binds the outermost unbound table that is compared with a path in a parameter to the mount of that path. A path that
+     * is known to have a mount prefix comes first.
+     */
     private boolean bindByParameter() {
         Placed first = Stream.concat(facts.stream(), weak.stream())
                 .filter(each -> each.fact instanceof Fact.OfParameter && !each.fact.target().isBound())
-                .min(Comparator.comparingInt(each -> each.fact.target().level)).orElse(null);
+                .min(Comparator.comparingInt((Placed each) -> each.fact.target().level)
+                        .thenComparing(each -> !Paths.hasMountSeparator(((Fact.OfParameter) each.fact).mount())))
+                .orElse(null);
         return first != null && first.fact instanceof Fact.OfParameter(var table, var mount)
                 && apply(new Fact.Known(table, mount, false), first.place);
     }

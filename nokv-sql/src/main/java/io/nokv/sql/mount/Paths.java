@@ -55,6 +55,14 @@ final class Paths {
         return text != null && text.startsWith("/");
     }
 
+    /** Returns whether the expression contains the end of a mount prefix, as {@code ? || ':/a'} does. */
+    static boolean hasMountSeparator(RexNode path) {
+        String text = text(path);
+        return text != null
+                ? text.contains(":/")
+                : path instanceof RexCall call && call.getOperands().stream().anyMatch(Paths::hasMountSeparator);
+    }
+
     /** Returns the literal that a text starts with, or null. */
     private static String prefix(RexNode text) {
         return text instanceof RexCall call && (call.getOperator() == SqlStdOperatorTable.CONCAT || isTextCast(call))

@@ -241,6 +241,16 @@ final class OtherMountsTest {
     }
 
     @Test
+    void aPathWithAMountPrefixDecidesBeforeOtherPathsInParameters() {
+        try (SqlUnderTest sql = SqlUnderTest.open(TestStore.REFERENCE)) {
+            crossed(sql);
+            assertEquals(List.of(List.of(150L)), sql.rows(sql.session, "SELECT f.size FROM entries d JOIN entries f"
+                    + " ON f.parent = d.inode AND f.parent = INODE_OF(?) AND f.name = 'f1'"
+                    + " WHERE d.inode = INODE_OF(CAST(? AS VARCHAR) || ':/d2')", "/d2", "other"));
+        }
+    }
+
+    @Test
     void pathsInLongValuesMeanTheMountOfTheirRow() {
         try (SqlUnderTest sql = SqlUnderTest.open(TestStore.REFERENCE)) {
             crossed(sql);
