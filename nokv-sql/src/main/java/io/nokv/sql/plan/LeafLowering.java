@@ -32,7 +32,6 @@ import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.sql.fun.SqlLibraryOperators;
 import org.apache.calcite.util.ImmutableBitSet;
 import org.apache.calcite.util.Sarg;
 
@@ -387,7 +386,7 @@ final class LeafLowering {
         for (RexNode project : projects) {
             each.add(switch (project) {
                 case RexInputRef ref -> scanned.get(java.util.Arrays.binarySearch(columns, ref.getIndex()));
-                case RexCall call when call.getOperator() == SqlLibraryOperators.SPLIT_PART
+                case RexCall call when call.getOperator().getName().equals("SPLIT_PART")
                         && call.getOperands().get(0) instanceof RexInputRef ref
                         && call.getOperands().get(1) instanceof RexLiteral delimiter && !delimiter.isNull()
                         && call.getOperands().get(2) instanceof RexLiteral part && !part.isNull() ->

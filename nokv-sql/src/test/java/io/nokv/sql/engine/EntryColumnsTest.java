@@ -1,7 +1,9 @@
 package io.nokv.sql.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NewInode;
@@ -9,6 +11,7 @@ import io.nokv.fsmeta.exec.NamespaceUnderTest;
 import io.nokv.fsmeta.exec.Replay;
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.testing.Tier;
+import java.lang.management.ManagementFactory;
 import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
@@ -58,6 +61,31 @@ final class EntryColumnsTest {
                         "avg(size)", "sum(mode), max(mtime)", "count(*) FILTER (WHERE size > 2)", "count(name_bytes)",
                         "count(DISTINCT size), count(DISTINCT name)", "count(*), string_agg(DISTINCT type, ',')")
                 + from + (group.isEmpty() ? "" : " GROUP BY " + group);
+    }
+
+    /** Returns the fewest bytes that this thread allocates in one of several executions. */
+    private static long allocated(SqlUnderTest sql, String query) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long fewest = Long.MAX_VALUE;
+        for (int i = 0; i < 3; i++) {
+            long before = threads.getCurrentThreadAllocatedBytes();
+            sql.lines(query);
+            fewest = Math.min(fewest, threads.getCurrentThreadAllocatedBytes() - before);
+        }
+        return fewest;
+    }
+
+    @Test
+    void groupingByAPartOfTheNameCreatesNoRows() {
+        int files = 2_000;
+        try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV)) {
+            sql.update("INSERT INTO entries (parent, name) SELECT INODE_OF('/'), i || '.x' FROM generate_series(1, "
+                    + files + ") g (i)");
+            // Only a position from the end needs a row.
+            long withRows = allocated(sql, "SELECT split_part(name, '.', -1), count(*) FROM entries GROUP BY 1");
+            long without = allocated(sql, "SELECT split_part(name, '.', 2), count(*) FROM entries GROUP BY 1");
+            assertTrue(without < withRows / 3, without + " bytes without rows, " + withRows + " with rows");
+        }
     }
 
     @Test
