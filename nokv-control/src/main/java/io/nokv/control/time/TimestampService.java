@@ -47,7 +47,10 @@ public final class TimestampService {
         if (request.present()) {
             oracle.catchUp();
         }
-        int needed = request.plain() + request.announcing().stream().mapToInt(Stamp.Request::places).sum();
+        int needed = request.plain();
+        for (Stamp.Request commit : request.announcing()) {
+            needed += commit.places();
+        }
         NokvException refusal = null;
         while (true) {
             Answer answer = tryAnswer(request, refusal == null ? needed : 0, refusal);

@@ -57,11 +57,12 @@ final class Claims {
 
     /** Returns the first number of each claim, with one call per region. The claims are in key order. */
     List<Long> claim(List<Claim> claims) {
-        List<Long> firsts = regions.forEach(claims, Claim::key, regions.clientPatience(), Router::isTransient,
+        List<Long> firsts = new ArrayList<>(claims.size());
+        regions.forEach(claims, Claim::key, regions.clientPatience(), Router::isTransient,
                 (group, patience) -> {
                     counters.remoteReads.add(regions.router().isLocal(group.route()) ? 0 : 1);
                     return claim.once(group.route(), group.items(), patience);
-                }).stream().flatMap(List::stream).toList();
+                }).forEach(firsts::addAll);
         for (int i = 0; i < firsts.size(); i++) {
             own.claim(claims.get(i).key(), firsts.get(i) + claims.get(i).count(), 0);
         }
@@ -92,7 +93,11 @@ final class Claims {
             }
             collected.await();
         }
-        return asked.stream().map(one -> region.claim(one.key(), one.floor(), one.count())).toList();
+        List<Long> firsts = new ArrayList<>(asked.size());
+        for (Claim one : asked) {
+            firsts.add(region.claim(one.key(), one.floor(), one.count()));
+        }
+        return firsts;
     }
 
     private void collect(LedRegion region) {

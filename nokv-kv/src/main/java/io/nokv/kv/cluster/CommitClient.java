@@ -10,6 +10,7 @@ import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.percolator.CheckTxnStatus;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.store.WriteSet;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -17,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Commits a write set from any node: chooses its home, and finds out what became of it when the answer is lost. Thread-safe. */
 final class CommitClient {
+    private static final Comparator<Mutation> BY_KEY = (a, b) -> Bytes.ORDER.compare(a.key(), b.key());
+
     private final Regions regions;
     private final TimestampClient timestamps;
     private final HomeCommits homes;
@@ -31,9 +34,9 @@ final class CommitClient {
 
     /** UNKNOWN_OUTCOME if the home has no leader that could tell in time. Any other failure changed nothing. */
     CommitAnswer commit(WriteSet unsorted) {
-        WriteSet writes = new WriteSet(unsorted.readTs(),
-                unsorted.mutations().stream().sorted(Comparator.comparing(Mutation::key, Bytes.ORDER)).toList(),
-                unsorted.annotation(), unsorted.topics());
+        List<Mutation> sorted = new ArrayList<>(unsorted.mutations());
+        sorted.sort(BY_KEY);
+        WriteSet writes = new WriteSet(unsorted.readTs(), sorted, unsorted.annotation(), unsorted.topics());
         Patience patience = regions.clientPatience();
         Timestamp age = null;
         while (true) {
@@ -78,9 +81,12 @@ final class CommitClient {
 
     /** Prefers a key that is written anyway and that few others write, so that the transaction's record is found at once. */
     private static byte[] primary(List<Mutation> mutations) {
-        return mutations.stream().filter(mutation -> mutation.writes() && !(mutation instanceof Mutation.Add))
-                .findFirst()
-                .orElse(mutations.getFirst()).key();
+        for (Mutation mutation : mutations) {
+            if (mutation.writes() && !(mutation instanceof Mutation.Add)) {
+                return mutation.key();
+            }
+        }
+        return mutations.getFirst().key();
     }
 
     /** Returns the version of an attempt whose answer was lost, or null if it will never commit. */

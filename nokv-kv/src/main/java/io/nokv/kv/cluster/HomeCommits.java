@@ -81,7 +81,8 @@ final class HomeCommits {
     private CommitAnswer coordinate(LedRegion home, Attempt attempt) {
         WriteSet writes = attempt.writes;
         Patience patience = regions.patience(deadlineNanos);
-        if (writes.mutations().stream().allMatch(mutation -> home.keys().contains(mutation.key()))) {
+        if (home.keys().contains(writes.mutations().getFirst().key())
+                && home.keys().contains(writes.mutations().getLast().key())) {
             return decide(home, attempt, writes, Timestamp.ZERO, patience);
         }
         List<Mutation> here = writes.mutations().stream().filter(mutation -> home.keys().contains(mutation.key()))

@@ -120,7 +120,11 @@ final class CommitQueue {
     }
 
     private List<Stamped> stamp(List<Queued> taken) {
-        List<Stamp> stamps = node.timestamps().stamp(taken.stream().map(queued -> queued.entry.request()).toList(),
+        List<Stamp.Request> requests = new ArrayList<>(taken.size());
+        for (Queued queued : taken) {
+            requests.add(queued.entry.request());
+        }
+        List<Stamp> stamps = node.timestamps().stamp(requests,
                 new Patience(node.ports(), isClosed, node.options().lockTtlMillis() * 1_000_000L));
         List<Stamped> all = new ArrayList<>(taken.size());
         for (int i = 0; i < taken.size(); i++) {

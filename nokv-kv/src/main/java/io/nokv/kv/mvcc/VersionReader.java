@@ -58,7 +58,8 @@ public final class VersionReader {
     public WriteRecord ofTransaction(byte[] userKey, Timestamp startTs) {
         Timestamp below = Timestamp.MAX;
         while (!below.isBefore(startTs)) {
-            WriteRecord record = engine.first(Family.WRITE, VersionedKey.at(userKey, below), null, RECORD);
+            WriteRecord record = engine.firstUpTo(Family.WRITE, VersionedKey.at(userKey, below), ~startTs.value(),
+                    RECORD);
             if (record == null || record.startTs().equals(startTs)) {
                 return record;
             }
