@@ -156,7 +156,7 @@ public final class ReplicatedEngine extends RegionEngine {
                     "the store rejects writes because the disk of this node or of another node is full; "
                             + "free some disk space");
         }
-        awaitRoom();
+        awaitRoom(batch.payloadBytes());
         InFlight mine;
         Promise<ProposalOutcome> outcome;
         guard.lock();
@@ -182,13 +182,16 @@ public final class ReplicatedEngine extends RegionEngine {
         return mine;
     }
 
-    /** So much may be under way that Raft never has to refuse for want of room. */
-    private void awaitRoom() {
+    /** Waits until Raft has room for a batch. A refusal would end this leadership, and the next one could repeat the same writes. */
+    private void awaitRoom(long payloadBytes) {
+        // The rest is for the encoding, and for the proposals of Raft itself.
+        long budget = store.maxUncommittedBytes() / 4 * 3;
         while (true) {
             InFlight oldest;
             guard.lock();
             try {
-                if (inFlightBytes < MAX_BYTES && inFlight.size() < MAX_BATCHES) {
+                if (inFlight.isEmpty() || (inFlightBytes < MAX_BYTES && inFlight.size() < MAX_BATCHES
+                        && inFlightBytes + payloadBytes <= budget)) {
                     return;
                 }
                 oldest = inFlight.peek();

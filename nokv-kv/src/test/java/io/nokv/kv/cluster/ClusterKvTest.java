@@ -21,6 +21,7 @@ import io.nokv.kv.LocalKv;
 import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
+import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.leader.Decision;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.mvcc.KeyCursor;
@@ -29,6 +30,9 @@ import io.nokv.kv.percolator.Prewrite;
 import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
+import io.nokv.lsm.Family;
+import io.nokv.lsm.WriteBatch;
+import io.nokv.lsm.WriteTicket;
 import io.nokv.raft.store.PeerChange;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
@@ -112,6 +116,21 @@ class ClusterKvTest {
         assertFails(FailureCode.OVERLOADED, () -> reader.get(key("z")));
         assertFails(FailureCode.OVERLOADED, () -> reader.scan(key("p"), null, false).close());
         assertEquals(List.of("z=1"), rows(3));
+    }
+
+    @Test
+    void aLeaderWaitsForRoomInRaftAndKeepsItsLeadership() {
+        start(KvOptions.defaults());
+        Timestamp at = commit(3, put("z", "1"));
+        LedRegion region = cluster.node(3).led(key("z"));
+        List<WriteTicket> tickets = new ArrayList<>();
+        for (int i = 0; i < 6; i++) {
+            byte[] value = new byte[i % 2 == 0 ? 1 : MemoryNode.UNCOMMITTED_BYTES];
+            tickets.add(region.engine()
+                    .submit(new WriteBatch().put(Family.DEFAULT, VersionedKey.at(key("z" + i), at), value)));
+        }
+        tickets.forEach(WriteTicket::awaitDurable);
+        assertTrue(region.engine().durableSequence() >= tickets.getLast().sequence());
     }
 
     @Test

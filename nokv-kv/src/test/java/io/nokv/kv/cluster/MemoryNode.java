@@ -35,6 +35,10 @@ import java.util.stream.LongStream;
 
 /** One node of a {@link MemoryCluster}, with a disk that outlives it. */
 public final class MemoryNode implements KvNode.Host {
+    static final int UNCOMMITTED_BYTES = 1 << 20;
+    private static final ReplicaOptions.Budgets BUDGETS = new ReplicaOptions.Budgets(1 << 20, 256, 16 << 20,
+            UNCOMMITTED_BYTES, 16 << 20, 10_000);
+
     private final long id;
     private final List<Long> members;
     private final KvOptions options;
@@ -68,7 +72,7 @@ public final class MemoryNode implements KvNode.Host {
         kv = new KvNode(engine, filter, options, ports, ports.clock(), rpc, this);
         transfer = NetSnapshotTransfer.open(id, cluster, ports, SnapshotTransferOptions.of("moving"));
         RaftStoreOptions fast = RaftStoreOptions.defaults()
-                .withTicks(20_000_000L, ReplicaOptions.defaults().withPromise(200_000_000L, 1_000))
+                .withTicks(20_000_000L, ReplicaOptions.defaults().withPromise(200_000_000L, 1_000).withBudgets(BUDGETS))
                 .withTopology(new RaftStoreOptions.Topology(0, 0, 100));
         raft = RaftStore.open(new RaftStoreSetup(id, engine, logs, cluster, ports, fast, new WriteApplier(), kv,
                 transfer,

@@ -63,6 +63,9 @@ public interface RaftStore extends AutoCloseable {
     /** Has the others hear at once how far the log of a region that this store leads is committed; else they do with the next entries or tick. */
     void tellCommit(long regionId);
 
+    /** Returns how many bytes of uncommitted proposals a leader accepts. It accepts one proposal of any size. */
+    long maxUncommittedBytes();
+
     /** False while the device is so full that this store takes no entries from others; it goes on by itself. A look at memory. */
     boolean hasSpace();
 

@@ -270,6 +270,11 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
     }
 
     @Override
+    public long maxUncommittedBytes() {
+        return setup.options().replica().budgets().uncommittedBytes();
+    }
+
+    @Override
     public Promise<Boolean> awaitApplied(long regionId, long index) {
         Promise<Boolean> reached = health.promise();
         HostedRegion region = table.region(regionId);
