@@ -25,7 +25,7 @@ class ClusterPlantedBugsTest {
             TIMESTAMPS_FROM_THE_CLOCK;     KEYS; the order of timestamps
             TIMESTAMP_BEFORE_PREWRITE;     KEYS; the finality of reads|durability|isolation
             READS_WITHOUT_LEASE;           KEYS; the finality of reads|the order of timestamps|a complete change log
-            STATUS_DOES_NOT_WAIT;          KEYS; the finality of reads
+            STATUS_DOES_NOT_WAIT;          KEYS; the finality of reads|the version of a backup|a complete list of changed keys
             RUNNING_MEANS_ROLLED_BACK;     KEYS; the finality of reads|durability
             READERS_PASS_LOCKS;            KEYS; the finality of reads
             DECISIONS_ARE_STALE;           KEYS; the finality of reads
