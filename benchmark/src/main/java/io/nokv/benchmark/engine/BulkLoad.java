@@ -40,7 +40,7 @@ final class BulkLoad {
         Sizing sizing = run.sizing().withSynced(false)
                 .withCacheBytes(Math.max(8 << 20, records * (KEY_BYTES + VALUE_BYTES) / 10));
         String of = String.format(java.util.Locale.ROOT, " (%,d x 100 B)", records);
-        try (Store store = target.open(run.directory(target, "bulk"), sizing)) {
+        try (Store store = run.open(target, run.directory(target, "bulk"), sizing)) {
             long steps = records / BATCH / LOADERS;
             long from = System.nanoTime();
             run.report(run.measure("bulk load" + of, target, "rows", store, run.untilDone(LOADERS, steps), this::load));

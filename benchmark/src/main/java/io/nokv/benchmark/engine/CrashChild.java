@@ -1,5 +1,6 @@
 package io.nokv.benchmark.engine;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 
@@ -36,12 +37,13 @@ final class CrashChild {
 
     private CrashChild() {}
 
-    public static void main(String[] arguments) {
+    public static void main(String[] arguments) throws IOException {
         Target target = Target.valueOf(arguments[0]);
         Kind kind = Kind.valueOf(arguments[1]);
         long amount = Long.parseLong(arguments[3]);
         Sizing common = new Sizing(64L << 20, 64L << 20, 25, 8 << 10, 64L << 20, false);
-        Store store = target.open(Path.of(arguments[2]), kind.sizing(common, amount));
+        Store store = target.open(Path.of(arguments[2]), kind.sizing(common, amount),
+                target == Target.BEFORE ? Target.loadRelease(Path.of(arguments[4])) : null);
         Values values = new Values(1);
         SplittableRandom random = new SplittableRandom(1);
         Store.Session session = store.session();

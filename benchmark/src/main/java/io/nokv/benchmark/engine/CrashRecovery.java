@@ -32,7 +32,7 @@ final class CrashRecovery {
         long amount = kind == Kind.LOG ? run.walMib << 20 : run.tableCount;
         long written = writeAndKill(target, kind, directory, amount);
         long from = System.nanoTime();
-        try (Store store = target.open(directory, kind.sizing(run.sizing(), amount));
+        try (Store store = run.open(target, directory, kind.sizing(run.sizing(), amount));
                 Store.Session session = store.session()) {
             if (session.get(Keys.user(written - 1)) < 0) {
                 throw new IllegalStateException(target + " lost a write that was with the operating system");
@@ -53,6 +53,9 @@ final class CrashRecovery {
                 "--enable-native-access=ALL-UNNAMED", "-XX:+UseCompactObjectHeaders", "-Xmx3g", "-cp",
                 System.getProperty("java.class.path"),
                 CrashChild.class.getName(), target.name(), kind.name(), directory.toString(), Long.toString(amount)));
+        if (target == Target.BEFORE) {
+            command.add(String.valueOf(run.before));
+        }
         Process child = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
         try (BufferedReader out = new BufferedReader(
                 new InputStreamReader(child.getInputStream(), StandardCharsets.UTF_8))) {

@@ -1,5 +1,7 @@
 package io.nokv.benchmark.engine;
 
+import io.nokv.benchmark.release.PairedRounds;
+import io.nokv.benchmark.release.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,7 +26,7 @@ public final class EngineBenchmark implements Callable<Integer> {
     }
 
     @Option(names = "--targets", split = ",", description = "Which engines, of: ${COMPLETION-CANDIDATES}.")
-    List<Target> targets = List.of(Target.values());
+    List<Target> targets = List.of(Target.NOKV, Target.ROCKSDB, Target.MVSTORE);
 
     @Option(names = "--workloads", split = ",", description = "Which parts, of: ${COMPLETION-CANDIDATES}.")
     private List<Part> parts = List.of(Part.values());
@@ -87,6 +91,12 @@ public final class EngineBenchmark implements Callable<Integer> {
     @Option(names = "--raw", description = "Writes every measurement of every round as a tab-separated line to this file.")
     private Path raw;
 
+    @Option(names = "--before", paramLabel = "TREE", description = "A built checkout of another release. Its engine is added as the target before.")
+    @Nullable
+    Path before;
+
+    private @Nullable Release release;
+
     private static final double TRAINING_STEP_SECONDS = 0.5;
 
     private final Report report = new Report();
@@ -95,6 +105,10 @@ public final class EngineBenchmark implements Callable<Integer> {
     public Integer call() throws Exception {
         if (raw != null) {
             Files.writeString(raw, Report.rawHead());
+        }
+        if (before != null) {
+            release = Target.loadRelease(before);
+            targets = Stream.concat(targets.stream(), Stream.of(Target.BEFORE)).distinct().toList();
         }
         Files.createDirectories(directory);
         Values values = new Values(seed);
@@ -114,6 +128,10 @@ public final class EngineBenchmark implements Callable<Integer> {
         }
         System.out.print(report.markdown());
         return 0;
+    }
+
+    Store open(Target target, Path data, Sizing sizing) {
+        return target.open(data, sizing, release);
     }
 
     Sizing sizing() {
@@ -187,7 +205,7 @@ public final class EngineBenchmark implements Callable<Integer> {
     private Map<Target, Store> open(String purpose, Sizing sizing) throws IOException {
         Map<Target, Store> stores = new LinkedHashMap<>();
         for (Target target : targets) {
-            stores.put(target, target.open(directory(target, purpose), sizing));
+            stores.put(target, open(target, directory(target, purpose), sizing));
         }
         return stores;
     }
@@ -212,7 +230,7 @@ public final class EngineBenchmark implements Callable<Integer> {
     private void trainLoad(Target target, NamespaceShape shape) throws IOException {
         if (training > 0) {
             Path thrownAway = directory(target, "training");
-            try (Store store = target.open(thrownAway, sizing())) {
+            try (Store store = open(target, thrownAway, sizing())) {
                 Cell.measure("training", target, "", store, new Cell.Plan(1, 0, training, shape.loadSteps(), seed),
                         (session, random, _) -> shape.load(session, random));
             }
@@ -237,11 +255,17 @@ public final class EngineBenchmark implements Callable<Integer> {
     private void inTurn(Map<Target, Store> stores, OneTarget cell) {
         Map<Target, List<Cell>> cells = new LinkedHashMap<>();
         for (int round = 0; round < Math.max(1, rounds); round++) {
-            for (Target target : stores.keySet()) {
+            for (Target target : round % 2 == 0 ? targets : targets.reversed()) {
                 cells.computeIfAbsent(target, _ -> new ArrayList<>())
                         .add(cell.on(target).measure(round == 0 ? warmUp : warmUp / 5));
                 stores.get(target).settle();
             }
+        }
+        List<Cell> own = cells.get(Target.NOKV);
+        List<Cell> earlier = cells.get(Target.BEFORE);
+        if (own != null && earlier != null) {
+            report(own.getFirst().workload(), Target.NOKV, PairedRounds.medianRatio(own, earlier, Cell::perSecond),
+                    "of the speed before");
         }
         for (List<Cell> ofTarget : cells.values()) {
             ofTarget.sort(Comparator.comparingDouble(Cell::perSecond));

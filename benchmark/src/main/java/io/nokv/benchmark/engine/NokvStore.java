@@ -25,6 +25,7 @@ final class NokvStore implements Store {
     private final ThreadScheduler scheduler = new ThreadScheduler();
     private final Engine engine;
     private final Durability durability;
+    private long settledSequence = -1;
 
     NokvStore(Path directory, Sizing sizing) {
         durability = sizing.synced() ? Durability.FSYNC : Durability.FLUSHED;
@@ -48,6 +49,14 @@ final class NokvStore implements Store {
 
     @Override
     public void settle() {
+        long sequence = engine.visibleSequence();
+        if (sequence != settledSequence) {
+            awaitCompactions();
+            settledSequence = sequence;
+        }
+    }
+
+    private void awaitCompactions() {
         engine.flush();
         Idle.await(() -> {
             EngineStats stats = engine.stats();
@@ -62,7 +71,7 @@ final class NokvStore implements Store {
     @Override
     public void compactAll() {
         engine.compact(FAMILY, Range.ALL);
-        settle();
+        awaitCompactions();
     }
 
     @Override

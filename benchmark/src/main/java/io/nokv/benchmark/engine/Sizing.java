@@ -10,7 +10,8 @@ package io.nokv.benchmark.engine;
  * @param tableBytes of a table file
  * @param synced whether an acknowledged write is on the medium, or with the operating system only
  */
-record Sizing(long memtableBytes, long cacheBytes, int rowPercent, int blockBytes, long tableBytes, boolean synced) {
+public record Sizing(long memtableBytes, long cacheBytes, int rowPercent, int blockBytes, long tableBytes,
+        boolean synced) {
     static final int MEMTABLES = 4;
     static final int FILTER_BITS = 10;
     static final int LEVEL0_COMPACT = 4;
@@ -18,11 +19,11 @@ record Sizing(long memtableBytes, long cacheBytes, int rowPercent, int blockByte
     static final int LEVEL0_STOP = 36;
     static final int LEVEL_RATIO = 10;
 
-    long levelBaseBytes() {
+    public long levelBaseBytes() {
         return MEMTABLES * memtableBytes;
     }
 
-    long rowBytes() {
+    public long rowBytes() {
         return cacheBytes / 100 * rowPercent;
     }
 

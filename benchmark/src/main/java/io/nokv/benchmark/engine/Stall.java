@@ -24,7 +24,7 @@ final class Stall {
                 continue;
             }
             Sizing sizing = run.sizing().withMemtableBytes(MEMTABLE_BYTES).withTableBytes(MEMTABLE_BYTES);
-            try (Store store = target.open(run.directory(target, "stall"), sizing)) {
+            try (Store store = run.open(target, run.directory(target, "stall"), sizing)) {
                 Cell cell = run.measure("sustained random writes", target, "ops", store,
                         new Cell.Plan(run.threads, 0, 3 * run.seconds, Long.MAX_VALUE, run.seed), this::write);
                 run.report(cell);

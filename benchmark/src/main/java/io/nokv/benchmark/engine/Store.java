@@ -1,7 +1,7 @@
 package io.nokv.benchmark.engine;
 
 /** An engine under measurement, open in one directory. Thread-safe; each client has a {@link Session} of its own. */
-interface Store extends AutoCloseable {
+public interface Store extends AutoCloseable {
     /** Keys and values written at once. */
     record Row(byte[] key, byte[] value) {}
 

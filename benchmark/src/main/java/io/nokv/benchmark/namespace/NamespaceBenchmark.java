@@ -19,6 +19,8 @@ import picocli.CommandLine.Option;
 public final class NamespaceBenchmark implements Callable<Integer> {
     /** The factor by which the files of an unlink cell exceed those that the previous rate would remove. */
     private static final double SPARE_FILES = 1.2;
+    /** Targets train in turns, so that none has been idle for much longer than the others when the measurement starts. */
+    private static final double MAX_TRAINING_TURN_SECONDS = 4;
 
     @Option(names = "--targets", split = ",", defaultValue = "postgresql,hdfs,juicefs,embedded,grpc,pipeline,jdbc,echo", description = "Which systems, of: ${DEFAULT-VALUE}, cluster: a pipeline to the leader of three nodes with one region, follower: the same through another node, spread: a pipeline to one of three nodes that split and balance regions, onenode: a cluster of one node, pgjdbc: the server over PostgreSQL's protocol, and inpostgres: as embedded, with the rows in a PostgreSQL database.")
     private List<String> targets;
@@ -124,14 +126,19 @@ public final class NamespaceBenchmark implements Callable<Integer> {
             return;
         }
         int clients = clientCounts.stream().max(Integer::compare).orElse(1);
-        for (int i = 0; i < fixtures.size(); i++) {
-            Target target = systems.targets().get(i);
-            for (Workload workload : workloads) {
-                if (target.supports(workload.calls)) {
-                    run(workload, target, fixtures.get(i), clients, 0, training);
+        int turns = (int) Math.ceil(training / MAX_TRAINING_TURN_SECONDS);
+        for (int turn = 1; turn <= turns; turn++) {
+            for (int i = 0; i < fixtures.size(); i++) {
+                Target target = systems.targets().get(i);
+                for (Workload workload : workloads) {
+                    if (target.supports(workload.calls)) {
+                        run(workload, target, fixtures.get(i), clients, 0, training / turns);
+                    }
+                }
+                if (turn == turns) {
+                    System.err.printf("%s: trained%n", target.name());
                 }
             }
-            System.err.printf("%s: trained%n", target.name());
         }
         if (systems.echoPort() != 0) {
             echo(Workload.GET_ATTR, systems.echoPort(), clients, 0, 3 * training);

@@ -1,5 +1,6 @@
 package io.nokv.benchmark.namespace;
 
+import io.nokv.benchmark.release.PairedRounds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /** Cells as one Markdown table: operations per second, p99 in milliseconds, and the ratio to the fastest peer in the row. */
 final class Report {
@@ -28,9 +28,7 @@ final class Report {
         Cell cell = rounds.stream().sorted(Comparator.comparingDouble(Cell::perSecond)).toList().get(middle);
         cells.add(cell);
         if (before != null) {
-            overBefore.put(cell, IntStream.range(0, rounds.size())
-                    .mapToDouble(i -> rounds.get(i).perSecond() / before.get(i).perSecond()).sorted()
-                    .toArray()[middle]);
+            overBefore.put(cell, PairedRounds.medianRatio(rounds, before, Cell::perSecond));
         }
     }
 

@@ -1,12 +1,8 @@
 package io.nokv.benchmark.sql;
 
-import java.io.File;
-import java.io.IOException;
+import io.nokv.benchmark.release.Release;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -21,8 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -64,7 +58,7 @@ public final class ReleaseComparison implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         ClassLoader own = ReleaseComparison.class.getClassLoader();
-        try (URLClassLoader earlier = new URLClassLoader(releaseClassPath(), ClassLoader.getPlatformClassLoader());
+        try (Release earlier = new Release(release);
                 Connection before = connect(earlier);
                 Connection now = connect(own)) {
             List<Build> builds = List.of(filled(earlier, before), filled(own, now));
@@ -131,23 +125,6 @@ public final class ReleaseComparison implements Callable<Integer> {
 
     private static double median(double[] values) {
         return Arrays.stream(values).sorted().skip(values.length / 2).findFirst().orElseThrow();
-    }
-
-    /** Returns the classes of the release's modules, and the libraries that its server needs. */
-    private URL[] releaseClassPath() throws IOException {
-        List<Path> entries = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(release)) {
-            modules.filter(module -> module.getFileName().toString().startsWith("nokv-"))
-                    .map(module -> module.resolve("target/classes")).filter(Files::isDirectory).forEach(entries::add);
-        }
-        Pattern.compile(File.pathSeparator)
-                .splitAsStream(Files.readString(release.resolve("nokv-server/target/dependencies.classpath")).strip())
-                .map(Path::of).filter(jar -> !jar.getFileName().toString().startsWith("nokv-")).forEach(entries::add);
-        List<URL> urls = new ArrayList<>();
-        for (Path entry : entries) {
-            urls.add(entry.toUri().toURL());
-        }
-        return urls.toArray(URL[]::new);
     }
 
     private static Connection connect(ClassLoader loader) throws ReflectiveOperationException, SQLException {

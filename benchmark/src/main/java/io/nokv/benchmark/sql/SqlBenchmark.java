@@ -1,32 +1,29 @@
 package io.nokv.benchmark.sql;
 
 import io.nokv.benchmark.raft.Scratch;
+import io.nokv.benchmark.release.PairedRounds;
+import io.nokv.benchmark.release.Release;
 import io.nokv.benchmark.tree.RealisticTree;
-import io.nokv.server.config.NokvConfig;
-import io.nokv.server.database.Database;
-import io.nokv.server.database.DatabaseOptions;
-import io.nokv.server.database.SharedDatabases;
-import io.nokv.server.standalone.ClientServers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** Runs the same queries over the same files in NoKV and in other databases, in turns, and compares their results. */
 @Command(name = "sql", mixinStandardHelpOptions = true, sortOptions = false, description = "Queries over a whole tree, beside PostgreSQL and DuckDB. Prints the median time, the mean CPU time and the time of the first execution, in ms.")
 public final class SqlBenchmark implements Callable<Integer> {
+    private static final String BEFORE = "-before";
     private static final int FETCH_SIZE = 5_000;
     /** On the realistic tree, a round repeats a query up to this many times, within {@link #SHORT_ROUND_NANOS}. */
     private static final int SHORT_REPETITIONS = 500;
@@ -66,6 +63,9 @@ public final class SqlBenchmark implements Callable<Integer> {
     @Option(names = "--dir", defaultValue = "benchmark/target/sql", description = "Holds the databases (default: ${DEFAULT-VALUE}).")
     private Path directory;
 
+    @Option(names = "--before", paramLabel = "TREE", description = "A built checkout of another release, which runs the targets nokv and jdbc in turns with this one. Needs --shape flat.")
+    private @Nullable Path before;
+
     /** The times of one query in one system. */
     private static final class Times {
         private final List<Double> millis = new ArrayList<>();
@@ -76,6 +76,9 @@ public final class SqlBenchmark implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, SQLException, InterruptedException {
+        if (before != null && shape != Shape.FLAT) {
+            throw new IllegalArgumentException("--before needs --shape flat");
+        }
         switch (shape) {
             case REALISTIC -> runRealistic();
             case FLAT -> runFlat();
@@ -124,12 +127,14 @@ public final class SqlBenchmark implements Callable<Integer> {
 
     private void runFlat() throws IOException, SQLException {
         List<String> names = targets.isEmpty() ? List.of("nokv", "jdbc", "postgresql", "sqlite", "duckdb") : targets;
-        Path data = directory.resolve("nokv").toAbsolutePath();
-        try (SharedDatabases.Lease lease = SharedDatabases.ofDirectory(data, DatabaseOptions.defaults());
-                Connection nokv = DriverManager.getConnection("jdbc:nokv:file:" + data)) {
-            if (isEmpty(nokv)) {
-                new SampleTree().fill(lease.database().namespace(), entries > 0 ? entries : 1_000_000);
-            }
+        int files = entries > 0 ? entries : 1_000_000;
+        try (FlatDatabase own = new EmbeddedFlatDatabase(directory.resolve("nokv"), files);
+                FlatDatabase earlier = before == null
+                        ? null
+                        : new Release(before, FlatDatabase.class)
+                                .create(FlatDatabase.class, EmbeddedFlatDatabase.class,
+                                        directory.resolve("nokv" + BEFORE), files);
+                Connection nokv = own.connectEmbedded()) {
             Map<String, SqlTarget> systems = new LinkedHashMap<>();
             try (PostgresFiles postgres = names.contains("postgresql")
                     ? PostgresFiles.copy(nokv, directory.resolve("postgresql"))
@@ -137,7 +142,7 @@ public final class SqlBenchmark implements Callable<Integer> {
                 for (String target : names) {
                     Connection connection = switch (target) {
                         case "nokv" -> nokv;
-                        case "jdbc" -> served(lease.database());
+                        case "jdbc" -> own.connectOverNetwork();
                         case "sqlite" -> EmbeddedPeers.sqlite(nokv, directory.resolve("entries.sqlite"));
                         case "duckdb" -> EmbeddedPeers.duckdb(nokv, directory.resolve("files.duckdb"));
                         case "postgresql" -> postgres.connection();
@@ -147,11 +152,16 @@ public final class SqlBenchmark implements Callable<Integer> {
                             target.equals("postgresql")
                                     ? new PostgresTimes(connection)::nanos
                                     : SqlTarget::ownCpuNanos));
+                    if (earlier != null && (target.equals("nokv") || target.equals("jdbc"))) {
+                        systems.put(target + BEFORE, new SqlTarget(
+                                target.equals("nokv") ? earlier.connectEmbedded() : earlier.connectOverNetwork(),
+                                SqlTarget::ownCpuNanos));
+                    }
                 }
                 printHeader(systems);
                 for (Question question : rounds > 0 ? chosen(Question.class) : List.<Question>of()) {
                     // PostgreSQL takes no second core for a result that is fetched in parts.
-                    measure(question.title, systems, target -> switch (target) {
+                    measure(question.title, systems, target -> switch (target.replace(BEFORE, "")) {
                         case "nokv", "jdbc" -> question.ours;
                         case "sqlite" -> EmbeddedPeers.inSqlite(question.postgres);
                         default -> question.postgres;
@@ -170,20 +180,6 @@ public final class SqlBenchmark implements Callable<Integer> {
                 : questions.stream().map(name -> Enum.valueOf(type, name.toUpperCase(Locale.ROOT))).toList();
     }
 
-    /** Over loopback, to a server in this process, which ends with it. */
-    private static Connection served(Database database) throws SQLException {
-        ClientServers servers = ClientServers.start(database,
-                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0), null);
-        return DriverManager.getConnection("jdbc:nokv://" + servers.jdbcAddress() + "/default");
-    }
-
-    private static boolean isEmpty(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet result = statement.executeQuery("SELECT count(*) FROM dentries")) {
-            return result.next() && result.getLong(1) == 0;
-        }
-    }
-
     private static void printHeader(Map<String, SqlTarget> systems) {
         System.out.println("| question | " + String.join(" | ", systems.keySet()) + " |");
         System.out.println("|---|" + "---|".repeat(systems.size()));
@@ -193,14 +189,16 @@ public final class SqlBenchmark implements Callable<Integer> {
     private void measure(String title, Map<String, SqlTarget> systems, UnaryOperator<String> sql, int fetchSize,
             int repetitions) throws SQLException {
         Map<String, Times> all = new LinkedHashMap<>();
+        systems.keySet().forEach(name -> all.put(name, new Times()));
+        List<Map.Entry<String, SqlTarget>> order = List.copyOf(systems.entrySet());
         long first = System.nanoTime();
         for (int round = -warmUp; round < rounds; round++) {
             if (round < 0 && System.nanoTime() - first > MAX_WARM_UP_NANOS) {
                 continue;
             }
-            for (Map.Entry<String, SqlTarget> system : systems.entrySet()) {
+            for (Map.Entry<String, SqlTarget> system : round % 2 == 0 ? order : order.reversed()) {
                 SqlTarget target = system.getValue();
-                Times times = all.computeIfAbsent(system.getKey(), _ -> new Times());
+                Times times = Objects.requireNonNull(all.get(system.getKey()));
                 String query = sql.apply(system.getKey());
                 long cpu = target.cpuNanos().getAsLong();
                 long begun = System.nanoTime();
@@ -220,11 +218,17 @@ public final class SqlBenchmark implements Callable<Integer> {
             throw new IllegalStateException("the results of '" + title + "' differ");
         }
         StringBuilder line = new StringBuilder("| " + title + " |");
-        for (Times each : all.values()) {
-            each.millis.sort(null);
-            line.append(String.format(Locale.ROOT, " %.2f, %.1f, %.0f |", each.millis.get(each.millis.size() / 2),
+        all.forEach((name, each) -> {
+            double median = each.millis.stream().sorted().toList().get(each.millis.size() / 2);
+            line.append(String.format(Locale.ROOT, " %.2f, %.1f, %.0f", median,
                     each.cpuNanos / 1e6 / each.millis.size(), each.firstMillis));
-        }
+            Times earlier = all.get(name + BEFORE);
+            if (earlier != null) {
+                line.append(String.format(Locale.ROOT, ", %.2f of the speed before",
+                        PairedRounds.medianRatio(earlier.millis, each.millis, millis -> millis)));
+            }
+            line.append(" |");
+        });
         System.out.println(line);
     }
 }

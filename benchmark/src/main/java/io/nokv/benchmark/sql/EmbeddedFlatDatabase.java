@@ -1,0 +1,58 @@
+package io.nokv.benchmark.sql;
+
+import io.nokv.jdbc.NokvDriver;
+import io.nokv.server.config.NokvConfig;
+import io.nokv.server.database.DatabaseOptions;
+import io.nokv.server.database.SharedDatabases;
+import io.nokv.server.standalone.ClientServers;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Properties;
+
+/** The flat tree in the release that this class's loader provides. */
+final class EmbeddedFlatDatabase implements FlatDatabase {
+    private final Path data;
+    private final SharedDatabases.Lease lease;
+
+    /** Opens the database, and fills it if it is empty. */
+    EmbeddedFlatDatabase(Path data, int files) throws SQLException {
+        this.data = data.toAbsolutePath();
+        this.lease = SharedDatabases.ofDirectory(this.data, DatabaseOptions.defaults());
+        try (Connection connection = connectEmbedded();
+                Statement statement = connection.createStatement();
+                ResultSet result = statement.executeQuery("SELECT count(*) FROM dentries")) {
+            if (result.next() && result.getLong(1) == 0) {
+                new SampleTree().fill(lease.database().namespace(), files);
+            }
+        }
+    }
+
+    @Override
+    public Connection connectEmbedded() throws SQLException {
+        // The driver finds the embedded database through the context class loader.
+        Thread thread = Thread.currentThread();
+        ClassLoader previous = thread.getContextClassLoader();
+        thread.setContextClassLoader(getClass().getClassLoader());
+        try {
+            return new NokvDriver().connect("jdbc:nokv:file:" + data, new Properties());
+        } finally {
+            thread.setContextClassLoader(previous);
+        }
+    }
+
+    @Override
+    public Connection connectOverNetwork() throws SQLException {
+        // The server ends with the process.
+        ClientServers servers = ClientServers.start(lease.database(),
+                NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0), null);
+        return new NokvDriver().connect("jdbc:nokv://" + servers.jdbcAddress() + "/default", new Properties());
+    }
+
+    @Override
+    public void close() {
+        lease.close();
+    }
+}
