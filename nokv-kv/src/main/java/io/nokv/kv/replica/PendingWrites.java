@@ -1,98 +1,174 @@
 package io.nokv.kv.replica;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.kv.layout.VersionedKey;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
 import io.nokv.lsm.WriteBatch.Op;
+import io.nokv.lsm.point.KeyHash;
 import java.util.Arrays;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What was written and is not in the engine yet, by key. Whoever looks here first and into the engine afterwards misses nothing, because a
- * write leaves when the engine shows it. Thread-safe.
+ * The writes that were proposed but are not yet in the engine. A reader that checks here first and the engine afterwards misses nothing, because a
+ * write is removed only when the engine shows it. The writes are hashed by row, since nearly all reads are point reads that find nothing.
+ *
+ * <p>Any thread may read. The caller serializes {@link #add} and {@link #applied}.
  */
 final class PendingWrites {
-    /** The newest operation on a key; {@code value} is null for a deletion. One object for each operation, never equal to another. */
+    /** A hash table never shrinks, so one that has held more rows than this is replaced when it becomes empty. */
+    private static final int MAX_RETAINED_ROWS = 1_024;
+
+    /** The newest operation on a key. */
     static final class Pending {
-        final byte[] value;
+        final byte[] key;
+        /** Null for a deletion. */
+        final byte @Nullable [] value;
         final long number;
 
-        Pending(byte[] value, long number) {
-            this.value = value;
+        Pending(Op op, long number) {
+            this.key = op.key();
+            this.value = op instanceof Op.Put put ? put.value() : null;
             this.number = number;
         }
     }
 
-    private final Map<Family, ConcurrentSkipListMap<byte[], Pending>> families = new EnumMap<>(Family.class);
+    /** A key that is compared without its version. */
+    private static final class RowKey implements Comparable<RowKey> {
+        private final Family family;
+        private final byte[] key;
+        private final int length;
 
-    PendingWrites() {
-        for (Family family : Family.values()) {
-            families.put(family, new ConcurrentSkipListMap<>(Bytes.ORDER));
+        RowKey(Family family, byte[] key) {
+            this.family = family;
+            this.key = key;
+            boolean hasVersion = family == Family.WRITE && key.length > VersionedKey.TIMESTAMP_BYTES;
+            this.length = hasVersion ? key.length - VersionedKey.TIMESTAMP_BYTES : key.length;
+        }
+
+        /** Returns whether {@code end} directly follows the last version of this row. No row's key is a prefix of another's. */
+        boolean endsAt(byte @Nullable [] end) {
+            return length < key.length && Arrays.equals(end, Bytes.prefixEnd(Arrays.copyOf(key, length)));
+        }
+
+        @Override
+        public int hashCode() {
+            return (int) KeyHash.of(family, key, 0, length);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof RowKey that && compareTo(that) == 0;
+        }
+
+        @Override
+        public int compareTo(RowKey other) {
+            return family != other.family
+                    ? family.compareTo(other.family)
+                    : Arrays.compareUnsigned(key, 0, length, other.key, 0, other.length);
         }
     }
 
-    /** Adds the operations of batch {@code number}; batches come in the order of their numbers. */
-    void add(List<Op> ops, long number) {
-        for (Op op : ops) {
-            families.get(op.family()).put(op.key(), new Pending(op instanceof Op.Put put ? put.value() : null, number));
-        }
-    }
+    /** The pending versions of one row, in key order. */
+    private static final class Row {
+        private final TreeMap<byte[], Pending> versions = new TreeMap<>(Bytes.ORDER);
 
-    /** The engine shows batch {@code number} and all before. */
-    void applied(List<Op> ops, long number) {
-        for (Op op : ops) {
-            ConcurrentSkipListMap<byte[], Pending> family = families.get(op.family());
-            Pending pending = family.get(op.key());
-            if (pending != null && pending.number <= number) {
-                family.remove(op.key(), pending);
+        synchronized void put(Pending pending) {
+            versions.put(pending.key, pending);
+        }
+
+        /** Removes the key unless a later batch has written it again. Returns whether the row is now empty. */
+        synchronized boolean remove(byte[] key, long number) {
+            Pending removed = versions.remove(key);
+            if (removed != null && removed.number > number) {
+                versions.put(key, removed);
             }
+            return versions.isEmpty();
         }
-    }
 
-    /** Null when nothing is under way for the key. */
-    Pending get(Family family, byte[] key) {
-        ConcurrentSkipListMap<byte[], Pending> of = families.get(family);
-        return of.isEmpty() ? null : of.get(key);
-    }
+        synchronized @Nullable Pending get(byte[] key) {
+            return versions.get(key);
+        }
 
-    /** The first put at or after {@code key} that shares all but the last {@code tailBytes} with it; null when there is none. */
-    Map.Entry<byte[], Pending> first(Family family, byte[] key, int tailBytes) {
-        ConcurrentSkipListMap<byte[], Pending> of = families.get(family);
-        if (of.isEmpty()) {
+        synchronized @Nullable Pending firstPut(byte[] from) {
+            for (Pending pending : versions.tailMap(from, true).values()) {
+                if (pending.value != null) {
+                    return pending;
+                }
+            }
             return null;
         }
-        int head = key.length - tailBytes;
-        for (Map.Entry<byte[], Pending> at = of.ceilingEntry(key); at != null; at = of.higherEntry(at.getKey())) {
-            byte[] found = at.getKey();
-            if (found.length != key.length || !Arrays.equals(found, 0, head, key, 0, head)) {
-                return null;
+
+        synchronized long newestIn(Range range) {
+            long newest = 0;
+            for (Pending pending : versions.values()) {
+                if (pending.number > newest && range.contains(pending.key)) {
+                    newest = pending.number;
+                }
             }
-            if (at.getValue().value != null) {
-                return at;
-            }
+            return newest;
         }
-        return null;
     }
 
-    /** The newest batch that touches {@code range}; 0 when none does. */
+    private volatile ConcurrentHashMap<RowKey, Row> rows = new ConcurrentHashMap<>();
+    private boolean isOversized;
+
+    /** Adds the operations of batch {@code number}. Batches are added in the order of their numbers. */
+    void add(List<Op> ops, long number) {
+        for (Op op : ops) {
+            rows.computeIfAbsent(new RowKey(op.family(), op.key()), _ -> new Row()).put(new Pending(op, number));
+        }
+        isOversized |= rows.size() > MAX_RETAINED_ROWS;
+    }
+
+    /** Removes the operations of batch {@code number}, which the engine now shows, as it does all earlier batches. */
+    void applied(List<Op> ops, long number) {
+        for (Op op : ops) {
+            rows.computeIfPresent(new RowKey(op.family(), op.key()),
+                    (_, row) -> row.remove(op.key(), number) ? null : row);
+        }
+        if (isOversized && rows.isEmpty()) {
+            rows = new ConcurrentHashMap<>();
+            isOversized = false;
+        }
+    }
+
+    /** Returns the pending operation on exactly this key. */
+    @Nullable
+    Pending get(Family family, byte[] key) {
+        Row row = rowOf(family, key);
+        return row == null ? null : row.get(key);
+    }
+
+    /** Returns the first put at or after the versioned {@code key} in the same row of {@link Family#WRITE}. */
+    @Nullable
+    Pending first(byte[] key) {
+        Row row = rowOf(Family.WRITE, key);
+        return row == null ? null : row.firstPut(key);
+    }
+
+    private @Nullable Row rowOf(Family family, byte[] key) {
+        return rows.isEmpty() ? null : rows.get(new RowKey(family, key));
+    }
+
+    /** Returns the number of the newest batch that writes in {@code range}, or 0. Visits all pending rows, unless the range is within one row. */
     long newestIn(Family family, Range range) {
-        ConcurrentNavigableMap<byte[], Pending> of = families.get(family);
-        if (of.isEmpty() || range.isEmpty()) {
+        if (rows.isEmpty()) {
             return 0;
         }
-        if (range.from() != null) {
-            of = of.tailMap(range.from(), true);
-        }
-        if (range.to() != null) {
-            of = of.headMap(range.to(), false);
+        if (range.from() != null && new RowKey(family, range.from()).endsAt(range.to())) {
+            Row row = rowOf(family, range.from());
+            return row == null ? 0 : row.newestIn(range);
         }
         long newest = 0;
-        for (Pending pending : of.values()) {
-            newest = Math.max(newest, pending.number);
+        for (Map.Entry<RowKey, Row> row : rows.entrySet()) {
+            if (row.getKey().family == family) {
+                newest = Math.max(newest, row.getValue().newestIn(range));
+            }
         }
         return newest;
     }

@@ -26,7 +26,6 @@ import io.nokv.raft.store.RegionStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -345,26 +344,24 @@ public final class ReplicatedEngine extends RegionEngine {
     @Override
     public <T> T firstUpTo(Family family, byte[] key, long maxTail, EntryReader<T> reader) {
         // The local engine skips the tables whose versions are all too old, but it lacks the pending writes.
-        return family == Family.WRITE && pending.first(family, key, VersionedKey.TIMESTAMP_BYTES) == null
+        return family == Family.WRITE && pending.first(key) == null
                 ? engine.firstUpTo(family, key, maxTail, reader)
                 : super.firstUpTo(family, key, maxTail, reader);
     }
 
     @Override
     public <T> T first(Family family, byte[] key, Snapshot snapshot, EntryReader<T> reader) {
-        Map.Entry<byte[], PendingWrites.Pending> write = snapshot != null || family != Family.WRITE
-                ? null
-                : pending.first(family, key, VersionedKey.TIMESTAMP_BYTES);
+        PendingWrites.Pending write = snapshot != null || family != Family.WRITE ? null : pending.first(key);
         if (write == null) {
             return super.first(family, key, snapshot, reader);
         }
-        long tail = VersionedKey.tailOf(write.getKey());
+        long tail = VersionedKey.tailOf(write.key);
         boolean[] isOlder = {true};
         T stored = engine.first(family, key, null, (storedTail, array, offset, length) -> {
             isOlder[0] = Long.compareUnsigned(storedTail, tail) >= 0;
             return isOlder[0] ? null : reader.read(storedTail, array, offset, length);
         });
-        byte[] value = write.getValue().value;
+        byte[] value = write.value;
         return isOlder[0] ? reader.read(tail, value, 0, value.length) : stored;
     }
 
