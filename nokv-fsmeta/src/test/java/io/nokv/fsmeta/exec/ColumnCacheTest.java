@@ -9,6 +9,8 @@ import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.NamespaceView.EntryKey;
@@ -21,11 +23,13 @@ import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,11 +42,15 @@ final class ColumnCacheTest {
     private static final int BUFFERED_WRITES = 40;
 
     private static NamespaceUnderTest open(long bytes) {
+        return open(bytes, PAGE_ROWS);
+    }
+
+    private static NamespaceUnderTest open(long bytes, int pageRows) {
         return NamespaceUnderTest.open(
                 ports -> KvTxnRunner.open("data", EngineOptions.defaults().withMemtableBytes(1 << 16),
                         KvOptions.defaults().withBufferedWrites(BUFFERED_WRITES),
                         new Ports(ports.clock(), ports.entropy(), ports.scheduler(), new MemVfs())),
-                ExecutorOptions.DEFAULT.withColumnCache(bytes, PAGE_ROWS));
+                ExecutorOptions.DEFAULT.withColumnCache(bytes, pageRows));
     }
 
     @Test
@@ -101,6 +109,45 @@ final class ColumnCacheTest {
                 writer.join();
             }
         });
+    }
+
+    @Test
+    void aScanOfLargeDirectoriesSkipsUnwantedNames() {
+        try (NamespaceUnderTest t = open(AMPLE_BYTES, 700)) {
+            for (String name : List.of("a", "removed", "b", "c")) {
+                long directory = t.mkdir(ROOT, name);
+                IntStream.range(100, 600).forEach(i -> t.file(directory, Integer.toString(i)));
+            }
+            t.apply(new Mutation.RemoveSubtree(MOUNT, ROOT, FileName.of("removed")));
+            try (NamespaceView whole = t.namespace().view(0)) {
+                NamespaceView view = whole.withoutTrash();
+                List<String> bounds = Arrays.asList(null, "0", "100", "25", "296", "297", "599", "7");
+                for (String from : bounds) {
+                    for (String to : bounds) {
+                        Predicate<EntryKey> wanted = key -> (from == null || key.name().toString().compareTo(from) >= 0)
+                                && (to == null || key.name().toString().compareTo(to) < 0);
+                        List<EntryKey> expected = keys(view, null, null).stream().filter(wanted).toList();
+                        List<EntryKey> found = keys(view, from, to);
+                        assertEquals(expected, found.stream().filter(wanted).toList(), from + " to " + to);
+                        assertTrue(!found.isEmpty() && found.size() <= expected.size() + 10, from + " to " + to);
+                    }
+                }
+            }
+        }
+    }
+
+    private static List<EntryKey> keys(NamespaceView view, String wantedFrom, String wantedTo) {
+        EntryRange range = new EntryRange(0, null, 0, null, wantedFrom == null ? null : FileName.of(wantedFrom),
+                wantedTo == null ? null : FileName.of(wantedTo), null);
+        List<EntryKey> keys = new ArrayList<>();
+        try (Rows<EntryBlock> blocks = view.scanBlocks(MOUNT, range, EnumSet.of(Field.PARENT))) {
+            for (EntryBlock block = blocks.next(); block != null; block = blocks.next()) {
+                for (int i = 0; i < block.count(); i++) {
+                    keys.add(new EntryKey(block.number(Field.PARENT, i), block.name(i)));
+                }
+            }
+        }
+        return keys;
     }
 
     @Test

@@ -63,9 +63,16 @@ final class ColumnPage implements EntryBlock.Columns {
         if (index == groups.length || groups[index] != group) {
             return -1;
         }
-        int low = starts[index];
-        int high = starts[index + 1] - 1;
-        while (low <= high) {
+        int end = starts[index + 1];
+        int row = firstAtOrAfter(name, starts[index], end);
+        return row < end && compareName(row, name) == 0 ? row : -1;
+    }
+
+    /** Returns the first row from {@code from} whose name is at least {@code name}, or {@code end}. The rows must belong to one directory. */
+    int firstAtOrAfter(byte[] name, int from, int end) {
+        int low = from;
+        int high = end;
+        while (low < high) {
             int middle = (low + high) >>> 1;
             int order = compareName(middle, name);
             if (order == 0) {
@@ -73,10 +80,10 @@ final class ColumnPage implements EntryBlock.Columns {
             } else if (order < 0) {
                 low = middle + 1;
             } else {
-                high = middle - 1;
+                high = middle;
             }
         }
-        return -1;
+        return low;
     }
 
     /** Returns whether the last entry sorts before the given key. */

@@ -59,6 +59,7 @@ final class ColumnScan implements Rows<EntryBlock> {
         this.position = Math.max(Inodes.ROOT_GROUP, groupAtOrAfter(range.fromParent()));
         this.end = range.toParent() == 0 ? END : groupAtOrAfter(range.toParent());
         this.cached = new PageBlocks(fields, hidden);
+        cached.wantNames(range.wantedFrom(), range.wantedTo());
     }
 
     private static long groupAtOrAfter(long inode) {
