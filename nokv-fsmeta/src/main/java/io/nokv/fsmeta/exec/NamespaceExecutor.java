@@ -247,9 +247,14 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public long readVersion() {
-        return call(() -> CallContext.current().maxStalenessMillis() == 0
-                ? parts.runner.readVersion()
-                : parts.viewAt(0).version());
+        return call(() -> {
+            CallContext context = CallContext.current();
+            if (context.asyncLeader() == parts.asyncLeader && !parts.runner.isDistributed()) {
+                // Includes the caller's asynchronous commits, and waits for them so that the version survives a crash.
+                return parts.runner.viewAt(parts.runner.ordered().version()).version();
+            }
+            return context.maxStalenessMillis() == 0 ? parts.runner.readVersion() : parts.viewAt(0).version();
+        });
     }
 
     /** The names of mounts by the numbers that keys have. */

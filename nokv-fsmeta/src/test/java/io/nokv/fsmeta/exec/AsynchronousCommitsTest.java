@@ -149,6 +149,23 @@ class AsynchronousCommitsTest {
         Await.until("the commit to end", () -> !ending.isAlive());
     }
 
+    /** Batch reads over gRPC use this version for all their pieces. */
+    @Test
+    void theReadVersionOfTheClientIncludesItsChanges() {
+        warmUp(ROOT);
+        CallContext context = CallContext.PLAIN.withAsyncLeader(namespace.sync(MOUNT, 0, 0));
+        disk.hold();
+        long changed = client.apply(create(ROOT, "unsynced"), null).version();
+        assertTrue(namespace.readVersion() < changed);
+        CompletableFuture<Long> version = new CompletableFuture<>();
+        Thread reader = Thread.ofPlatform().daemon()
+                .start(() -> version.complete(context.call(namespace::readVersion)));
+        Await.until("the reader to wait", () -> reader.getState() == Thread.State.WAITING || !reader.isAlive());
+        assertFalse(version.isDone());
+        disk.release();
+        assertTrue(version.join() >= changed);
+    }
+
     @Test
     void theClientSeesItsChangesAtOnceAndOthersWhenTheyAreDurable() {
         warmUp(ROOT);
