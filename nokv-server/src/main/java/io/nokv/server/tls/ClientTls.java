@@ -55,6 +55,9 @@ public final class ClientTls {
         if (chosen == Mode.DISABLE) {
             return null;
         }
+        if (chosen == Mode.REQUIRE && root != null) {
+            chosen = Mode.VERIFY_CA; // As in libpq and the JDBC driver.
+        }
         String known = root != null
                 ? root.toString()
                 : config.authority().isEmpty() ? config.certificate() : config.authority();

@@ -123,6 +123,9 @@ class TlsServerTest {
             CapturedRun.of("mount", "list", "--addr", grpc, "--sslrootcert", root).expect(3);
             CapturedRun.of("mount", "list", "--addr", grpc, "--sslrootcert", root, "--sslmode", "verify-ca").expect(0);
             CapturedRun.of("mount", "list", "--addr", grpc, "--sslmode", "require").expect(0);
+            CapturedRun.of("mount", "list", "--addr", grpc, "--sslmode", "require", "--sslrootcert", root).expect(0);
+            CapturedRun.of("mount", "list", "--addr", grpc, "--sslmode", "require", "--sslrootcert",
+                    Certificates.file("stranger.crt").toString()).expect(3);
             CapturedRun.of("mount", "list", "--addr", grpc).expect(3);
         }
     }
