@@ -121,6 +121,7 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
 
     @Override
     public void started(RaftStore store) {
+        cluster.moves().started(id, store);
         if (control == null) {
             serve(store);
         } else {

@@ -6,6 +6,10 @@ import io.nokv.control.regions.Replicas;
 import io.nokv.raft.region.Peer;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.ApplyObserver;
+import io.nokv.raft.store.RaftStore;
+import io.nokv.raft.store.RegionStatus;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,6 +22,8 @@ final class ReplicaMoves {
     /** The peers that were added to an existing region and have not installed a snapshot yet. */
     private final Set<Long> empty = new TreeSet<>();
     private final Set<Long> installed = new TreeSet<>();
+    /** Every run of each store, including those that have crashed. */
+    private final Map<Long, List<RaftStore>> runs = new TreeMap<>();
     private boolean enforced;
     private int moves;
 
@@ -29,6 +35,10 @@ final class ReplicaMoves {
     /** Returns how often a voter was replaced by another. */
     int moves() {
         return moves;
+    }
+
+    void started(long storeId, RaftStore store) {
+        runs.computeIfAbsent(storeId, _ -> new ArrayList<>()).add(store);
     }
 
     ApplyObserver watch(long store, ApplyObserver next) {
@@ -60,6 +70,13 @@ final class ReplicaMoves {
 
     private long completeVoters(RegionDescriptor region) {
         return region.peers().stream().filter(peer -> peer.role() == Peer.Role.VOTER)
-                .filter(peer -> !empty.contains(peer.id()) || installed.contains(peer.id())).count();
+                .filter(peer -> !empty.contains(peer.id()) || installed.contains(peer.id()) || wasRecovered(region.id(), peer)).count();
+    }
+
+    /** A store can crash after it has durably installed a snapshot, but before it notifies the observer. It then recovers the replica from disk. */
+    private boolean wasRecovered(long regionId, Peer peer) {
+        return runs.getOrDefault(peer.storeId(), List.of()).stream().skip(1).map(store -> store.status(regionId))
+                .anyMatch(status -> status != null && status.state() == RegionStatus.State.SERVING
+                        && status.region() != null && status.region().peer(peer.id()) != null);
     }
 }
