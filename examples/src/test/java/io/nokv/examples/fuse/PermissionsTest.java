@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Several users at random work in a local directory, as far as the kernel lets them, and in a namespace. */
 class PermissionsTest {
     private static final String MOUNT = "default";
-    private static final int STEPS = Tier.size(250, 1_000);
+    private static final int STEPS = Integer.getInteger("nokv.steps", Tier.size(250, 1_000));
     private static final int SYS_SETGROUPS = 116;
     private static final int SYS_SETFSUID = 122;
     private static final int SYS_SETFSGID = 123;

@@ -86,6 +86,21 @@ class AclTest {
     }
 
     @Test
+    void aRenameReportsMismatchedTypesBeforeThePermissionOnTheMovedDirectory() {
+        chmod(ROOT, 0777);
+        chmod(d, 0777);
+        chmod(fs.mkdir(ROOT, "moved"), 0555);
+        fs.file(d, "file");
+        assertEquals(Reason.NOT_A_DIRECTORY, as(1001, () -> move("file", Mutation.RenameMode.REPLACE)));
+        assertEquals(Reason.PERMISSION_DENIED, as(1001, () -> move("file", Mutation.RenameMode.EXCHANGE)));
+        assertEquals(Reason.PERMISSION_DENIED, as(1001, () -> move("new", Mutation.RenameMode.REPLACE)));
+    }
+
+    private MutationResult move(String target, Mutation.RenameMode mode) {
+        return fs.apply(new Mutation.Rename(MOUNT, ROOT, FileName.of("moved"), MOUNT, d, FileName.of(target), mode));
+    }
+
+    @Test
     void aChangeOfModeWithoutIdentityUpdatesTheAclAndItsIndex() {
         fs.namespace().createIndex(MOUNT, "acls", PosixAcl.ACCESS);
         fs.namespace().awaitIndexes();

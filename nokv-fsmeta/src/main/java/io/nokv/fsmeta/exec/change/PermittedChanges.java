@@ -138,6 +138,10 @@ final class PermittedChanges {
             may.require(to, Permissions.WRITE | Permissions.SEARCH);
         } else {
             removes(to, target);
+            if (r.mode() == Mutation.RenameMode.REPLACE && source.type() == FileType.DIRECTORY && target.type() != FileType.DIRECTORY) {
+                // Linux reports the mismatch of types before a missing permission on the moved directory.
+                return;
+            }
         }
         if (r.fromParent() != r.toParent()) {
             getsOtherParent(source);
