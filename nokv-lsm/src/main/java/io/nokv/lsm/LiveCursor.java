@@ -37,6 +37,8 @@ final class LiveCursor implements Cursor {
     private boolean pointer;
     /** The value of the entry shown, which is only pointed to there; null until it is asked for. */
     private byte[] fetched;
+    /** The first index at which the current key differs from {@code to}. A later key that shares more bytes with it is also before {@code to}. */
+    private int endMismatch = Integer.MAX_VALUE;
     private Where where = Where.NOWHERE;
     private boolean closed;
 
@@ -156,7 +158,8 @@ final class LiveCursor implements Cursor {
             byte[] array = source.keyArray();
             int offset = source.keyOffset();
             int length = source.keyLength();
-            if (skipping && key.equalTo(array, offset, length)) {
+            int shared = skipping ? Arrays.mismatch(key.array(), 0, key.length(), array, offset, offset + length) : 0;
+            if (shared < 0) {
                 if (++steps > STEPS_BEFORE_SEEK) {
                     steps = 0;
                     source.seek(key.copy(), 0);
@@ -165,7 +168,7 @@ final class LiveCursor implements Cursor {
                 }
                 continue;
             }
-            if (to != null && Arrays.compareUnsigned(array, offset, offset + length, to, 0, to.length) >= 0) {
+            if (to != null && shared <= endMismatch && !isBeforeEnd(array, offset, length)) {
                 return;
             }
             if (source.sequence() > sequence) {
@@ -189,6 +192,13 @@ final class LiveCursor implements Cursor {
         }
     }
 
+    /** Compares a key with {@code to}, and updates {@link #endMismatch}. */
+    private boolean isBeforeEnd(byte[] array, int offset, int length) {
+        int at = Arrays.mismatch(array, offset, offset + length, to, 0, to.length);
+        endMismatch = Math.max(at, 0);
+        return at >= 0 && at < to.length && (at == length || Byte.compareUnsigned(array[offset + at], to[at]) < 0);
+    }
+
     @Override
     public void lookAhead(KeyValues ahead) {
         if (where != Where.FORWARD || cover != null) {
@@ -205,6 +215,7 @@ final class LiveCursor implements Cursor {
     public void pass(int steps) {
         if (steps > 0) {
             source.pass(steps);
+            endMismatch = Integer.MAX_VALUE;
             pointer = false;
             fetched = null;
         }
