@@ -138,7 +138,8 @@ final class PermittedChanges {
             may.require(to, Permissions.WRITE | Permissions.SEARCH);
         } else {
             removes(to, target);
-            if (r.mode() == Mutation.RenameMode.REPLACE && source.type() == FileType.DIRECTORY && target.type() != FileType.DIRECTORY) {
+            if (r.mode() == Mutation.RenameMode.REPLACE && source.type() == FileType.DIRECTORY
+                    && target.type() != FileType.DIRECTORY) {
                 // Linux reports the mismatch of types before a missing permission on the moved directory.
                 return;
             }

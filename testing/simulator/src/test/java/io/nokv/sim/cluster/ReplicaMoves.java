@@ -70,7 +70,9 @@ final class ReplicaMoves {
 
     private long completeVoters(RegionDescriptor region) {
         return region.peers().stream().filter(peer -> peer.role() == Peer.Role.VOTER)
-                .filter(peer -> !empty.contains(peer.id()) || installed.contains(peer.id()) || wasRecovered(region.id(), peer)).count();
+                .filter(peer -> !empty.contains(peer.id()) || installed.contains(peer.id())
+                        || wasRecovered(region.id(), peer))
+                .count();
     }
 
     /** A store can crash after it has durably installed a snapshot, but before it notifies the observer. It then recovers the replica from disk. */
