@@ -58,6 +58,7 @@ import io.nokv.fsmeta.exec.read.EntryBatch;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PathWalk;
 import io.nokv.fsmeta.exec.read.Permissions;
+import io.nokv.fsmeta.exec.read.ReadViews;
 import io.nokv.fsmeta.exec.read.TreeListing;
 import io.nokv.fsmeta.exec.read.XattrListing;
 import io.nokv.fsmeta.exec.request.AsynchronousChanges;
@@ -247,14 +248,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public long readVersion() {
-        return call(() -> {
-            CallContext context = CallContext.current();
-            if (context.asyncLeader() == parts.asyncLeader && !parts.runner.isDistributed()) {
-                // Includes the caller's asynchronous commits, and waits for them so that the version survives a crash.
-                return parts.runner.viewAt(parts.runner.ordered().version()).version();
-            }
-            return context.maxStalenessMillis() == 0 ? parts.runner.readVersion() : parts.viewAt(0).version();
-        });
+        return call(() -> ReadViews.latestVersion(parts.runner, parts.asyncLeader));
     }
 
     /** The names of mounts by the numbers that keys have. */

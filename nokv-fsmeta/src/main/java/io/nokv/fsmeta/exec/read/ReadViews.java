@@ -12,6 +12,15 @@ import io.nokv.fsmeta.txn.View;
 public final class ReadViews {
     private ReadViews() {}
 
+    /** Returns the latest durable version that the current call's context requires. Waits for the caller's asynchronous commits. */
+    public static long latestVersion(TxnRunner runner, long asyncLeader) {
+        CallContext context = CallContext.current();
+        if (context.asyncLeader() == asyncLeader && !runner.isDistributed()) {
+            return runner.viewAt(runner.ordered().version()).version();
+        }
+        return context.maxStalenessMillis() == 0 ? runner.readVersion() : at(runner, asyncLeader, 0).version();
+    }
+
     /** Returns the store at {@code version}. For 0 it returns the latest version that the current call's context requires. */
     public static View at(TxnRunner runner, long asyncLeader, long version) {
         if (version == 0) {
