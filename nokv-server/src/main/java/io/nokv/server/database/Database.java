@@ -81,11 +81,27 @@ public final class Database implements ServedDatabase, AutoCloseable {
     /**
      * Opens the database in {@code directory}, making both when they do not exist. LOCKED when another process has it
      * open; INVALID_ARGUMENT when the directory is a symlink, writable by everybody, or somebody else's; CORRUPTION.
+     * A retention or trash period that has its default value is extended to that of the directory's last server.
      */
     public static Database open(Path directory, DatabaseOptions options) {
         Path absolute = directory.toAbsolutePath().normalize();
         DataDirectory.prepare(absolute);
-        return open(absolute.toString(), new RealVfs(absolute), options);
+        RealVfs vfs = new RealVfs(absolute);
+        return open(absolute.toString(), vfs, RetentionFile.extendDefaults(vfs, absolute.toString(), options));
+    }
+
+    /** Opens the database with exactly these options, and records their retention and trash periods for {@link #open(Path, DatabaseOptions)}. */
+    public static Database openForServer(Path directory, DatabaseOptions options) {
+        Path absolute = directory.toAbsolutePath().normalize();
+        DataDirectory.prepare(absolute);
+        Database database = open(absolute.toString(), new RealVfs(absolute), options);
+        try {
+            RetentionFile.save(database.ports.vfs(), options);
+            return database;
+        } catch (RuntimeException | Error e) {
+            database.close();
+            throw e;
+        }
     }
 
     /**
@@ -173,8 +189,7 @@ public final class Database implements ServedDatabase, AutoCloseable {
         try {
             database.opened.register(directory);
             fill(database.ports.vfs(), options, rows);
-            DatabaseOptions looking = new DatabaseOptions(options.engine(), options.transactions(), Long.MAX_VALUE,
-                    options.mount(), options.tempFileBytes());
+            DatabaseOptions looking = options.keepingTrash();
             database.openStore(DataDirectory.ENGINE, looking);
             database.serve(looking, false);
             return database;

@@ -61,6 +61,19 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
         return new DatabaseOptions(engine.withListener(listener), transactions, trashMillis, mount, tempFileBytes);
     }
 
+    DatabaseOptions withRetentionMillis(long millis) {
+        return new DatabaseOptions(engine, transactions.withRetentionMillis(millis), trashMillis, mount, tempFileBytes);
+    }
+
+    DatabaseOptions withTrashMillis(long millis) {
+        return new DatabaseOptions(engine, transactions, millis, mount, tempFileBytes);
+    }
+
+    /** Returns options with which nothing is deleted from the trash. */
+    public DatabaseOptions keepingTrash() {
+        return withTrashMillis(Long.MAX_VALUE);
+    }
+
     /** Of what works on the store. */
     public ExecutorOptions namespace() {
         return ExecutorOptions.DEFAULT.withTrashMillis(trashMillis).withColumnCache(columnCacheBytes(),

@@ -122,7 +122,7 @@ public final class StandaloneServer implements AutoCloseable {
     private Database openDatabase(Path directory, NokvConfig config, Consumer<String> whenLost) {
         DatabaseOptions options = DatabaseOptions.of(config).withListener(new EngineLog(log));
         if (!config.store().isElsewhere()) {
-            return Database.open(directory, options);
+            return Database.openForServer(directory, options);
         }
         PostgresStore store = PostgresStore.of(config.store());
         return config.store().active()

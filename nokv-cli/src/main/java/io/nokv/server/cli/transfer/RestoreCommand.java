@@ -87,7 +87,9 @@ public final class RestoreCommand implements Callable<Integer> {
                         backup.created()));
                 return ExitCode.OK;
             }
-            try (Database database = Restore.whole(backups, backup, target, DatabaseOptions.of(where.config()))) {
+            // The server that will use the directory may keep the trash for longer than this command's configuration.
+            try (Database database = Restore.whole(backups, backup, target,
+                    DatabaseOptions.of(where.config()).keepingTrash())) {
                 terminal.out()
                         .println(String.format(Locale.ROOT, "restored %s from the backup of %s: %,d bytes, %,d mounts",
                                 target, backup.created(), backup.bytes(), database.namespace().mounts().size()));

@@ -1,0 +1,75 @@
+package io.nokv.server.database;
+
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.vfs.Vfs;
+import io.nokv.base.vfs.VfsIo;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file in which a server records that it keeps history or trash for longer than the default. Without the record, a program that opens the data
+ * directory with the default settings would delete them early.
+ */
+final class RetentionFile {
+    private static final String NAME = "nokv.retention";
+    private static final Pattern CONTENT = Pattern.compile("retentionMillis=(\\d{1,18})\ntrashMillis=(\\d{1,18})\n");
+    private static final System.Logger LOG = System.getLogger(RetentionFile.class.getName());
+
+    private RetentionFile() {}
+
+    /** Records the periods of a server. The caller has the engine open, which excludes other processes. */
+    static void save(Vfs files, DatabaseOptions options) {
+        DatabaseOptions defaults = DatabaseOptions.defaults();
+        long retentionMillis = options.transactions().retentionMillis();
+        if (retentionMillis <= defaults.transactions().retentionMillis()
+                && options.trashMillis() <= defaults.trashMillis()) {
+            if (files.exists(NAME)) {
+                files.delete(NAME);
+            }
+            return;
+        }
+        byte[] content = ("retentionMillis=" + retentionMillis + "\ntrashMillis=" + options.trashMillis() + "\n")
+                .getBytes(StandardCharsets.US_ASCII);
+        try {
+            if (!files.exists(NAME) || !Arrays.equals(content, VfsIo.readAll(files, NAME))) {
+                VfsIo.replace(files, "", NAME, content);
+            }
+        } catch (NokvException e) {
+            if (e.code() != FailureCode.NO_SPACE) {
+                throw e;
+            }
+            // A server must start on a full disk.
+            LOG.log(System.Logger.Level.WARNING, "cannot write " + NAME + " because the disk is full; until the next "
+                    + "start, pass the server's configuration to every command that opens the data directory");
+        }
+    }
+
+    /**
+     * Returns {@code options} with each period that has its default value extended to the recorded one.
+     *
+     * @param shown the data directory, for messages
+     * @throws NokvException CORRUPTION if the file is damaged
+     */
+    static DatabaseOptions extendDefaults(Vfs files, String shown, DatabaseOptions options) {
+        if (!files.exists(NAME)) {
+            return options;
+        }
+        Matcher recorded = CONTENT.matcher(new String(VfsIo.readAll(files, NAME), StandardCharsets.US_ASCII));
+        if (!recorded.matches()) {
+            throw new NokvException(FailureCode.CORRUPTION, "the file " + NAME + " in " + shown
+                    + " is damaged; start the server once to write it again, or delete it to use the default retention");
+        }
+        DatabaseOptions defaults = DatabaseOptions.defaults();
+        return options
+                .withRetentionMillis(extend(options.transactions().retentionMillis(),
+                        defaults.transactions().retentionMillis(), recorded.group(1)))
+                .withTrashMillis(extend(options.trashMillis(), defaults.trashMillis(), recorded.group(2)));
+    }
+
+    private static long extend(long millis, long defaultMillis, String recorded) {
+        return millis == defaultMillis ? Math.max(millis, Long.parseLong(recorded)) : millis;
+    }
+}
