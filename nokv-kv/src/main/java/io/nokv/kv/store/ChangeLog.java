@@ -48,9 +48,26 @@ public final class ChangeLog {
             }
             forgotten = now;
         } else if (now.isAfter(before.next())) {
-            written.write(new WriteBatch().put(Family.DEFAULT, ChangeKey.ofOpening(now),
-                    new ByteWriter(Long.BYTES).u64(before.value()).toBytes()), Durability.FSYNC);
+            written.write(new WriteBatch().put(Family.DEFAULT, ChangeKey.ofOpening(now), encode(before)),
+                    Durability.FSYNC);
         }
+    }
+
+    /**
+     * Invalidates the cursors above {@code version} in a restored copy that is not open yet. The copy's timestamp fence is ahead of its last commit, and
+     * the original store went on to commit below that fence.
+     */
+    public static void endAt(Engine copy, Timestamp version) {
+        Timestamp fence = new Timestamp(new EngineFence(copy, FenceKey.TIMESTAMPS).load());
+        if (fence.isAfter(version)) {
+            Timestamp first = fence.next();
+            copy.write(new WriteBatch().put(Family.LOCAL, FenceKey.TIMESTAMPS.key(), encode(first))
+                    .put(Family.DEFAULT, ChangeKey.ofOpening(first), encode(version)), Durability.FSYNC);
+        }
+    }
+
+    private static byte[] encode(Timestamp version) {
+        return new ByteWriter(Long.BYTES).u64(version.value()).toBytes();
     }
 
     /** The version of the last change that {@code store} tells of; ZERO when it tells of none. */
@@ -63,8 +80,7 @@ public final class ChangeLog {
     }
 
     private static WriteBatch forget(Timestamp upTo) {
-        return new WriteBatch().put(Family.LOCAL, FenceKey.CHANGES.key(),
-                new ByteWriter(Long.BYTES).u64(upTo.value()).toBytes());
+        return new WriteBatch().put(Family.LOCAL, FenceKey.CHANGES.key(), encode(upTo));
     }
 
     /** Adds the change to the batch that commits it. */

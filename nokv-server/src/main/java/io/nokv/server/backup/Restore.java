@@ -2,6 +2,7 @@ package io.nokv.server.backup;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.control.time.Timestamp;
 import io.nokv.server.cluster.ClusterRestore;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DataDirectory;
@@ -24,7 +25,7 @@ public final class Restore {
         if (backup.hasRows()) {
             return Database.restore(directory, options, new RowBackups(backups).reader(backup)::restore);
         }
-        return Database.restore(directory, backup.layout(), options,
+        return Database.restore(directory, backup.layout(), new Timestamp(backup.version()), options,
                 files -> backups.copyStore(backup, files, DataDirectory.ENGINE));
     }
 

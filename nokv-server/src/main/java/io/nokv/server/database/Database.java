@@ -26,6 +26,7 @@ import io.nokv.kv.postgres.ActiveServer;
 import io.nokv.kv.postgres.LeasedStore;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.kv.postgres.SharedPostgresKv;
+import io.nokv.kv.store.ChangeLog;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineStats;
 import io.nokv.lsm.ManifestContents;
@@ -140,6 +141,12 @@ public final class Database implements ServedDatabase, AutoCloseable {
      * @param store writes its files into {@link DataDirectory#ENGINE}, durably
      */
     public static Database restore(Path directory, String layout, DatabaseOptions options, Consumer<Vfs> store) {
+        return restore(directory, layout, Timestamp.MAX, options, store);
+    }
+
+    /** As {@link #restore(Path, String, DatabaseOptions, Consumer)}, for a store that was copied at {@code version}. Later watch cursors expire. */
+    public static Database restore(Path directory, String layout, Timestamp version, DatabaseOptions options,
+            Consumer<Vfs> store) {
         boolean ofNode = DataDirectory.isOfNode(layout);
         Path absolute = directory.toAbsolutePath().normalize();
         DataDirectory.prepare(absolute);
@@ -151,6 +158,9 @@ public final class Database implements ServedDatabase, AutoCloseable {
                 StoppedNode.detach(DataDirectory.ENGINE, options.engine(),
                         new Ports(new SystemClock(), new SystemEntropy(), scheduler, vfs));
             }
+        }
+        if (version.isBefore(Timestamp.MAX)) {
+            fill(vfs, options, engine -> ChangeLog.endAt(engine, version));
         }
         DataDirectory.endFilling(vfs, false);
         return open(absolute, options);

@@ -3,16 +3,21 @@ package io.nokv.server.backup;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nokv.fsmeta.api.DatabaseCopy;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.WatchEvent;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.cli.CapturedRun;
 import io.nokv.server.config.NokvConfig;
@@ -104,6 +109,40 @@ class BackupTest {
             try (var files = Files.list(directory.resolve("data/engine"))) {
                 assertFalse(files.anyMatch(file -> file.toString().endsWith(".building")));
             }
+        }
+    }
+
+    @Test
+    void aWatchCannotResumeFromAChangeThatTheRestoreUndid() throws Exception {
+        long kept;
+        long undone;
+        try (Database database = Database.open(directory.resolve("data"), DatabaseOptions.defaults());
+                BackupDirectory backups = BackupDirectory.openOrCreate(directory.resolve("backups"),
+                        database.ports().clock())) {
+            Namespace namespace = database.namespace();
+            make(namespace, Namespace.ROOT_INODE, "kept", NewInode.file(0644));
+            try (DatabaseCopy copy = namespace.copyDatabase()) {
+                kept = copy.version();
+                // This commit is normally below the timestamp fence that the copy contains.
+                make(namespace, Namespace.ROOT_INODE, "undone", NewInode.file(0644));
+                undone = namespace.readVersion();
+                backups.add(copy, database.ports().clock(), _ -> {});
+            }
+        }
+        Path target = directory.resolve("restored");
+        nokv("restore", directory.resolve("backups").toString(), "--data", target.toString()).expect(0);
+        try (Database database = Database.open(target, DatabaseOptions.defaults())) {
+            Namespace namespace = database.namespace();
+            make(namespace, Namespace.ROOT_INODE, "later", NewInode.file(0644));
+            assertEquals(FileName.of("later"), firstEvent(namespace, kept).name());
+            assertEquals(Reason.WATCH_EXPIRED,
+                    assertThrows(NamespaceException.class, () -> firstEvent(namespace, undone)).reason());
+        }
+    }
+
+    private static WatchEvent firstEvent(Namespace namespace, long cursor) {
+        try (Namespace.Watch watch = namespace.watchSubtree("default", Namespace.ROOT_INODE, cursor)) {
+            return watch.next(60_000);
         }
     }
 
