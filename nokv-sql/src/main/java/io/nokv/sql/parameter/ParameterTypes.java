@@ -1,6 +1,7 @@
 package io.nokv.sql.parameter;
 
 import io.nokv.sql.api.Column;
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The types in which the parameters of one statement are bound. A parameter has the type of its uses. If these differ, it has
- * its declared type or else that of its first use, and the other uses convert it.
+ * its declared type or else that of its first use, and the other uses convert it as CAST does.
  */
 public final class ParameterTypes {
     private final RelDataTypeFactory types;
@@ -120,6 +121,16 @@ public final class ParameterTypes {
             return rex.makeDynamicParam(type == null ? own : type, occurrence.getIndex());
         }
         RexNode value = rex.makeDynamicParam(own, occurrence.getIndex());
-        return ignored.contains(occurrence) ? value : Coercions.cast(rex, value, type);
+        if (ignored.contains(occurrence)) {
+            return value;
+        }
+        Column.Type from = NamedType.idOf(own);
+        Column.Type to = NamedType.idOf(type);
+        if (from != null && to != null && to != Column.Type.NULL
+                && !Coercions.isExplicit(Coercions.baseOf(from), Coercions.baseOf(to))) {
+            throw SqlState.DATATYPE_MISMATCH.failure("parameter $" + (occurrence.getIndex() + 1) + " is used as both "
+                    + from + " and " + to + ", and there is no cast between these types");
+        }
+        return Coercions.cast(rex, value, type);
     }
 }

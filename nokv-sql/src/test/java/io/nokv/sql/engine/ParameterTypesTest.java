@@ -5,17 +5,21 @@ import static io.nokv.sql.api.Column.Type.DECIMAL;
 import static io.nokv.sql.api.Column.Type.DOUBLE;
 import static io.nokv.sql.api.Column.Type.INTEGER;
 import static io.nokv.sql.api.Column.Type.VARCHAR;
+import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -98,6 +102,38 @@ final class ParameterTypesTest {
                         List.of(VARCHAR, INTEGER, BIGINT), "7", 5, 0L));
         assertEquals(List.of("top"),
                 run("SELECT name FROM entries WHERE parent = 16777216 AND (name = $1 OR size = $1)", List.of(), "7"));
+    }
+
+    @Test
+    void rejectsUsesOfOneParameterInTypesThatHaveNoCast() {
+        Map<String, String> samples = Map.ofEntries(entry("boolean", "true"), entry("int4", "1"), entry("int8", "1"),
+                entry("numeric", "1"), entry("float8", "1"), entry("varchar", "1"), entry("bytea", "1"),
+                entry("date", "2026-01-02"), entry("time", "03:04:05"), entry("timestamp", "2026-01-02 03:04:05"),
+                entry("interval", "1 day"), entry("jsonb", "1"), entry("int4[]", "{1}"));
+        List<String> wrong = new ArrayList<>();
+        samples.forEach((first, value) -> samples.forEach((second, other) -> {
+            String constant = "'" + value + "'::" + first;
+            boolean castable = outcome("SELECT (" + constant + ")::" + second).equals("ok");
+            String found = outcome("SELECT $1 = " + constant + ", $1 = '" + other + "'::" + second, value);
+            if (found.equals("XX000") || (found.equals("ok") && !castable)) {
+                wrong.add(first + " as " + second + ": " + found);
+            }
+        }));
+        assertEquals(List.of(), wrong);
+        SqlFailure failure = assertThrows(SqlFailure.class, () -> sql.session.prepare(
+                "SELECT $1 = INTERVAL '1 day', $1 = now()", List.of(Column.Type.INTERVAL)));
+        assertEquals("parameter $1 is used as both INTERVAL and TIMESTAMP, and there is no cast between these types",
+                failure.getMessage());
+    }
+
+    /** Returns "ok", or the SQLSTATE of the failure. */
+    private String outcome(String query, Object... values) {
+        try {
+            run(query, List.of(), values);
+            return "ok";
+        } catch (SqlFailure e) {
+            return e.sqlState();
+        }
     }
 
     @Test
