@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -39,6 +40,8 @@ class KilledStatementTest {
     private static final int ROUNDS = Integer.getInteger("nokv.rounds", 5);
     private static final Duration PATIENCE = Duration.ofMinutes(20);
     private static final int MAX_SHUFFLE_PAUSE_MILLIS = 10_000;
+    /** How long after a statement's end a kill can come, as a share of the statement's duration. */
+    private static final double RESOLUTION_SHARE = 0.3;
 
     private final long seed = Long.getLong("nokv.seed", new SecureRandom().nextLong() >>> 16);
     private final Random random = new Random(seed);
@@ -139,11 +142,17 @@ class KilledStatementTest {
             int victim = random.nextBoolean() ? node : random.nextInt(servers.count());
             String address = servers.address(node);
             String update = update(round);
+            long start = System.nanoTime();
             CompletableFuture<Boolean> acknowledged = CompletableFuture.supplyAsync(() -> attempt(address, update),
                     Thread.ofPlatform()::start);
             // Nothing is stored in the first part of the statement, and its segments are resolved after its end.
-            Duration delay = Duration.ofMillis((long) (usual.toMillis() * random.nextDouble(0.4, 1.3)));
-            Delays.hold(delay);
+            double moment = random.nextDouble(0.4, 1 + RESOLUTION_SHARE);
+            if (succeedsWithin(acknowledged, share(usual, moment))) {
+                // The duration varies severalfold with the machine's load. An outdated one would put every kill after the end.
+                usual = Duration.ofNanos(System.nanoTime() - start);
+                Delays.hold(share(usual, moment % RESOLUTION_SHARE));
+            }
+            Duration delay = Duration.ofNanos(System.nanoTime() - start);
             servers.killAndRestart(victim);
             boolean mustBeWhole = acknowledged.join();
             long found = commonSize(servers);
@@ -166,6 +175,14 @@ class KilledStatementTest {
                 assertFalse(Files.readString(log).contains("OutOfMemoryError"), log::toString);
             }
         }
+    }
+
+    private static Duration share(Duration duration, double share) {
+        return Duration.ofNanos((long) (duration.toNanos() * share));
+    }
+
+    private static boolean succeedsWithin(CompletableFuture<Boolean> statement, Duration limit) {
+        return statement.copy().completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS).join();
     }
 
     private static String update(int size) {
