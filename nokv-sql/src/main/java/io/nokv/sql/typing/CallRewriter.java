@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.calcite.sql.SqlBinaryOperator;
 import org.apache.calcite.sql.SqlCall;
-import org.apache.calcite.sql.SqlCharStringLiteral;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -91,7 +91,7 @@ final class CallRewriter extends SqlShuttle {
                     : call;
             case CASE -> choice((SqlCase) call);
             case BETWEEN ->
-                operands.get(0) instanceof SqlCharStringLiteral ? between(name, call) : function(name, call);
+                TypedCall.isUntypedLiteral(operands.get(0)) ? between(name, call) : function(name, call);
             case OVERLAPS -> call.getOperator().createCall(pos, operands.stream().map(this::withEnd).toList());
             case FILTER -> call.getOperator().createCall(pos, guarded(operands.get(0), condition(operands.get(1))),
                     condition(operands.get(1)));
@@ -134,6 +134,11 @@ final class CallRewriter extends SqlShuttle {
         boolean comparesRows = !(call.getOperator() instanceof SqlFunction)
                 && !(call.getOperator() instanceof SqlPosixRegexOperator)
                 && call.getOperandList().stream().anyMatch(CallRewriter::isRow);
+        if (comparesRows && table.find(name) != null && call.getOperator() instanceof SqlBinaryOperator
+                && call.getOperandList().stream().anyMatch(SqlDynamicParam.class::isInstance)) {
+            throw SqlState.DATATYPE_MISMATCH.failure("a parameter cannot stand for a row value; write one parameter"
+                    + " for each field, as in (a, b) = (?, ?)");
+        }
         if (table.find(name) == null || comparesRows || (identifier != null && !identifier.isSimple())) {
             return call;
         }
@@ -230,7 +235,7 @@ final class CallRewriter extends SqlShuttle {
                 : node instanceof SqlNodeList list && list.stream().anyMatch(CallRewriter::hasSubquery);
     }
 
-    /** Compares a string literal with each bound in that bound's type. */
+    /** Compares a string literal or NULL with each bound in that bound's type. */
     private SqlNode between(String name, SqlCall call) {
         SqlParserPos pos = call.getParserPosition();
         if (name.endsWith(" SYMMETRIC") && hasSubquery(call)) {

@@ -91,8 +91,31 @@ public final class ComparisonRules {
                     ? null
                     : new Resolution(types, resolver.nullable(resolver.type(Column.Type.BOOLEAN),
                             !neverNull && Operand.anyNullable(operands)),
-                            (rex, type, values) -> builder.build(rex, type, comparable(rex, values)));
+                            (rex, type, values) -> builder.build(rex, type,
+                                    comparable(rex, list ? trimmedList(rex, operands, values) : values)));
         };
+    }
+
+    /**
+     * Trims the items of an IN list that PostgreSQL compares as CHAR(n). If two or more items refer to no column, it converts them to one type
+     * with the tested value, and for text that is the first known type.
+     */
+    private static List<RexNode> trimmedList(RexBuilder rex, List<Operand> operands, List<RexNode> values) {
+        List<Integer> together = IntStream.range(0, values.size())
+                .filter(i -> i == 0 || !RexUtil.containsInputRef(values.get(i))).boxed().toList();
+        boolean padded = together.stream().map(operands::get).filter(operand -> !operand.isUnknown()).limit(1)
+                .anyMatch(operand -> operand.variant() == NamedType.Variant.PADDED);
+        if (!padded || together.size() < 3 || !SqlTypeUtil.inCharFamily(values.getFirst().getType())) {
+            return values;
+        }
+        List<RexNode> trimmed = new ArrayList<>(values);
+        together.forEach(i -> trimmed.set(i, trim(rex, values.get(i))));
+        return trimmed;
+    }
+
+    private static RexNode trim(RexBuilder rex, RexNode text) {
+        return TRIM_PADDING.build(rex, rex.getTypeFactory().createTypeWithNullability(
+                NamedType.of(rex.getTypeFactory(), Column.Type.VARCHAR), text.getType().isNullable()), List.of(text));
     }
 
     /** Returns the rule of BETWEEN. A parameter takes the type of the first comparison that it is part of. */
@@ -146,10 +169,7 @@ public final class ComparisonRules {
         return values.stream().map(value -> {
             if (padded && (value instanceof RexLiteral
                     || NamedType.variantOf(value.getType()) == NamedType.Variant.PADDED)) {
-                return TRIM_PADDING.build(rex,
-                        rex.getTypeFactory().createTypeWithNullability(
-                                NamedType.of(rex.getTypeFactory(), Column.Type.VARCHAR), value.getType().isNullable()),
-                        List.of(value));
+                return trim(rex, value);
             }
             String text = text(value);
             return text != null && text.chars().anyMatch(c -> c == '\\' || c >= Character.MIN_SURROGATE)

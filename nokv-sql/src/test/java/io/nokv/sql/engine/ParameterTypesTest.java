@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Parameters have their declared types, or those that PostgreSQL infers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -72,6 +73,7 @@ final class ParameterTypesTest {
             SELECT name FROM entries WHERE mode = ANY(?) AND name LIKE ANY(?) AND ? = ANY(ARRAY[size]); INTEGER_ARRAY VARCHAR_ARRAY BIGINT
             SELECT ARRAY[1, ?], ARRAY[?]::date[], (ARRAY[1])[?], ARRAY[1] || ?, array_append(?, 1.5); INTEGER DATE INTEGER INTEGER_ARRAY DECIMAL_ARRAY
             SELECT ?::jsonb -> ?, '{}'::jsonb @> ?, jsonb_set('{}', ?, ?) FROM json_each(?); JSONB VARCHAR JSONB VARCHAR_ARRAY JSONB JSON
+            SELECT NULL BETWEEN ?::numeric AND ?, NULL NOT BETWEEN SYMMETRIC ? AND 1; DECIMAL VARCHAR VARCHAR
             SELECT name FROM entries WHERE $1 IS NULL OR size = $1; BIGINT
             SELECT size / $1, count(*) FROM entries WHERE mode > $1 GROUP BY size / $1; INTEGER
             INSERT INTO entries (parent, name, size, mtime) SELECT inode, ?, ? AS s, ? FROM dentries; VARCHAR BIGINT TIMESTAMP
@@ -124,6 +126,28 @@ final class ParameterTypesTest {
                 "SELECT $1 = INTERVAL '1 day', $1 = now()", List.of(Column.Type.INTERVAL)));
         assertEquals("parameter $1 is used as both INTERVAL and TIMESTAMP, and there is no cast between these types",
                 failure.getMessage());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$1 = ROW(1, 2)", "$1 < ROW(1, 2)", "$1 IS DISTINCT FROM ROW(1, 2)", "ROW(1, 2) + $1",
+            "$1 || ROW(1, 2)", "ROW(1, 2) = $1", "$1 IN (ROW(1, 2))", "$1 BETWEEN ROW(1, 2) AND ROW(3, 4)",
+            "ROW(1, 2) LIKE $1", "$1 AND ROW(1, 2)"})
+    void rejectsAParameterAsTheOtherOperandOfARow(String expression) {
+        for (String form : List.of("%s", "(%s) IS DISTINCT FROM ROW(1, 2)", "(%s) = true", "(%s) IN (SELECT true)")) {
+            String query = "SELECT " + form.formatted(expression);
+            String state = outcome(query, "1");
+            assertTrue(state.startsWith("42") || state.equals("0A000"), query + ": " + state);
+        }
+    }
+
+    @Test
+    void comparesTheConstantsOfAListAsCharIfTheTestedValueIsOne() {
+        assertEquals(List.of("true"), run("SELECT 'ab'::char(3) IN ($1, upper($1))", List.of(VARCHAR), "ab "));
+        assertEquals(List.of("false"), run("SELECT 'ab'::char(3) IN ($1)", List.of(VARCHAR), "ab "));
+        assertEquals(List.of("false"), run("SELECT 'ab'::varchar IN ($1, 'x'::char(3))", List.of(VARCHAR), "ab "));
+        assertEquals(List.of("false"),
+                run("SELECT 'top'::char(3) IN (name || ' ', $1, $1) FROM entries WHERE name = 'top'", List.of(VARCHAR),
+                        "x"));
     }
 
     /** Returns "ok", or the SQLSTATE of the failure. */
