@@ -55,7 +55,7 @@ public final class ChangeLog {
 
     /**
      * Invalidates the cursors above {@code version} in a restored copy that is not open yet. The copy's timestamp fence is ahead of its last commit, and
-     * the original store went on to commit below that fence.
+     * and the original store went on to commit below that fence.
      */
     public static void endAt(Engine copy, Timestamp version) {
         Timestamp fence = new Timestamp(new EngineFence(copy, FenceKey.TIMESTAMPS).load());
