@@ -112,15 +112,25 @@ public final class TimeFormat {
             case "am", "pm" -> time.getHour() < 12 ? "am" : "pm";
             case "TZ" -> zoneName(time);
             case "tz" -> zoneName(time).toLowerCase(Locale.ROOT);
-            case "OF" -> time.getOffset().getTotalSeconds() == 0
-                    ? "+00"
-                    : time.getOffset().getId().replaceFirst(":00$", "");
+            case "OF" -> offset(time.getOffset().getTotalSeconds());
             default -> name(pattern, time);
         };
     }
 
+    /** The root locale has no abbreviations. A zone without one is named by its offset, as in the tz database: +04, +0545. */
     private static String zoneName(ZonedDateTime time) {
-        return java.time.format.DateTimeFormatter.ofPattern("zzz", Locale.ROOT).format(time).replace("Z", "UTC");
+        String name = java.time.format.DateTimeFormatter.ofPattern("zzz", Locale.US).format(time);
+        if (name.startsWith("GMT+") || name.startsWith("GMT-")) {
+            return offset(time.getOffset().getTotalSeconds()).replace(":", "");
+        }
+        return name.equals("Z") ? "UTC" : name;
+    }
+
+    /** PostgreSQL omits the seconds, which the offsets of local mean time have. */
+    private static String offset(int seconds) {
+        int size = Math.abs(seconds);
+        String hours = String.format(Locale.ROOT, "%c%02d", seconds < 0 ? '-' : '+', size / 3_600);
+        return size % 3_600 == 0 ? hours : String.format(Locale.ROOT, "%s:%02d", hours, size % 3_600 / 60);
     }
 
     /** Names are filled with blanks to nine characters, as PostgreSQL does, their short forms not. */
