@@ -52,9 +52,10 @@ final class ConditionalRules {
         RelDataType condition = resolver.type(Column.Type.BOOLEAN);
         return new Resolution(IntStream.range(0, count).mapToObj(i -> isResult(i, count) ? common : condition).toList(),
                 resolver.nullable(common, Operand.anyNullable(results)),
-                (rex, type, values) -> rex.makeCall(type, SqlStdOperatorTable.CASE, IntStream.range(0, count)
+                (rex, type, values) -> rex.makeCall(type, SqlStdOperatorTable.CASE, CaseGuard.guarded(rex, IntStream
+                        .range(0, count)
                         .mapToObj(i -> isResult(i, count) ? Coercions.cast(rex, values.get(i), type) : values.get(i))
-                        .toList()));
+                        .toList())));
     }
 
     /** Returns the common type. It is text in {@link Dialect#NOKV} if a string literal is not a value of the others' type. */
