@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 
 /**
  * The log of version edits. Opening a store always begins a new manifest that describes it whole, so a torn one is never
- * appended to. Used by one flow at a time; after a failure it must not be used any more.
+ * appended to. Used by one flow at a time. After a failed append, it rejects all further edits.
  */
 public final class Manifest implements AutoCloseable {
     static final String CURRENT = "CURRENT";
@@ -35,6 +35,8 @@ public final class Manifest implements AutoCloseable {
     private long firstRecordEnd;
     /** Whether writing failed, so that nobody knows whether the last change is in the file. */
     private boolean unsure;
+    /** Why an append failed, or null. Later edits would be computed from a version that may lack the failed edit. */
+    private Throwable failure;
 
     private Manifest(Vfs vfs, String directory, long rewriteBytes) {
         this.vfs = vfs;
@@ -168,23 +170,34 @@ public final class Manifest implements AutoCloseable {
     }
 
     /**
-     * Appends {@code edit} durably.
+     * Appends {@code edit} durably. If this fails, the edit may or may not be recovered, and every later call fails too.
      *
      * @param whole describes the store after the edit, asked for when the manifest has grown too long
      * @param nextNumber hands out the number of a new manifest
      */
     public void append(VersionEdit edit, Supplier<VersionEdit> whole, Supplier<Long> nextNumber) {
-        unsure = true;
+        if (failure != null) {
+            throw new NokvException(failure instanceof NokvException e ? e.code() : FailureCode.IO_ERROR,
+                    "an earlier write to the manifest failed: " + failure.getMessage(), failure);
+        }
+        try {
+            write(edit, whole, nextNumber);
+        } catch (RuntimeException | Error e) {
+            unsure = true;
+            failure = e;
+            throw e;
+        }
+    }
+
+    private void write(VersionEdit edit, Supplier<VersionEdit> whole, Supplier<Long> nextNumber) {
         if (end > rewriteBytes && end > REWRITE_FACTOR * firstRecordEnd) {
             begin(nextNumber.get(), whole.get());
-            unsure = false;
             return;
         }
         byte[] record = frame(number, end, edit.encode());
         VfsIo.writeFully(file, end, ByteBuffer.wrap(record));
         file.sync();
         end += record.length;
-        unsure = false;
     }
 
     /** Deletes the manifests of earlier lives. */
