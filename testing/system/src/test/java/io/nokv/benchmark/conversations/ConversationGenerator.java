@@ -8,9 +8,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 
 /** The generator of one connection's messages. It reuses a few names, so that statements and portals meet later errors and savepoints. */
 final class ConversationGenerator {
@@ -22,6 +25,9 @@ final class ConversationGenerator {
     private final StatementGenerator sql;
     /** The values for the text that was last sent under each name. */
     private final Map<String, List<String>> values = new HashMap<>();
+    /** The statements and portals that may be a FETCH. A name is never removed, because the Parse or Bind that replaces it can fail. */
+    private final Set<String> fetchStatements = new HashSet<>();
+    private final Set<String> fetchPortals = new HashSet<>();
     private boolean afterSimpleQuery;
     private boolean parsedReturning;
     private String lastPortal = "";
@@ -114,8 +120,7 @@ final class ConversationGenerator {
                     execute(sql.oneIn(8) ? "c1" : sql.oneIn(4) ? portal : lastPortal, messages);
                 }
             }
-            case 15 ->
-                messages.add(sql.oneIn(2) ? Message.describe('S', statement) : Message.describe('P', lastPortal));
+            case 15 -> describeLater(statement, messages);
             case 16 -> messages.add(sql.oneIn(3) ? Message.close('S', statement) : Message.close('P', portal));
             case 17 -> messages.add(sql.oneIn(2) ? Message.FLUSH : Message.SYNC);
             case 18 -> {
@@ -131,6 +136,17 @@ final class ConversationGenerator {
         }
     }
 
+    /** Skips a FETCH, whose cursor may have been closed since it was parsed or bound. Describing it then crashes PostgreSQL 17.6. */
+    private void describeLater(String statement, List<Message> messages) {
+        if (sql.oneIn(2)) {
+            if (!fetchStatements.contains(statement)) {
+                messages.add(Message.describe('S', statement));
+            }
+        } else if (!fetchPortals.contains(lastPortal)) {
+            messages.add(Message.describe('P', lastPortal));
+        }
+    }
+
     private void parse(String name, char status, List<Message> messages) {
         Sql statement = sql.prepared(status);
         if (!name.isEmpty() && !sql.oneIn(10)) {
@@ -138,6 +154,9 @@ final class ConversationGenerator {
         }
         messages.add(Message.parse(name, statement.text()));
         values.put(name, statement.values());
+        if (statement.text().toUpperCase(Locale.ROOT).contains("FETCH")) {
+            fetchStatements.add(name);
+        }
         parsedReturning |= statement.text().contains("RETURNING");
         if (sql.oneIn(5)) {
             messages.add(Message.describe('S', name));
@@ -149,6 +168,9 @@ final class ConversationGenerator {
             messages.add(Message.close('P', portal));
         }
         lastPortal = portal;
+        if (fetchStatements.contains(statement)) {
+            fetchPortals.add(portal);
+        }
         // If the last Parse of this name failed, the values may not fit the statement.
         List<String> bound = values.getOrDefault(statement, List.of());
         messages.add(Message.bind(portal, statement, bound, sql.oneIn(8)));
