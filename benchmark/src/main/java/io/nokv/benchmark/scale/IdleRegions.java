@@ -38,7 +38,7 @@ final class IdleRegions {
     boolean run(int regions, double seconds) throws IOException {
         try (NamespaceClient client = ScaleCluster.connect(cluster.stores().getLast())) {
             split(client, regions);
-            System.out.println(cluster.awaitBalance());
+            cluster.awaitBalance();
             try (Namespace.Watch watch = client.watchSubtree(ScaleCluster.MOUNT, Namespace.ROOT_INODE, 0)) {
                 Pause.millis(SETTLE_MILLIS);
                 awaitHibernation();
@@ -102,11 +102,14 @@ final class IdleRegions {
             cores[i] = (double) stores.get(i).cpuTime().minus(before.get(i)).toNanos()
                     / (double) (System.nanoTime() - began);
         }
+        // Measuring the heap pauses a store, and a long pause wakes the regions that depend on its heartbeats.
+        List<Long> awake = stores.stream().map(StoreProcess::awakeRegions).toList();
+        System.out.println(cluster.layout());
         boolean holds = true;
         for (int i = 0; i < cores.length; i++) {
             long heap = stores.get(i).heapBytes();
             System.out.printf(Locale.ROOT, "store %d: %.1f %% of a core, %d MiB of heap, %d regions awake%n", i + 1,
-                    100 * cores[i], heap >> 20, stores.get(i).awakeRegions());
+                    100 * cores[i], heap >> 20, awake.get(i));
             holds &= cores[i] < MAX_CORES && heap < MAX_HEAP_BYTES;
         }
         return holds;

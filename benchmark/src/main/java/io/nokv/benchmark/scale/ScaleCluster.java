@@ -205,13 +205,9 @@ final class ScaleCluster implements AutoCloseable {
         long changed = System.nanoTime();
         while (true) {
             Collection<Region> regions = regions().values();
-            List<Long> leaders = new ArrayList<>();
-            List<Long> replicas = new ArrayList<>();
-            for (long id : byId.keySet()) {
-                leaders.add(regions.stream().filter(region -> region.getLeaderId() == id).count());
-                replicas.add(regions.stream().filter(region -> region.getMembersList().contains(id)).count());
-            }
-            String layout = regions.size() + " regions, leaders per store " + leaders + ", replicas " + replicas;
+            List<Long> leaders = leadersPerStore(regions);
+            List<Long> replicas = replicasPerStore(regions);
+            String layout = describe(regions);
             long now = System.nanoTime();
             changed = layout.equals(last) ? changed : now;
             last = layout;
@@ -227,6 +223,26 @@ final class ScaleCluster implements AutoCloseable {
             }
             Pause.millis(200 + regions.size() / 5);
         }
+    }
+
+    /** Returns the present number of leaders and replicas on each store as text. */
+    String layout() {
+        return describe(regions().values());
+    }
+
+    private String describe(Collection<Region> regions) {
+        return regions.size() + " regions, leaders per store " + leadersPerStore(regions) + ", replicas "
+                + replicasPerStore(regions);
+    }
+
+    private List<Long> leadersPerStore(Collection<Region> regions) {
+        return byId.keySet().stream().map(id -> regions.stream().filter(region -> region.getLeaderId() == id).count())
+                .toList();
+    }
+
+    private List<Long> replicasPerStore(Collection<Region> regions) {
+        return byId.keySet().stream()
+                .map(id -> regions.stream().filter(region -> region.getMembersList().contains(id)).count()).toList();
     }
 
     private void killAll() {
