@@ -33,7 +33,6 @@ import io.nokv.kv.store.WriteSet;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.WriteTicket;
-import io.nokv.raft.store.PeerChange;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
@@ -109,9 +108,7 @@ class ClusterKvTest {
         assertEquals("1", text(reader.get(key("z")).value()));
 
         cluster.lead(key("z"), cluster.node(1));
-        long id = former.region().id();
-        cluster.node(1).raft().changePeers(former.region().header(), List.of(new PeerChange.Remove(3))).await();
-        Await.until("the replica to be removed", () -> cluster.node(3).raft().status(id) == null);
+        cluster.removeReplica(key("z"), cluster.node(3));
 
         assertFails(FailureCode.OVERLOADED, () -> reader.get(key("z")));
         assertFails(FailureCode.OVERLOADED, () -> reader.scan(key("p"), null, false).close());

@@ -11,6 +11,8 @@ import io.nokv.control.rpc.Rpc;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.leader.LedRegion;
+import io.nokv.raft.region.RegionDescriptor;
+import io.nokv.raft.store.PeerChange;
 import io.nokv.raft.store.RegionStatus;
 import io.nokv.testing.Await;
 import java.util.ArrayList;
@@ -131,6 +133,24 @@ public final class MemoryCluster implements Net, AutoCloseable {
             }
             return leader.id() == wanted.id();
         });
+    }
+
+    /**
+     * Removes a node's replica of the region of {@code key}, and waits until the node has deleted it. Retries the change, because a new leader
+     * rejects it until a quorum of the remaining voters has responded.
+     */
+    void removeReplica(byte[] key, MemoryNode node) {
+        long id = Await.value("a region without node " + node.id(), () -> {
+            MemoryNode leader = leaderOf(key);
+            LedRegion led = leader.led(key);
+            RegionStatus status = led == null ? null : leader.raft().status(led.region().id());
+            RegionDescriptor region = status == null ? null : status.region();
+            if (region != null && region.peerOn(node.id()) != null) {
+                leader.raft().changePeers(region.header(), List.of(new PeerChange.Remove(node.id()))).await();
+            }
+            return region;
+        }, region -> region != null && region.peerOn(node.id()) == null).id();
+        Await.value("the replica to be deleted", () -> node.raft().status(id), Objects::isNull);
     }
 
     @Override
