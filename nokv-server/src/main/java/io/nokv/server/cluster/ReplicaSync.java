@@ -9,35 +9,30 @@ import io.nokv.lsm.Engine;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.store.RaftStore;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Advances the {@link CompleteVersion} of a node: for each copy of its files, and periodically while there are several regions. Thread-safe. */
 final class ReplicaSync implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ReplicaSync.class.getName());
     private static final long PERIOD_NANOS = 500_000_000L;
     private static final long BACKUP_NANOS = 5_000_000_000L;
-    /** How long the stored version waits for a replica that is frozen or outdated, before it advances without that one. */
-    private static final long STRAGGLER_MILLIS = 10_000;
 
     private final NodeRegions regions;
     private final RaftStore store;
-    private final Engine engine;
     private final Nodes nodes;
     /** Guarded by the monitor. */
-    private @Nullable CompleteVersion stored;
+    private final StoredCompleteVersion stored;
     /** Set while holding the monitor. */
     private volatile boolean closed;
 
-    private ReplicaSync(NodeRegions regions, RaftStore store, Engine engine, Nodes nodes) {
+    private ReplicaSync(NodeRegions regions, RaftStore store, StoredCompleteVersion stored, Nodes nodes) {
         this.regions = regions;
         this.store = store;
-        this.engine = engine;
         this.nodes = nodes;
-        this.stored = CompleteVersion.read(engine);
+        this.stored = stored;
     }
 
     static ReplicaSync start(NodeRegions regions, RaftStore store, Engine engine, Nodes nodes, Ports ports) {
-        ReplicaSync sync = new ReplicaSync(regions, store, engine, nodes);
+        ReplicaSync sync = new ReplicaSync(regions, store, new StoredCompleteVersion(engine, ports.clock()), nodes);
         ports.scheduler().execute("replica-sync", () -> {
             while (!sync.closed) {
                 sync.tryAdvance(2 * PERIOD_NANOS);
@@ -89,22 +84,17 @@ final class ReplicaSync implements AutoCloseable {
 
     /** Deletes the version, which must not outlast a later split. */
     private synchronized void forget() {
-        if (!closed && stored != null) {
-            CompleteVersion.delete(engine);
-            stored = null;
+        if (!closed) {
+            stored.delete();
         }
     }
 
     private synchronized void save(CompleteVersion next) {
         ReplicaLayout own = regions.layout();
-        CompleteVersion before = stored;
         if (needsNoVersion(own)) {
             forget();
-        } else if (!closed && (before == null || (next.version().isAfter(before.version())
-                && (next.ranges().equals(own.ranges())
-                        || next.version().millis() - before.version().millis() > STRAGGLER_MILLIS)))) {
-            next.write(engine, before);
-            stored = next;
+        } else if (!closed) {
+            stored.advance(next, own.ranges());
         }
     }
 
