@@ -37,7 +37,8 @@ public final class InstalledPostgres implements AutoCloseable {
             DELETE FROM nokv.openings; DELETE FROM nokv.marks; DELETE FROM nokv.claims;
             DELETE FROM nokv.segments; DELETE FROM nokv.decisions;
             UPDATE nokv.writers SET owner = '', batch = 0, version = 0, logged = 0;
-            UPDATE nokv.store SET leader = '', token = 0, batch = 0, timestamps = 0, safe_point = 0, forgotten = 0;
+            UPDATE nokv.store SET leader = '', token = 0, batch = 0, timestamps = 0, safe_point = 0, forgotten = 0,
+            lifetime = 0;
             DELETE FROM nokv.servers""";
     private static InstalledPostgres shared;
 

@@ -25,7 +25,8 @@ final class ActiveServers {
      */
     record Joined(String group, int slot, long safePoint, long lifetimeMillis, List<ActiveServer> servers) {}
 
-    private record Store(String leader, String place, boolean isExpired, long token, long timestamps, long safePoint) {}
+    private record Store(String leader, String place, boolean isExpired, long token, long timestamps, long safePoint,
+            long lifetimeMillis) {}
 
     private ActiveServers() {}
 
@@ -54,10 +55,10 @@ final class ActiveServers {
             List<Integer> slots = read.query(new Query("SELECT slot FROM nokv.writers WHERE owner IN ('', ?)"
                     + " ORDER BY owner DESC, slot LIMIT 1 FOR UPDATE", id), row -> row.getInt(1));
             List<Store> stores = read.query(
-                    new Query("SELECT leader, place, until < now(), token, timestamps, safe_point FROM nokv.store"
-                            + " FOR UPDATE"),
+                    new Query("SELECT leader, place, until < now(), token, timestamps, safe_point, "
+                            + Schema.LAST_LIFETIME + " FROM nokv.store FOR UPDATE"),
                     row -> new Store(row.getString(1), row.getString(2), row.getBoolean(3), row.getLong(4),
-                            row.getLong(5), row.getLong(6)));
+                            row.getLong(5), row.getLong(6), row.getLong(7)));
             List<Writer> writers = read.query(Writer.ALL, Writer::parse);
             List<Long> lifetimes = read.query(
                     new Query("SELECT lifetime FROM nokv.servers WHERE until >= now() ORDER BY lifetime"),
@@ -74,9 +75,8 @@ final class ActiveServers {
             }
             long newest = Math.max(store.timestamps, Writer.newest(writers));
             long version = Math.max(newest, Timestamp.ofMillis(clock.wallMillis()).value());
-            long lifetime = lifetimes.isEmpty()
-                    ? new Timestamp(newest == 0 ? version : newest).millis()
-                    : lifetimes.getFirst();
+            long stored = store.lifetimeMillis == 0 ? new Timestamp(version).millis() : store.lifetimeMillis;
+            long lifetime = lifetimes.isEmpty() ? stored : lifetimes.getFirst();
             String group = isGroup(store.leader) ? store.leader : GROUP_PREFIX + transactionName(id);
             Script write = new Script();
             if (lifetimes.isEmpty() && newest != 0 && version > newest + 1) {
@@ -87,7 +87,8 @@ final class ActiveServers {
                     (long) slots.getFirst()));
             write.add(new Query("UPDATE nokv.store SET leader = ?, place = 'the active servers in nokv.servers',"
                     + " token = token + 1, until = " + Lease.until(options.leaseMillis()) + ", " + Schema.RAISE_FORMAT
-                    + ", forgotten = CASE WHEN forgotten = 0 THEN ? ELSE forgotten END", group, version));
+                    + ", forgotten = CASE WHEN forgotten = 0 THEN ? ELSE forgotten END, lifetime = ?", group, version,
+                    lifetime));
             write.add(new Query("INSERT INTO nokv.servers VALUES (?, ?, ?, ?, " + Lease.until(options.leaseMillis())
                     + ", ?, ?, ?) ON CONFLICT (id) DO UPDATE SET until = excluded.until", id, store.token,
                     options.place(), options.address(), lifetime, store.safePoint, store.safePoint));
@@ -107,14 +108,14 @@ final class ActiveServers {
         return connections.call(connection -> ActiveServer.ALL.execute(connection, ActiveServer::parse)).rows();
     }
 
-    /** Removes a server. The last one frees the store. */
-    static void leave(Connections connections, String id, String group) {
+    /** Removes a server. The last one frees the store, and stores the time by which rows expire. */
+    static void leave(Connections connections, String id, String group, long lifetimeMillis) {
         connections.call(connection -> {
             new Script().begin().add(new Query("UPDATE nokv.writers SET owner = '' WHERE owner = ?", id))
                     .discard(new Query("SELECT 1 FROM nokv.store FOR UPDATE"))
                     .add(new Query("DELETE FROM nokv.servers WHERE id = ?", id))
-                    .add(new Query("UPDATE nokv.store SET leader = '', until = now() WHERE leader = ?"
-                            + " AND NOT EXISTS (SELECT 1 FROM nokv.servers)", group))
+                    .add(new Query("UPDATE nokv.store SET leader = '', until = now(), lifetime = ? WHERE leader = ?"
+                            + " AND NOT EXISTS (SELECT 1 FROM nokv.servers)", lifetimeMillis, group))
                     .commit().run(connection);
             return true;
         });

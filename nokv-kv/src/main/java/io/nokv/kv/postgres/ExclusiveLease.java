@@ -23,8 +23,10 @@ final class ExclusiveLease extends Lease {
      *
      * @param timestamps upper bound of all timestamps that were issued
      * @param lastChange the newest version in the change log, or 0
+     * @param lifetimeMillis the time by which rows expire, or 0 for a new store
      */
-    record Beginning(Position position, long timestamps, long safePoint, long forgotten, long lastChange) {}
+    record Beginning(Position position, long timestamps, long safePoint, long forgotten, long lastChange,
+            long lifetimeMillis) {}
 
     private final String leader;
     private final Watermark timestamps;
@@ -37,6 +39,7 @@ final class ExclusiveLease extends Lease {
     private volatile Position position;
     /** The batch whose callers received UNKNOWN_OUTCOME and whose outcome is still unknown, or 0. */
     private volatile long unresolvedBatch;
+    private volatile long lifetimeMillis;
 
     private ExclusiveLease(Connections connections, Ports ports, Consumer<String> whenEnded, String leader,
             Beginning beginning,
@@ -45,6 +48,7 @@ final class ExclusiveLease extends Lease {
         this.leader = leader;
         this.beginning = beginning;
         this.position = beginning.position;
+        this.lifetimeMillis = beginning.lifetimeMillis;
         this.issuedToken = new AtomicLong(beginning.position.token());
         this.timestamps = new Watermark("timestamps", beginning.timestamps);
         this.safePoint = new Watermark("safe_point", beginning.safePoint);
@@ -61,13 +65,13 @@ final class ExclusiveLease extends Lease {
     static ExclusiveLease take(Connections connections, Ports ports, String place, Consumer<String> whenEnded) {
         String leader = newId(ports);
         Query take = new Query("UPDATE nokv.store SET leader = ?, place = ?, token = token + 1, until = " + UNTIL
-                + ", " + Schema.RAISE_FORMAT
+                + ", " + Schema.RAISE_FORMAT + ", lifetime = " + Schema.LAST_LIFETIME
                 + " WHERE leader IN ('', ?) OR until < now() RETURNING token, batch, timestamps, safe_point, forgotten,"
-                + " (SELECT coalesce(max(version), 0) FROM nokv.changes)", leader, place, leader);
+                + " (SELECT coalesce(max(version), 0) FROM nokv.changes), lifetime", leader, place, leader);
         long sent = ports.clock().bootNanos();
         List<Beginning> taken = connections.call(connection -> take.execute(connection,
                 row -> new Beginning(new Position(row.getLong(1), row.getLong(2)), row.getLong(3), row.getLong(4),
-                        row.getLong(5), row.getLong(6))))
+                        row.getLong(5), row.getLong(6), row.getLong(7))))
                 .rows();
         if (taken.isEmpty()) {
             String holder = connections.call(connection -> new Query("SELECT place FROM nokv.store")
@@ -78,7 +82,9 @@ final class ExclusiveLease extends Lease {
         Beginning found = taken.getFirst();
         long timestamps = Math.max(found.timestamps, ActiveServers.evictAll(connections));
         return new ExclusiveLease(connections, ports, whenEnded, leader,
-                new Beginning(found.position, timestamps, found.safePoint, found.forgotten, found.lastChange), sent);
+                new Beginning(found.position, timestamps, found.safePoint, found.forgotten, found.lastChange,
+                        found.lifetimeMillis),
+                sent);
     }
 
     Beginning beginning() {
@@ -103,6 +109,11 @@ final class ExclusiveLease extends Lease {
 
     Fence forgotten() {
         return forgotten;
+    }
+
+    /** Sets the time by which rows expire. The next renewal or release stores it for a successor. */
+    void setLifetime(long millis) {
+        lifetimeMillis = millis;
     }
 
     @Override
@@ -183,8 +194,8 @@ final class ExclusiveLease extends Lease {
         }
         long sent = ports.clock().bootNanos();
         update(connection, "until = " + UNTIL + ", timestamps = greatest(timestamps, ?),"
-                + " safe_point = greatest(safe_point, ?), forgotten = greatest(forgotten, ?)", timestamps.load(),
-                safePoint.load(), forgotten.load());
+                + " safe_point = greatest(safe_point, ?), forgotten = greatest(forgotten, ?), lifetime = ?",
+                timestamps.load(), safePoint.load(), forgotten.load(), lifetimeMillis);
         extend(sent);
     }
 
@@ -214,7 +225,8 @@ final class ExclusiveLease extends Lease {
     /** Lets a successor start at once, with timestamps above {@code minTimestamp}. Works after the lease has ended, too. */
     void release(long minTimestamp) {
         Query release = new Query("UPDATE nokv.store SET leader = '', until = now(),"
-                + " timestamps = greatest(timestamps, ?) WHERE leader = ? RETURNING 1", minTimestamp, leader);
+                + " timestamps = greatest(timestamps, ?), lifetime = ? WHERE leader = ? RETURNING 1", minTimestamp,
+                lifetimeMillis, leader);
         connections.call(connection -> release.execute(connection, _ -> true));
     }
 

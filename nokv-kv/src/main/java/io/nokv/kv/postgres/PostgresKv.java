@@ -61,14 +61,14 @@ public final class PostgresKv implements LeasedStore {
         this.renewer = new LeaseRenewer(connections, lease, background, ports);
         this.oracle = TimestampOracle.open(lease.timestamps(), ports.clock(),
                 ports.scheduler(), options.timestampWindowMillis());
-        this.lifetimes = new Lifetimes(oracle, ports.clock(), new Timestamp(beginning.timestamps()).millis(),
+        this.lifetimes = new Lifetimes(oracle, ports.clock(), beginning.lifetimeMillis(),
                 Math.max(options.retentionMillis(), LONGEST_TTL_MILLIS));
         this.sequencer = new CommitSequencer(oracle, ports.scheduler(), () -> -1);
         this.safePoint = new SafePoint(lease.safePoint(), ports.scheduler());
         this.garbage = new Garbage(lease);
         this.marks = new ChangeMarks(oracle.current());
         this.writer = new ExclusiveCommits(new BatchWriter(connections, ports), known, lease, renewer, sequencer, marks,
-                () -> oracle.current().millis());
+                lifetimes::now);
         this.commits = new LargeTransactions(lease, new GroupCommit(writer, ports), lease.leader());
         this.staging = new Staging(options, ports, commits::begin);
         this.forgetting = lease.forgotten();
@@ -98,7 +98,7 @@ public final class PostgresKv implements LeasedStore {
             });
             lease = ExclusiveLease.take(connections, ports, place, whenLost);
             PostgresKv kv = new PostgresKv(connections, new KnownRows(cacheBytes), lease, options, ports);
-            kv.tasks.repeat(ExclusiveLease.RENEWAL_NANOS, "postgres-lease", kv.renewer::renew);
+            kv.tasks.repeat(ExclusiveLease.RENEWAL_NANOS, "postgres-lease", kv::renewLease);
             kv.tasks.repeat(options.safePointIntervalMillis() * 1_000_000L, "postgres-garbage", kv::collectGarbage);
             kv.commits.start(kv.tasks);
             return kv;
@@ -112,6 +112,11 @@ public final class PostgresKv implements LeasedStore {
             }
             throw e;
         }
+    }
+
+    private void renewLease() {
+        lease.setLifetime(lifetimes.now());
+        renewer.renew();
     }
 
     /** Cursors from between the two are of another copy of the database: see {@link io.nokv.kv.store.ChangeLog}. */
@@ -262,6 +267,7 @@ public final class PostgresKv implements LeasedStore {
         try {
             background.awaitIdle();
             lease.beginClosing();
+            lease.setLifetime(lifetimes.now());
             if (lease.endReason() == null) {
                 oracle.close();
                 lease.release(0);

@@ -2,6 +2,7 @@ package io.nokv.kv.postgres;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.control.time.Timestamp;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,6 +19,9 @@ final class Schema {
     private static final int FORMAT = 3;
     /** Belongs to the update that takes the lease. Until then an earlier release can go on serving, and be restarted. */
     static final String RAISE_FORMAT = "format = greatest(format, " + FORMAT + ")";
+    /** An expression over {@code nokv.store}: the stored lifetime clock, or else the time of the last version. It is 0 for a new store. */
+    static final String LAST_LIFETIME = "coalesce(nullif(lifetime, 0),"
+            + " greatest(timestamps, (SELECT max(version) FROM nokv.writers)) >> " + Timestamp.LOGICAL_BITS + ")";
     /** What a server is told when another one makes the same at the same time: unique violation, duplicate schema, table, object. */
     private static final Set<String> MADE_MEANWHILE = Set.of("23505", "42P06", "42P07", "42710");
     private static final int MOST_ATTEMPTS = 10;
@@ -72,6 +76,10 @@ final class Schema {
                     keys bytea[] NOT NULL, PRIMARY KEY (txn ASC, first ASC))""",
             "CREATE TABLE IF NOT EXISTS nokv.decisions (txn bigint PRIMARY KEY, version bigint NOT NULL)");
 
+    /** The last stored reading of {@link io.nokv.kv.gc.Lifetimes}, or 0. Earlier releases ignore it. */
+    private static final String LIFETIME = """
+            ALTER TABLE nokv.store ADD COLUMN IF NOT EXISTS lifetime bigint NOT NULL DEFAULT 0""";
+
     private Schema() {}
 
     /** Makes what is missing. UNSUPPORTED_VERSION when a newer program made the tables. */
@@ -123,6 +131,11 @@ final class Schema {
             }
             if (!hasTable(statement, "decisions")) {
                 create(statement, STAGING);
+            }
+            // ALTER TABLE locks out the running servers even if the column exists.
+            if (!has(statement, "SELECT 1 FROM pg_catalog.pg_attribute WHERE attrelid = 'nokv.store'::regclass"
+                    + " AND attname = 'lifetime'")) {
+                statement.execute(LIFETIME);
             }
         }
     }

@@ -105,7 +105,7 @@ final class SharedCommits implements GroupCommit.Target {
             Supplier<List<Writer>> verified = lease.readWriters(read);
             Runnable adoptMarks = versions.readMarks(read);
             // Last, because the driver sends all statements before it reads a result.
-            NewestRows newest = NewestRows.read(read, mutations, () -> new Timestamp(version).millis());
+            NewestRows newest = NewestRows.read(read, mutations, lease.lifetimes()::now);
             read.run(connection);
             List<Writer> writers = verified.get();
             adoptMarks.run();

@@ -170,10 +170,11 @@ final class SharedLease extends Lease {
     void renew(Connection connection) throws SQLException {
         long sent = ports.clock().bootNanos();
         String until = until(options.leaseMillis());
+        long lifetimeMillis = lifetimes.now();
         Script script = new Script().begin().add(new Query("UPDATE nokv.store SET until = greatest(until, " + until
-                + ") WHERE leader = ?", joined.group()))
+                + "), lifetime = ? WHERE leader = ?", lifetimeMillis, joined.group()))
                 .add(new Query("UPDATE nokv.servers SET until = " + until + ", lifetime = ? WHERE id = ?",
-                        lifetimes.now(), id));
+                        lifetimeMillis, id));
         Supplier<List<Writer>> verified = readWriters(script);
         List<ActiveServer> found = script.query(ActiveServer.ALL, ActiveServer::parse);
         List<Long> micros = script.commit().query(DatabaseClock.READ, row -> row.getLong(1));
@@ -212,6 +213,6 @@ final class SharedLease extends Lease {
         if (endReason() != null) {
             ActiveServers.repairLoss(connections, id, joined.group(), options, writers.get());
         }
-        ActiveServers.leave(connections, id, joined.group());
+        ActiveServers.leave(connections, id, joined.group(), lifetimes.now());
     }
 }
