@@ -155,6 +155,13 @@ class CutLinksTest {
                         .toArray(String[]::new));
     }
 
+    /** Makes the node record that it has every commit so far. A copy of its files does that at once, whereas a backup of rows does not. */
+    private static void advanceCompleteVersion(ClusterNode node) {
+        try (NamespaceClient client = NamespaceClient.connect(node.grpcAddress(), 1)) {
+            client.copyDatabase().close();
+        }
+    }
+
     /** Restores the newest backup, and returns how many transfers it has. */
     private long restoredTransfers(String name) throws SQLException {
         String data = directory.resolve(name).toString();
@@ -185,6 +192,7 @@ class CutLinksTest {
             backup("--addr", cluster.node(lagging).grpcAddress()).expect(ExitCode.OK);
             assertEquals(1, restoredTransfers("whole"));
 
+            advanceCompleteVersion(cluster.node(lagging));
             cluster.cut(lagging, leaders.get(1), true);
             for (int i = 0; i < 5; i++) {
                 transfer(writer);
@@ -200,8 +208,8 @@ class CutLinksTest {
             backup("--data", late.toString()).expect(ExitCode.OK);
             assertEquals(1, restoredTransfers("stopped"));
 
-            // A backup advances the node's complete version.
             backup("--addr", cluster.node(leaders.get(1)).grpcAddress()).expect(ExitCode.OK);
+            advanceCompleteVersion(cluster.node(leaders.get(1)));
             transfer(writer);
             // As after a crash: the last commit may be above the complete version, and is then rolled back whole.
             copy(cluster.data(leaders.get(1)), current);
