@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.nokv</groupId>
     <artifactId>nokv-parent</artifactId>
-    <version>0.3.0</version>
+    <version>0.4.0</version>
   </parent>
   <artifactId>nokv-base</artifactId>
   <description>Ports, codecs and the error model that everything else stands on.</description>
