@@ -8,15 +8,21 @@ public interface LocalNamespace extends Namespace {
     }
 
     /** A transaction that reads at {@code version} (0: as {@link #begin()}); fails as {@link #view}. Close it. */
-    NamespaceTxn begin(long version);
+    default NamespaceTxn begin(long version) {
+        throw NamespaceException.notImplemented(this, "begin");
+    }
 
     /** Scans at {@code version} (0: latest, fixed once here). VERSION_TOO_OLD, VERSION_IN_FUTURE. Close it. */
     NamespaceView view(long version);
 
     /** Who may use the database. */
-    Users users();
+    default Users users() {
+        throw NamespaceException.notImplemented(this, "users");
+    }
 
-    StoredViews storedViews();
+    default StoredViews storedViews() {
+        throw NamespaceException.notImplemented(this, "storedViews");
+    }
 
     default ColumnIndexes columnIndexes() {
         throw new NamespaceException(Reason.UNSUPPORTED, "this type of namespace does not support indexes on columns");
@@ -30,11 +36,19 @@ public interface LocalNamespace extends Namespace {
         return false;
     }
 
+    /** Calls the overload with a TTL, whose default calls this one. An implementation must override one of the two. */
     @Override
     default SnapshotInfo snapshotSubtree(String mount, long rootInode, String label) {
         return snapshotSubtree(mount, rootInode, label, 0);
     }
 
-    @Override
-    SnapshotInfo snapshotSubtree(String mount, long rootInode, String label, long ttlMillis);
+    /**
+     * Returns null, which tells the caller to use {@link #view}.
+     *
+     * @deprecated {@link #view} is now equally cheap
+     */
+    @Deprecated
+    default NamespaceView viewOfOneRegion() {
+        return null;
+    }
 }

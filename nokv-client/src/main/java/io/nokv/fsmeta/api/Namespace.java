@@ -45,7 +45,9 @@ public interface Namespace extends AutoCloseable {
     Mount retireMount(String name);
 
     /** Has all entries of a retired mount removed in the background; idempotent. INVALID_ARGUMENT for a mount that is not retired. */
-    Mount purgeMount(String name);
+    default Mount purgeMount(String name) {
+        throw NamespaceException.notImplemented(this, "purgeMount");
+    }
 
     /** MOUNT_NOT_FOUND. */
     Mount mount(String name);
@@ -100,7 +102,9 @@ public interface Namespace extends AutoCloseable {
      * One name of an inode, with attributes: of a directory the only one, so this tells its parent. The root is in itself without a name; a
      * file that lost its last name while it was open is in 0. NOT_FOUND.
      */
-    Entry lookupInode(String mount, long inode, long version);
+    default Entry lookupInode(String mount, long inode, long version) {
+        throw NamespaceException.notImplemented(this, "lookupInode");
+    }
 
     /** The i-th answer belongs to the i-th name; null when it does not exist. At most {@link #MAX_PAGE}. */
     List<Entry> batchLookup(String mount, long parent, List<FileName> names, long version);
@@ -109,10 +113,14 @@ public interface Namespace extends AutoCloseable {
     List<Attributes> batchGetAttr(String mount, List<Long> inodes, long version);
 
     /** The value of an extended attribute. NOT_FOUND, XATTR_NOT_FOUND. */
-    byte[] getXattr(String mount, long inode, XattrName name, long version);
+    default byte[] getXattr(String mount, long inode, XattrName name, long version) {
+        throw NamespaceException.notImplemented(this, "getXattr");
+    }
 
     /** All extended attributes of an inode, by name. NOT_FOUND. */
-    List<Xattr> listXattrs(String mount, long inode, long version);
+    default List<Xattr> listXattrs(String mount, long inode, long version) {
+        throw NamespaceException.notImplemented(this, "listXattrs");
+    }
 
     /**
      * Returns the result of {@link #listXattrs} for the first of 1 to {@link #MAX_PAGE} inodes, and for as many of the following ones as fit into about
@@ -133,7 +141,9 @@ public interface Namespace extends AutoCloseable {
      * pages together have {@code limit} entries at most (1 to {@link #MAX_PAGE}), so there may be fewer pages than directories, and the last
      * one may have a {@code next}. At most {@link #MAX_PAGE} directories.
      */
-    List<DirPage> batchReadDir(String mount, List<Long> directories, int limit, long version);
+    default List<DirPage> batchReadDir(String mount, List<Long> directories, int limit, long version) {
+        throw NamespaceException.notImplemented(this, "batchReadDir");
+    }
 
     /**
      * What is below a directory, files and empty directories, in the order of their keys across all directories, as S3 lists objects: one call
@@ -141,14 +151,18 @@ public interface Namespace extends AutoCloseable {
      *
      * @param xattrs extended attributes that are wanted with each, at most {@link TreePage#MAX_XATTRS}
      */
-    TreePage listSubtree(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
-            long version);
+    default TreePage listSubtree(String mount, long directory, TreeRange range, List<XattrName> xattrs, int limit,
+            long version) {
+        throw NamespaceException.notImplemented(this, "listSubtree");
+    }
 
     /**
      * What a directory uses with everything below, from what its directories count: no file is read, so a tree costs what its directories
      * are. NOT_FOUND, NOT_A_DIRECTORY.
      */
-    DiskUsage du(String mount, long directory, long version);
+    default DiskUsage du(String mount, long directory, long version) {
+        throw NamespaceException.notImplemented(this, "du");
+    }
 
     /** Resolves a path and lists its names at one version. Further pages should pass the version of the first. */
     default NamePage readDir(String mount, EntryPath directory, FileName after, int limit, long version) {
@@ -182,7 +196,9 @@ public interface Namespace extends AutoCloseable {
      *
      * @param progress is told all along how many bytes more are held for the answer; what it throws ends the comparison
      */
-    Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress);
+    default Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
+        throw NamespaceException.notImplemented(this, "diff");
+    }
 
     // ---- changes ----------------------------------------------------------------------------------------------
 
@@ -211,7 +227,9 @@ public interface Namespace extends AutoCloseable {
      * @param version the greatest one that a change was answered with under {@code leader}; 0 when there was none
      * @return for {@link CallContext#asyncLeader}
      */
-    long sync(String mount, long leader, long version);
+    default long sync(String mount, long leader, long version) {
+        throw NamespaceException.notImplemented(this, "sync");
+    }
 
     /** Waits until every change of a mount is durable that was answered before. */
     default void sync(String mount) {
@@ -244,7 +262,9 @@ public interface Namespace extends AutoCloseable {
      * @param repair whether what is kept is corrected
      * @param progress is told all along how many directories were counted; what it throws ends the check
      */
-    UsageReport checkUsage(String mount, boolean repair, LongConsumer progress);
+    default UsageReport checkUsage(String mount, boolean repair, LongConsumer progress) {
+        throw NamespaceException.notImplemented(this, "checkUsage");
+    }
 
     // ---- indexes ----------------------------------------------------------------------------------------------
 
@@ -252,13 +272,19 @@ public interface Namespace extends AutoCloseable {
      * Begins an index over the values of an extended attribute. It is built in the background while changes go on, also after a restart, and
      * found in {@link #indexes} as ready when it is complete. ALREADY_EXISTS, TOO_LARGE.
      */
-    XattrIndex createIndex(String mount, String name, XattrName attribute);
+    default XattrIndex createIndex(String mount, String name, XattrName attribute) {
+        throw NamespaceException.notImplemented(this, "createIndex");
+    }
 
     /** Answers what it was. INDEX_NOT_FOUND. */
-    XattrIndex dropIndex(String mount, String name);
+    default XattrIndex dropIndex(String mount, String name) {
+        throw NamespaceException.notImplemented(this, "dropIndex");
+    }
 
     /** In the order in which they were made. */
-    List<XattrIndex> indexes(String mount);
+    default List<XattrIndex> indexes(String mount) {
+        throw NamespaceException.notImplemented(this, "indexes");
+    }
 
     /**
      * The inodes that have an extended attribute with such a value, by an index, at most {@code limit} (1 to {@link #MAX_PAGE}) and about
@@ -266,7 +292,10 @@ public interface Namespace extends AutoCloseable {
      *
      * @param after {@link XattrPage#next} of the page before; null for the first
      */
-    XattrPage findByXattr(String mount, XattrName attribute, XattrValues values, byte[] after, int limit, long version);
+    default XattrPage findByXattr(String mount, XattrName attribute, XattrValues values, byte[] after, int limit,
+            long version) {
+        throw NamespaceException.notImplemented(this, "findByXattr");
+    }
 
     // ---- subtree authorities ----------------------------------------------------------------------------------
 
@@ -277,11 +306,15 @@ public interface Namespace extends AutoCloseable {
      * @param owner as {@code action} says; else empty
      * @param era as {@code action} says; else 0
      */
-    SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
-            long era);
+    default SubtreeAuthority changeAuthority(String mount, long directory, SubtreeAuthority.Action action, String owner,
+            long era) {
+        throw NamespaceException.notImplemented(this, "changeAuthority");
+    }
 
     /** By directory. */
-    List<SubtreeAuthority> authorities(String mount);
+    default List<SubtreeAuthority> authorities(String mount) {
+        throw NamespaceException.notImplemented(this, "authorities");
+    }
 
     // ---- snapshots --------------------------------------------------------------------------------------------
 
@@ -311,8 +344,10 @@ public interface Namespace extends AutoCloseable {
      *            again that is elsewhere now: for those who may not change the rest of the mount
      * @param progress is told all along how many changes were made; an exception from it cancels the restore only before the first change
      */
-    RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
-            boolean fromItself, LongConsumer progress);
+    default RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
+            boolean fromItself, LongConsumer progress) {
+        throw NamespaceException.notImplemented(this, "restoreSubtree");
+    }
 
     /** As {@link #restoreSubtree(String, long, long, RestoreResult.Missing, boolean, LongConsumer)}, from the whole mount. */
     default RestoreResult restoreSubtree(String mount, long directory, long version, RestoreResult.Missing missing,
@@ -328,8 +363,10 @@ public interface Namespace extends AutoCloseable {
      * @param progress is told all along how many entries were copied; what it throws ends the work between two steps
      * @return the inode of the copy
      */
-    long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
-            LongConsumer progress);
+    default long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
+            LongConsumer progress) {
+        throw NamespaceException.notImplemented(this, "cloneSubtree");
+    }
 
     // ---- sessions ---------------------------------------------------------------------------------------------
 
@@ -340,26 +377,38 @@ public interface Namespace extends AutoCloseable {
      *
      * @param client for whoever looks at the list; may be empty
      */
-    Session createSession(String mount, String client, long ttlMillis);
+    default Session createSession(String mount, String client, long ttlMillis) {
+        throw NamespaceException.notImplemented(this, "createSession");
+    }
 
     /** The heartbeat. Writes nothing. SESSION_NOT_FOUND when the session has ended: what it had open may be gone. */
-    Session renewSession(String mount, long session);
+    default Session renewSession(String mount, long session) {
+        throw NamespaceException.notImplemented(this, "renewSession");
+    }
 
     /** Ends a session, one's own or that of somebody who is gone. SESSION_NOT_FOUND. */
-    Session destroySession(String mount, long session);
+    default Session destroySession(String mount, long session) {
+        throw NamespaceException.notImplemented(this, "destroySession");
+    }
 
     /** By number. */
-    List<Session> sessions(String mount);
+    default List<Session> sessions(String mount) {
+        throw NamespaceException.notImplemented(this, "sessions");
+    }
 
     /**
      * Gives an owner a lock of a file that its session has open, changes it or takes it away: fcntl(2) with F_SETLK, or flock(2). While others
      * have one that does not go with it, waits up to {@code waitMillis}, at most 5,000: to wait longer, ask again. SESSION_NOT_FOUND;
      * NOT_FOUND when the file is not open there; TOO_LARGE with 10,000 locks of a file.
      */
-    LockResult setLock(String mount, FileLock wanted, long waitMillis);
+    default LockResult setLock(String mount, FileLock wanted, long waitMillis) {
+        throw NamespaceException.notImplemented(this, "setLock");
+    }
 
     /** A lock that keeps {@code wanted} from being given, as F_GETLK; null when it would be. NOT_FOUND. */
-    FileLock getLock(String mount, FileLock wanted);
+    default FileLock getLock(String mount, FileLock wanted) {
+        throw NamespaceException.notImplemented(this, "getLock");
+    }
 
     // ---- watch ------------------------------------------------------------------------------------------------
 
@@ -374,7 +423,9 @@ public interface Namespace extends AutoCloseable {
      * As {@link #watch}, of a directory and everything below, wherever its directories move: what moves in is heard of from then on, what
      * moves out no more. Events stand in the order of commits across all directories. Nothing waits unread, so it never overflows.
      */
-    Watch watchSubtree(String mount, long directory, long cursor);
+    default Watch watchSubtree(String mount, long directory, long cursor) {
+        throw NamespaceException.notImplemented(this, "watchSubtree");
+    }
 
     /** A subscription. One reader. */
     interface Watch extends AutoCloseable {

@@ -66,8 +66,40 @@ public interface NamespaceTxn extends NamespaceView {
     /** Makes everything durable, or throws CONFLICT (retryable with a new transaction) and nothing happened. */
     long commit();
 
+    /**
+     * Commits as one participant of a transaction that the caller coordinates. NoKV's transactions fail with UNSUPPORTED, and stay open.
+     *
+     * @deprecated {@link #commit()} is atomic across mounts and regions
+     */
+    @Deprecated
+    default boolean commit(SharedCommit shared) {
+        throw NamespaceException.notImplemented(this, "commit(SharedCommit)");
+    }
+
+    /**
+     * Returns the result that {@link #leaveAnswer} has stored, or null. NoKV's transactions fail with UNSUPPORTED.
+     *
+     * @deprecated pass a request ID to {@link Namespace#transact}
+     */
+    @Deprecated
+    default byte[] earlierAnswer(String mount, RequestId id) {
+        throw NamespaceException.notImplemented(this, "earlierAnswer");
+    }
+
+    /**
+     * Stores a result with the changes, so that a retry finds it. NoKV's transactions fail with UNSUPPORTED.
+     *
+     * @deprecated pass a request ID to {@link Namespace#transact}
+     */
+    @Deprecated
+    default void leaveAnswer(String mount, RequestId id, byte[] answer) {
+        throw NamespaceException.notImplemented(this, "leaveAnswer");
+    }
+
     /** Whether there is nothing to commit. */
-    boolean isReadOnly();
+    default boolean isReadOnly() {
+        throw NamespaceException.notImplemented(this, "isReadOnly");
+    }
 
     /** Drops everything that was not committed. */
     @Override

@@ -12,7 +12,9 @@ public interface NamespaceView extends AutoCloseable {
      * The same state as tables show it: what is in the trash is not there for lookups by name or number and for scans, however narrow.
      * The others of these methods answer as here, where it can be listed and looked up by who names the place. Closed with this view.
      */
-    NamespaceView withoutTrash();
+    default NamespaceView withoutTrash() {
+        throw NamespaceException.notImplemented(this, "withoutTrash");
+    }
 
     Mount mount(String name);
 
@@ -59,10 +61,14 @@ public interface NamespaceView extends AutoCloseable {
     List<Attributes> batchGetAttr(String mount, List<Long> inodes);
 
     /** All names of these inodes, with attributes: one each, unless they are hard-linked; none for roots and what does not exist. */
-    List<Entry> namesOf(String mount, List<Long> inodes);
+    default List<Entry> namesOf(String mount, List<Long> inodes) {
+        throw NamespaceException.notImplemented(this, "namesOf");
+    }
 
     /** The directories in which the inode has a name: one, unless it is hard-linked; none for the root and what does not exist. */
-    List<Long> parentsOf(String mount, long inode);
+    default List<Long> parentsOf(String mount, long inode) {
+        throw NamespaceException.notImplemented(this, "parentsOf");
+    }
 
     /** Returns the parent of a directory that the caller knows to exist, or 0 for a root. It may come from a cache. */
     default long parentOfExisting(String mount, long directory) {
@@ -162,19 +168,27 @@ public interface NamespaceView extends AutoCloseable {
      *
      * @param tick called for every directory; what it throws ends the sum
      */
-    DiskUsage du(String mount, long directory, Runnable tick);
+    default DiskUsage du(String mount, long directory, Runnable tick) {
+        throw NamespaceException.notImplemented(this, "du");
+    }
 
     /** Extended attributes of the inodes {@code from} (inclusive) to {@code to} (exclusive; 0: no end), by inode and name. */
-    Rows<InodeXattr> scanXattrs(String mount, long from, long to);
+    default Rows<InodeXattr> scanXattrs(String mount, long from, long to) {
+        throw NamespaceException.notImplemented(this, "scanXattrs");
+    }
 
     /**
      * Extended attributes of one name by the first 256 bytes of the value and inode; null when the mount has no index that is ready at this
      * version.
      */
-    Rows<InodeXattr> findXattrs(String mount, XattrName attribute, XattrValues values);
+    default Rows<InodeXattr> findXattrs(String mount, XattrName attribute, XattrValues values) {
+        throw NamespaceException.notImplemented(this, "findXattrs");
+    }
 
     /** In the order in which they were made. */
-    List<XattrIndex> indexes(String mount);
+    default List<XattrIndex> indexes(String mount) {
+        throw NamespaceException.notImplemented(this, "indexes");
+    }
 
     /** Returns the indexes on columns, in the order of their creation. */
     default List<ColumnIndex> columnIndexes(String mount) {
@@ -215,14 +229,18 @@ public interface NamespaceView extends AutoCloseable {
     }
 
     /** By directory. */
-    List<SubtreeAuthority> authorities(String mount);
+    default List<SubtreeAuthority> authorities(String mount) {
+        throw NamespaceException.notImplemented(this, "authorities");
+    }
 
     List<Quota> quotas(String mount);
 
     List<SnapshotInfo> snapshots(String mount);
 
     /** By number. */
-    List<Session> sessions(String mount);
+    default List<Session> sessions(String mount) {
+        throw NamespaceException.notImplemented(this, "sessions");
+    }
 
     /** Returns one session, or null if it does not exist. */
     default Session session(String mount, long id) {
@@ -230,10 +248,14 @@ public interface NamespaceView extends AutoCloseable {
     }
 
     /** By inode and session. */
-    List<OpenFile> openFiles(String mount);
+    default List<OpenFile> openFiles(String mount) {
+        throw NamespaceException.notImplemented(this, "openFiles");
+    }
 
     /** By inode, kind and first byte. */
-    List<FileLock> locks(String mount);
+    default List<FileLock> locks(String mount) {
+        throw NamespaceException.notImplemented(this, "locks");
+    }
 
     @Override
     void close();

@@ -59,6 +59,13 @@ public record NamespaceClientOptions(String host, int port, boolean pipelined, D
         }
     }
 
+    /** Creates options without TLS and without a login. */
+    public NamespaceClientOptions(String host, int port, boolean pipelined, Duration deadline, int maxAttempts,
+            int maxRequestBytes, int maxResponseBytes, long keepAliveMillis, Executor callbackExecutor) {
+        this(host, port, pipelined, deadline, maxAttempts, maxRequestBytes, maxResponseBytes, keepAliveMillis,
+                callbackExecutor, InsecureChannelCredentials.create(), null);
+    }
+
     /** Pipelined, 30 s with as many attempts as that takes, the server's default limits, futures on virtual threads. */
     public static NamespaceClientOptions of(String host, int port) {
         return new NamespaceClientOptions(host, port, true, Duration.ofSeconds(30), Integer.MAX_VALUE,
