@@ -30,6 +30,34 @@ public interface NamespaceTxn extends NamespaceView {
         throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction cannot lock rows");
     }
 
+    /**
+     * Makes the commit fail if another transaction moves a directory above one of these inodes, or changes that directory's permissions. A directory
+     * among {@code inodes} counts too. Missing inodes are ignored. {@link #rollbackTo} undoes the call.
+     */
+    default void dependOnPaths(String mount, List<Long> inodes) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction cannot check paths");
+    }
+
+    /** Like {@link #dependOnPaths}, for a symlink or directory that a path leads through. The commit also fails if it is renamed or removed. */
+    default void dependOnComponent(String mount, long inode) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction cannot check paths");
+    }
+
+    /** Returns whether a path that the transaction depends on is known to have changed after the transaction's version. */
+    default boolean hasChangedPath() {
+        return false;
+    }
+
+    /**
+     * Writes the attributes of inodes without changing them, so that the transaction conflicts with concurrent changes of these inodes. After a
+     * failure, go back to a {@link #mark}.
+     *
+     * @param notifies whether watches receive an event for each inode that the transaction has not written yet
+     */
+    default void rewrite(String mount, List<Long> inodes, boolean notifies) {
+        throw new NamespaceException(Reason.UNSUPPORTED, "this type of transaction cannot rewrite inodes");
+    }
+
     /** Returns whether the transaction holds a SHARE or EXCLUSIVE lock. */
     default boolean holdsRowLocks() {
         return false;

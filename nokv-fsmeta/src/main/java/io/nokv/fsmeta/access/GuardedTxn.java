@@ -55,12 +55,7 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
     }
 
     private List<MutationResult> applyPermitted(List<Mutation> mutations) {
-        for (Mutation mutation : mutations) {
-            changed.add(mutation.mount());
-            if (rights.changeable(mutation.mount()) == null) {
-                changedAsWhole.add(mutation.mount());
-            }
-        }
+        mutations.forEach(mutation -> changes(mutation.mount()));
         try {
             List<MutationResult> results = new ArrayList<>(rights.asUser(() -> all.applyAll(mutations)));
             for (int i = 0; i < results.size(); i++) {
@@ -73,6 +68,42 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
         } finally {
             invalidate();
         }
+    }
+
+    private void changes(String mount) {
+        changed.add(mount);
+        if (rights.changeable(mount) == null) {
+            changedAsWhole.add(mount);
+        }
+    }
+
+    @Override
+    public void rewrite(String mount, List<Long> inodes, boolean notifies) {
+        rights.requireWrite(mount);
+        inodes.forEach(inode -> steps.requireLock(all, mount, inode));
+        changes(mount);
+        try {
+            all.rewrite(mount, inodes, notifies);
+        } catch (NamespaceException e) {
+            throw StepRights.shown(rights, changed, e);
+        }
+    }
+
+    @Override
+    public void dependOnPaths(String mount, List<Long> inodes) {
+        rights.requireRead(mount);
+        all.dependOnPaths(mount, inodes);
+    }
+
+    @Override
+    public void dependOnComponent(String mount, long inode) {
+        rights.requireRead(mount);
+        all.dependOnComponent(mount, inode);
+    }
+
+    @Override
+    public boolean hasChangedPath() {
+        return all.hasChangedPath();
     }
 
     @Override
@@ -94,14 +125,14 @@ final class GuardedTxn extends GuardedView<NamespaceTxn> implements NamespaceTxn
         if (rights.changeable(mount) == null) {
             return all.lockRows(request);
         }
-        List<Long> permitted = request.inodes().stream().takeWhile(inode -> steps.mayChange(all, mount, inode))
+        List<Long> permitted = request.inodes().stream().takeWhile(inode -> steps.mayLock(all, mount, inode))
                 .toList();
         if (!permitted.isEmpty()) {
             return all.lockRows(
                     new RowLockRequest(mount, permitted, request.mode(), request.policy(), request.wanted()));
         }
         if (request.mode() != RowLockRequest.Mode.WRITE) {
-            steps.requireWrite(all, mount, request.inodes().getFirst());
+            steps.requireLock(all, mount, request.inodes().getFirst());
         }
         return List.of(RowLockRequest.Outcome.LOCKED);
     }

@@ -1,12 +1,14 @@
 package io.nokv.fsmeta.access;
 
 import io.nokv.fsmeta.api.FileLock;
+import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.OpenFile;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Session;
+import io.nokv.fsmeta.exec.auth.ModeBits;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,11 +41,21 @@ record SessionRights(Rights rights, StepRights steps, NamespaceView view, String
     void requireLock(FileLock wanted) {
         requireUse(wanted.session(), wanted.inode());
         if (steps.mayChange(view, mount, wanted.inode())) {
+            requirePermissions(wanted);
             return;
         }
         OpenFile open = open(wanted.session(), wanted.inode());
         if (open == null || (open.links() != 0 && wanted.type() != FileLock.Type.NONE)) {
             steps.requireWrite(view, mount, wanted.inode());
+        }
+    }
+
+    private void requirePermissions(FileLock wanted) {
+        Identity who = rights.identity();
+        if (who != null && wanted.type() != FileLock.Type.NONE && !new ModeBits(view, mount, who).mayLock(wanted)) {
+            throw new NamespaceException(Reason.PERMISSION_DENIED, "cannot lock inode " + wanted.inode() + " of mount "
+                    + mount + ": uid " + Integer.toUnsignedString(who.uid())
+                    + " may not open it in the mode that the lock requires");
         }
     }
 

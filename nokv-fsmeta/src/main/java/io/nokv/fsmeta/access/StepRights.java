@@ -158,6 +158,21 @@ final class StepRights implements StepGuard {
         return part == null || part.has(inode);
     }
 
+    /** Returns whether both the grants and the POSIX permissions allow some change of an inode. A row lock needs that. */
+    boolean mayLock(NamespaceView view, String mount, long inode) {
+        SubtreeView part = part(changeable, view, mount, rights.changeable(mount));
+        return part == null || (part.has(inode) && part.modesAllowChange(inode));
+    }
+
+    /** Fails unless {@link #mayLock} holds. */
+    void requireLock(NamespaceView view, String mount, long inode) {
+        requireWrite(view, mount, inode);
+        if (!mayLock(view, mount, inode)) {
+            throw new NamespaceException(Reason.PERMISSION_DENIED, "cannot lock or change inode " + inode + " of mount "
+                    + mount + ": the user must own it, or have the POSIX permission to write or remove it");
+        }
+    }
+
     void requireWrite(NamespaceView view, String mount, long inode) {
         Set<Long> directories = rights.changeable(mount);
         if (directories == null) {

@@ -172,6 +172,11 @@ final class SubtreeView {
         }
     }
 
+    /** Returns whether the POSIX permissions allow a change of an inode of this part. A missing inode passes, because no change finds it. */
+    boolean modesAllowChange(long inode) {
+        return modes == null || !exists(inode) || modes.mayChange(inode, this::has);
+    }
+
     /** Of an inode that is there. */
     boolean mayRead(long inode, XattrName attribute) {
         return modes == null || modes.mayRead(inode, attribute);

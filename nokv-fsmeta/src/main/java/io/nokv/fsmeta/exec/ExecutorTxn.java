@@ -27,7 +27,7 @@ import java.util.List;
 
 /** A transaction held by the caller. */
 final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
-    private record Mark(ChangeSet.Mark changes, int locks) {}
+    private record Mark(ChangeSet.Mark changes, int locks, int paths) {}
 
     private final TxnRunner runner;
     private final Txn txn;
@@ -114,7 +114,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     @Override
     public int mark() {
         return call(() -> {
-            marks.add(new Mark(changes.mark(), locks == null ? 0 : locks.count()));
+            marks.add(new Mark(changes.mark(), locks == null ? 0 : locks.count(), changes.paths().mark()));
             return marks.size() - 1;
         });
     }
@@ -136,6 +136,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
                     "cannot roll back: there is no savepoint " + mark + " in this transaction");
         }
         changes.rollbackTo(marks.get(mark).changes);
+        changes.paths().rollbackTo(marks.get(mark).paths);
         marks.subList(mark + 1, marks.size()).clear();
     }
 
@@ -169,6 +170,41 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
                 locks = rowLocks.begin(txn);
             }
             return locks.acquire(sources.mounts().number(txn, request.mount()), request);
+        });
+    }
+
+    @Override
+    public void dependOnPaths(String mount, List<Long> inodes) {
+        call(() -> {
+            changes.paths().onPathsOf(reads(mount), sources.ancestors(), inodes);
+            return null;
+        });
+    }
+
+    @Override
+    public void dependOnComponent(String mount, long inode) {
+        call(() -> {
+            changes.paths().onComponent(reads(mount), sources.ancestors(), inode);
+            return null;
+        });
+    }
+
+    @Override
+    public boolean hasChangedPath() {
+        return call(() -> changes.paths().findChanged(runner::latest) != null);
+    }
+
+    @Override
+    public void rewrite(String mount, List<Long> inodes, boolean notifies) {
+        List<Mutation.SetAttr> unchanged = inodes.stream()
+                .map(inode -> new Mutation.SetAttr(mount, inode, null, null, null, null, null, null, null)).toList();
+        call(() -> {
+            BatchPrefetch.before(changes, unchanged);
+            for (Mutation.SetAttr each : unchanged) {
+                changes.limitMemory(savepoints);
+                changes.rewrite(each, notifies);
+            }
+            return null;
         });
     }
 

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.runtime;
 
 import io.nokv.control.time.Timestamp;
+import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Spillable;
 import io.nokv.fsmeta.txn.Txn;
@@ -12,6 +13,12 @@ import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.percolator.MutationRefusal;
 import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.WriteSet;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +34,9 @@ final class KvTxn extends BufferedTxn implements Spillable {
     private Consumer<Timestamp> ordered;
     /** Null until the spilled writes are being staged. */
     private @Nullable LargeCommit large;
+    /** The keys that the commit checks by their topics. */
+    private final List<byte[]> topicKeys = new ArrayList<>(0);
+    private final Set<Long> keyTopics = new HashSet<>();
 
     KvTxn(TransactionalStore kv, View view, SafePoint.Hold hold) {
         super(view);
@@ -43,6 +53,21 @@ final class KvTxn extends BufferedTxn implements Spillable {
     @Override
     public void whenOrdered(LongConsumer told) {
         ordered = version -> told.accept(version.value());
+    }
+
+    @Override
+    public void checkByTopic(byte[] key, long topic) {
+        requireOpen();
+        if (buffer.get(key) != null) {
+            return;
+        }
+        // A large transaction has only one attempt to commit, so it cannot fall back from the topic to the key.
+        if (large != null || kv.marks().last(topic).value() > version()) {
+            check(key);
+        } else {
+            topicKeys.add(key);
+            keyTopics.add(topic);
+        }
     }
 
     @Override
@@ -119,11 +144,33 @@ final class KvTxn extends BufferedTxn implements Spillable {
             if (hopeless != null) {
                 return new CommitOutcome.Missing(hopeless);
             }
-            WriteSet writes = new WriteSet(new Timestamp(version()), buffer.toMutations(), annotation, topics());
-            return outcome(large == null ? kv.commit(writes, ordered) : large.commit(writes));
+            if (large != null) {
+                return outcome(large.commit(writes(topics())));
+            }
+            CommitAnswer answer = kv.commit(writes(withKeyTopics()), ordered);
+            if (answer instanceof CommitAnswer.Outdated(long topic) && keyTopics.contains(topic)) {
+                // Many keys share a topic, so the announced change may have been of another key.
+                topicKeys.forEach(this::check);
+                answer = kv.commit(writes(topics()), ordered);
+            }
+            return outcome(answer);
         } finally {
             close();
         }
+    }
+
+    private WriteSet writes(Topics topics) {
+        return new WriteSet(new Timestamp(version()), buffer.toMutations(), annotation, topics);
+    }
+
+    private Topics withKeyTopics() {
+        Topics own = topics();
+        if (keyTopics.isEmpty()) {
+            return own;
+        }
+        Map<Long, Timestamp> required = new TreeMap<>(own.required());
+        keyTopics.forEach(topic -> required.merge(topic, new Timestamp(version()), Timestamp::min));
+        return new Topics(own.announced(), required);
     }
 
     private static CommitOutcome outcome(CommitAnswer answer) {

@@ -51,6 +51,14 @@ public interface Txn extends View, AutoCloseable {
     /** Makes the commit {@link CommitOutcome.Outdated} if another commit announces {@code topic} after {@code version}. */
     void requireUnchanged(long topic, long version);
 
+    /**
+     * Has the effect of {@link #check} for a key whose every relevant change announces {@code topic}. While the topic is unchanged, the commit need
+     * not latch or lock the key. Call it last before {@link #commit}; the key may have been staged.
+     */
+    default void checkByTopic(byte[] key, long topic) {
+        check(key);
+    }
+
     /** True when nothing was written, added or checked. */
     boolean isReadOnly();
 

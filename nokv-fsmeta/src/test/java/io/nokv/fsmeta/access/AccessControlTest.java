@@ -35,7 +35,7 @@ class AccessControlTest {
             "readUnsynced",
             "view", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
             "withoutTrash", "hasRegions", "storedViews", "contents", "columnIndexes", "prepare", "release", "restartAt",
-            "holdsRowLocks");
+            "holdsRowLocks", "hasChangedPath");
     private static final Mutation CHANGE = new Mutation.Unlink("m", Namespace.ROOT_INODE, FileName.of("a"));
     private static final Mutation.Rename RENAME = new Mutation.Rename("m", Namespace.ROOT_INODE, FileName.of("a"), "m",
             Namespace.ROOT_INODE, FileName.of("b"), Mutation.RenameMode.REPLACE);
@@ -156,7 +156,7 @@ class AccessControlTest {
                         "dropIndex",
                         "snapshotSubtree", "retireSnapshot", "createSession", "setLock", "renewSession",
                         "destroySession",
-                        "txn.apply", "txn.applyAll", "txn.lockRows", "views.put"),
+                        "txn.apply", "txn.applyAll", "txn.lockRows", "txn.rewrite", "views.put"),
                 refusals.keySet());
         assertEquals(Set.of(Reason.NOT_PERMITTED.name()), Set.copyOf(refusals.values()));
     }

@@ -204,6 +204,11 @@ public class ForwardingTxnRunner implements TxnRunner {
         }
 
         @Override
+        public void checkByTopic(byte[] key, long topic) {
+            txn.checkByTopic(key, topic);
+        }
+
+        @Override
         public boolean isReadOnly() {
             return txn.isReadOnly();
         }

@@ -2,6 +2,7 @@ package io.nokv.sql.change;
 
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.scratch.ScratchSpace;
 import java.util.HashMap;
@@ -50,6 +51,10 @@ final class ChangeRows {
     /** Returns the number of rows of the whole statement. */
     int size() {
         return rows.size();
+    }
+
+    SelectedPaths paths() {
+        return SelectedPaths.of(execution);
     }
 
     ScratchSpace scratch() {

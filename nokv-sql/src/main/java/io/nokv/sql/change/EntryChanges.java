@@ -34,6 +34,8 @@ final class EntryChanges {
     private final ReturnedRows returned;
     private final ParentDirectories parents;
     private final boolean byPath;
+    /** Whether the statement sets an attribute other than mtime and ctime. */
+    private final boolean setsInodeRow;
     private long count;
     private final RowSet tagged;
 
@@ -48,6 +50,8 @@ final class EntryChanges {
         this.tagged = new RowSet(rows.scratch());
         this.parents = new ParentDirectories(portions);
         this.byPath = change.table() == NamespaceTable.FILES;
+        this.setsInodeRow = ATTRIBUTES.stream()
+                .anyMatch(column -> rows.gives(column) && !column.startsWith("mtime") && !column.startsWith("ctime"));
     }
 
     /** Returns the number of changed rows. After a failure the caller rolls back. */
@@ -96,9 +100,13 @@ final class EntryChanges {
                         orZero(owner("uid", rows.given(row, "uid"))),
                         orZero(owner("gid", rows.given(row, "gid"))))
                 : new ParentDirectories.Target(((Number) rows.required(row, "parent")).longValue(), name(row));
+        if (!byPath) {
+            rows.paths().add(mount, List.of(target.parent()));
+        }
         Mutation mutation;
         if (rows.given(row, "inode") instanceof Number inode) {
             requireNoAttributes(row);
+            rows.paths().add(mount, List.of(inode.longValue()));
             mutation = new Mutation.Link(mount, inode.longValue(), target.parent(), target.name());
         } else {
             mutation = new Mutation.Create(mount, target.parent(), target.name(), newInode(row));
@@ -248,16 +256,19 @@ final class EntryChanges {
     private void update(Object[] row, int number) {
         String mount = (String) rows.known(row, "mount");
         long inode = rows.knownLong(row, "inode");
+        boolean written = false;
         if (change.table() == NamespaceTable.INODES) {
             returned.addLater(number, () -> new Object[]{mount, inode});
         } else {
-            rename(row, number, mount);
+            written = rename(row, number, mount);
         }
         if (rows.givenNotNull(row, "xattrs") instanceof Jsonb xattrs) {
             // Another name of the same inode may have changed them already.
             if (tagged.add(new Object[]{mount, inode})) {
-                XattrObjects.differences(mount, inode, (Jsonb) rows.known(row, "xattrs"), xattrs)
-                        .forEach(portions::add);
+                List<Mutation> differences = XattrObjects.differences(mount, inode, (Jsonb) rows.known(row, "xattrs"),
+                        xattrs);
+                differences.forEach(portions::add);
+                written |= !differences.isEmpty();
             }
         }
         boolean attributes = ATTRIBUTES.stream().anyMatch(rows::gives);
@@ -271,10 +282,16 @@ final class EntryChanges {
                     owner("uid", rows.givenNotNull(row, "uid")), owner("gid", rows.givenNotNull(row, "gid")), size,
                     nanos(row, "atime", true),
                     nanos(row, "mtime", true), nanos(row, "ctime", true)));
+            // The mtime and ctime of a directory are counters, whose updates do not conflict with each other.
+            written |= setsInodeRow || (change.table() != NamespaceTable.INODES && !EntryOrder.isDirectory(rows, row));
+        }
+        if (!written) {
+            portions.rewrite(mount, inode, !attributes);
         }
     }
 
-    private void rename(Object[] row, int number, String mount) {
+    /** Returns whether the row gets another place. */
+    private boolean rename(Object[] row, int number, String mount) {
         long parent = rows.knownLong(row, "parent");
         FileName name = FileName.ofEscaped((String) rows.known(row, "name"));
         Long toParent = rows.givenLong(row, "parent");
@@ -288,12 +305,16 @@ final class EntryChanges {
         }
         changed(number, mount, target, toName);
         if (target == parent && toName.equals(name)) {
-            return;
+            return false;
+        }
+        if (toParent != null) {
+            rows.paths().add(mount, List.of(toParent));
         }
         portions.add(new Mutation.Rename(mount, parent, name, mount, target, toName, Mutation.RenameMode.NO_REPLACE));
         if (EntryOrder.isDirectory(rows, row)) {
             parents.forget();
         }
+        return true;
     }
 
     private void delete(Object[] row) {

@@ -15,6 +15,7 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.NamespacePath;
 import io.nokv.sql.expr.Casts;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,8 @@ final class ParentDirectories {
                 entry = portions.applyNow(new Mutation.Create(path.mount(), target.parent, target.name,
                         new NewInode(FileType.DIRECTORY, EntryChanges.DIRECTORY_MODE, uid, gid, 0, 0, null, null)))
                         .entry();
+            } else {
+                portions.current().dependOnPaths(path.mount(), List.of(entry.inode()));
             }
             if (!entry.attributes().isDirectory()) {
                 throw SqlState.NOT_A_DIRECTORY.failure("not a directory: " + path);

@@ -6,7 +6,9 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.Reason;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Hands the changes of a statement to its transaction in portions, for their store may be led by another machine. */
 final class Portions {
@@ -14,6 +16,10 @@ final class Portions {
 
     private final NamespaceTxn txn;
     private List<Mutation> waiting = new ArrayList<>();
+    /** The inodes to {@linkplain NamespaceTxn#rewrite rewrite} after the waiting mutations. */
+    private final Map<Rewrite, List<Long>> rewrites = new LinkedHashMap<>();
+
+    private record Rewrite(String mount, boolean notifies) {}
 
     Portions(NamespaceTxn txn) {
         this.txn = txn;
@@ -22,6 +28,15 @@ final class Portions {
     void add(Mutation mutation) {
         waiting.add(mutation);
         if (waiting.size() == SIZE) {
+            flush();
+        }
+    }
+
+    /** Makes an inode take part in conflict detection although no mutation writes its attributes. */
+    void rewrite(String mount, long inode, boolean notifies) {
+        List<Long> inodes = rewrites.computeIfAbsent(new Rewrite(mount, notifies), _ -> new ArrayList<>());
+        inodes.add(inode);
+        if (inodes.size() == SIZE) {
             flush();
         }
     }
@@ -53,9 +68,12 @@ final class Portions {
     private void flush() {
         List<Mutation> portion = waiting;
         waiting = new ArrayList<>();
+        Map<Rewrite, List<Long>> unchanged = rewrites.isEmpty() ? Map.of() : new LinkedHashMap<>(rewrites);
+        rewrites.clear();
         if (!portion.isEmpty()) {
             txn.applyAll(portion);
         }
+        unchanged.forEach((how, inodes) -> txn.rewrite(how.mount, inodes, how.notifies));
     }
 
     /** Runs {@code changes}, which {@linkplain #add adds} mutations, and applies all. The rejection of an earlier mutation precedes its own failure. */

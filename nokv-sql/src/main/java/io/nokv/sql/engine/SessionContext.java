@@ -2,6 +2,7 @@ package io.nokv.sql.engine;
 
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.SqlEngine.SessionOptions;
@@ -10,6 +11,7 @@ import io.nokv.sql.api.Topology;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.OuterSlots;
+import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.pgcatalog.CatalogNames;
 import java.time.ZoneId;
 import java.util.Map;
@@ -74,6 +76,10 @@ final class SessionContext {
                 terms(run.timeoutMillis(), run.plan().locks()), run.parameters(), run.plan().outerSlots());
         if (run.locks() != null) {
             run.locks().attachTo(execution);
+        }
+        if (run.plan().usesPaths() && view instanceof NamespaceTxn txn
+                && (run.locks() != null || run.plan().change() != null)) {
+            SelectedPaths.track(execution, txn);
         }
         if (run.plan().locks() || transaction.holdsRowLocks()) {
             execution.expectShort(shortAttempt);

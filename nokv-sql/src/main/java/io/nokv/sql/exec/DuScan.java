@@ -89,7 +89,7 @@ final class DuScan implements Source {
         }
         NamespaceView view = x.viewOf(a[2]);
         NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
-        Entry root = path.directory(view);
+        Entry root = SelectedPaths.of(x).directory(path, view);
         if (depth > 0) {
             return new DuScan(x, view, path, root, depth);
         }

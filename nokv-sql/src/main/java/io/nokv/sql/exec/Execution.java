@@ -469,7 +469,7 @@ public final class Execution implements Frame, AutoCloseable {
     public Long inodeOf(String mount, String path, long version) {
         tick();
         try {
-            return NamespacePath.parse(path, mount).lookup(viewAt(version), false).inode();
+            return SelectedPaths.of(this).lookup(NamespacePath.parse(path, mount), viewAt(version), false).inode();
         } catch (NamespaceException e) {
             return absent(e);
         }

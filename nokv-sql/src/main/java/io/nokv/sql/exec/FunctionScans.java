@@ -2,6 +2,7 @@ package io.nokv.sql.exec;
 
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.EntryBlock.Field;
+import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -9,15 +10,14 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.RestoreResult.Missing;
 import io.nokv.fsmeta.api.SnapshotInfo;
-import io.nokv.fsmeta.api.Grant;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Topology;
 import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.expr.Values;
 import io.nokv.sql.expr.Expr;
+import io.nokv.sql.expr.Values;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
@@ -126,7 +126,7 @@ public final class FunctionScans {
         if (a[0] != null) {
             NamespacePath path = NamespacePath.parse((String) a[0], x.mount());
             mount = path.mount();
-            parent = path.directory(view).inode();
+            parent = SelectedPaths.of(x).directory(path, view).inode();
         } else if (mount == null && a[2] == null) {
             throw SqlState.NULL_NOT_ALLOWED.failure("the path argument of READDIRPLUS must not be NULL");
         } else {
@@ -157,7 +157,7 @@ public final class FunctionScans {
         static Subtree of(Execution x, Object[] a) {
             NamespaceView view = x.viewOf(a[2]);
             NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
-            Entry root = path.directory(view);
+            Entry root = SelectedPaths.of(x).directory(path, view);
             long depth = a[1] == null ? 0 : number(a[1], "max_depth");
             if (depth < 0) {
                 throw SqlState.INVALID_PARAMETER.failure("max_depth must not be negative: " + depth);

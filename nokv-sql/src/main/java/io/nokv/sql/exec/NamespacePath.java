@@ -28,7 +28,10 @@ public record NamespacePath(String mount, String path) {
 
     /** The directory the path leads to. */
     public Entry directory(NamespaceView view) {
-        Entry entry = lookup(view, true);
+        return requireDirectory(lookup(view, true));
+    }
+
+    Entry requireDirectory(Entry entry) {
         if (!entry.attributes().isDirectory()) {
             throw new NamespaceException(Reason.NOT_A_DIRECTORY, "not a directory: " + this);
         }

@@ -9,9 +9,11 @@ import io.nokv.fsmeta.api.RowLockRequest.Policy;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.SelectedPaths;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,12 +86,27 @@ public final class StatementLocks {
         if (policy != Policy.SKIP) {
             lockAll(execution, mount, inodes, mode, policy);
             keys.forEach(key -> decided.put(key, true));
+            dependOnPaths(execution, mount, inodes);
             return;
         }
         List<Outcome> outcomes = txn.lockRows(new RowLockRequest(mount, inodes, mode, policy, wanted));
         for (int i = 0; i < outcomes.size(); i++) {
             decided.put(keys.get(i), outcomes.get(i) == Outcome.LOCKED);
             skippedChanged |= outcomes.get(i) == Outcome.CHANGED;
+        }
+        dependOnPaths(execution, mount, IntStream.range(0, outcomes.size())
+                .filter(i -> outcomes.get(i) == Outcome.LOCKED).mapToObj(inodes::get).toList());
+    }
+
+    /** Records the paths of locked inodes. Ends the attempt if a directory has moved, because the rows may no longer match. */
+    private void dependOnPaths(Execution execution, String mount, List<Long> locked) {
+        SelectedPaths.of(execution).add(mount, locked);
+        requireUnchangedPaths();
+    }
+
+    private void requireUnchangedPaths() {
+        if (txn.hasChangedPath()) {
+            throw concurrentUpdate(Restart.KEEPING_LOCKS);
         }
     }
 
@@ -100,14 +117,20 @@ public final class StatementLocks {
         }
     }
 
-    /** Locks inodes for a plain change. Only a change that has to wait needs to know whether its rows are current. */
-    void lockForWrite(Execution execution, String mount, List<Long> inodes) {
+    /**
+     * Locks inodes for a plain change. Only a change that has to wait needs to know whether its rows are current.
+     *
+     * @param places the inodes whose paths may have selected the rows
+     */
+    void lockForWrite(Execution execution, String mount, List<Long> inodes, List<Long> places) {
+        SelectedPaths.of(execution).add(mount, places);
         for (int done = 0; done < inodes.size();) {
             List<Outcome> outcomes = txn.lockRows(
                     new RowLockRequest(mount, inodes.subList(done, inodes.size()), Mode.WRITE, Policy.NOWAIT, 0));
             done += outcomes.size();
             if (outcomes.getLast() == Outcome.BUSY) {
                 lockAll(execution, mount, inodes.subList(done - 1, inodes.size()), Mode.WRITE, Policy.WAIT);
+                requireUnchangedPaths();
                 return;
             }
         }

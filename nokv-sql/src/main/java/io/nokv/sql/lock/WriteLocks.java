@@ -18,11 +18,15 @@ public final class WriteLocks implements Operator {
     /** Negative for the session's mount. */
     private final int mountField;
     private final int inodeField;
+    /** The directory of an entry, or else the inode. Its path is the one by which the row may have been selected. */
+    private final int placeField;
 
-    private WriteLocks(Operator input, int mountField, int inodeField) {
+    /** @param columns the names of the input's fields from {@code offset} on */
+    private WriteLocks(Operator input, List<String> columns, int offset) {
         this.input = input;
-        this.mountField = mountField;
-        this.inodeField = inodeField;
+        this.mountField = columns.contains("mount") ? offset + columns.indexOf("mount") : -1;
+        this.inodeField = offset + columns.indexOf("inode");
+        this.placeField = columns.contains("parent") ? offset + columns.indexOf("parent") : inodeField;
     }
 
     /** Returns whether the rows of a change can name existing inodes. */
@@ -44,14 +48,12 @@ public final class WriteLocks implements Operator {
             return query;
         }
         if (change.verb() != Change.Verb.INSERT) {
-            return new WriteLocks(query, change.known().indexOf("mount"), change.known().indexOf("inode"));
+            return new WriteLocks(query, change.known(), 0);
         }
         if (change.table() == NamespaceTable.XATTRS) {
-            return new WriteLocks(query, change.given().indexOf("mount"), change.given().indexOf("inode"));
+            return new WriteLocks(query, change.given(), 0);
         }
-        List<String> known = change.conflict().update().known();
-        int offset = change.given().size();
-        return new WriteLocks(query, offset + known.indexOf("mount"), offset + known.indexOf("inode"));
+        return new WriteLocks(query, change.conflict().update().known(), change.given().size());
     }
 
     @Override
@@ -88,17 +90,20 @@ public final class WriteLocks implements Operator {
     private void lock(Execution x, StatementLocks locks, Iterable<Object[]> rows) {
         String current = x.mount();
         List<Long> inodes = new ArrayList<>();
+        List<Long> places = new ArrayList<>();
         for (Object[] row : rows) {
             if ((mountField < 0 ? x.mount() : row[mountField]) instanceof String mount
                     && row[inodeField] instanceof Number inode) {
                 if (!mount.equals(current)) {
-                    locks.lockForWrite(x, current, inodes);
+                    locks.lockForWrite(x, current, inodes, places);
                     inodes = new ArrayList<>();
+                    places = new ArrayList<>();
                     current = mount;
                 }
                 inodes.add(inode.longValue());
+                places.add(((Number) row[placeField]).longValue());
             }
         }
-        locks.lockForWrite(x, current, inodes);
+        locks.lockForWrite(x, current, inodes, places);
     }
 }

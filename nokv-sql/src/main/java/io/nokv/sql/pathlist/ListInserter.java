@@ -10,6 +10,8 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.sql.exec.NamespacePath;
+import io.nokv.sql.exec.SelectedPaths;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -142,7 +144,10 @@ public final class ListInserter {
     }
 
     private Entry lookUp(byte[] path, boolean followLast) {
-        return txn.lookupPath(mount, NameEscapes.unescape("/" + NameEscapes.escape(path)), followLast);
+        SelectedPaths paths = SelectedPaths.in(txn);
+        Entry found = paths.lookup(new NamespacePath(mount, "/" + NameEscapes.escape(path)), txn, followLast);
+        paths.add(mount, List.of(found.inode()));
+        return found;
     }
 
     /** Creates and opens a directory: {@code entry} itself if it is {@code described}, else a parent of it. */

@@ -17,21 +17,23 @@ import java.util.List;
  * @param returning the query of one changed row by its key, which its last parameters are; null: the change returns nothing
  * @param control null unless it is one
  * @param locks whether it executes a FOR UPDATE or FOR SHARE clause
+ * @param usesPaths whether it changes or locks rows that it may have selected by their paths; see {@link PathUse}
  * @param cheap whether it computes little for each row; see {@link CheapExpressions}
  * @param brief see {@link io.nokv.sql.api.PreparedSql#isBrief}
  */
 public record PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
         OuterSlots outerSlots, Change change, Operator returning, ControlStatement control,
-        boolean brief, boolean locks, boolean cheap, StatementFragments fragments) {
+        boolean brief, boolean locks, boolean usesPaths, boolean cheap, StatementFragments fragments) {
     /** Creates a statement whose fragments are added later. */
     PlannedStatement(String sql, List<Column> columns, List<Column.Type> parameters, Operator operator,
             OuterSlots outerSlots, Change change,
             Operator returning, ControlStatement control, boolean brief) {
-        this(sql, columns, parameters, operator, outerSlots, change, returning, control, brief, false, false, null);
+        this(sql, columns, parameters, operator, outerSlots, change, returning, control, brief, false, false, false,
+                null);
     }
 
-    PlannedStatement with(StatementFragments all, boolean locksRows, boolean isCheap) {
+    PlannedStatement with(StatementFragments all, boolean locksRows, boolean byPaths, boolean isCheap) {
         return new PlannedStatement(sql, columns, parameters, operator, outerSlots, change, returning, control, brief,
-                locksRows, isCheap, all);
+                locksRows, byPaths, isCheap, all);
     }
 }

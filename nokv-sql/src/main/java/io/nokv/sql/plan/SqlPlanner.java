@@ -25,8 +25,8 @@ import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.parse.UserStatement;
 import io.nokv.sql.parse.syntax.StatementParser;
-import io.nokv.sql.type.Dialect;
 import io.nokv.sql.relation.StatementRelations;
+import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.calcite.plan.Contexts;
@@ -87,7 +87,7 @@ public final class SqlPlanner {
                     new StatementFragments.Text(sql, declared, Dialect.of(grammar.types())), relations::areBuiltIn);
             PlannedStatement planned = LargeStack
                     .call(() -> plain ? statement.plan() : fragments.collect(statement::plan))
-                    .with(fragments, statement.locks, statement.cheap);
+                    .with(fragments, statement.locks, statement.usesPaths, statement.cheap);
             if (planned.control() == null) {
                 warm = true;
             }
@@ -146,6 +146,7 @@ public final class SqlPlanner {
         private final StatementRelations relations;
         private final SqlGrammar grammar;
         private boolean locks;
+        private boolean usesPaths;
         private boolean cheap = true;
 
         OneStatement(String sql, List<Column.Type> declared, StatementRelations relations, BooleanSupplier cancelled) {
@@ -286,6 +287,9 @@ public final class SqlPlanner {
                     (into, schema) -> new ConversionBuilder(into, schema, plain), deadline::check);
             RelRoot converted = convert(validated, converter);
             locks |= converter.locksRows();
+            if (converter.locksRows() || (rewritten.change() != null && rewritten.change().table() != null)) {
+                usesPaths |= PathUse.in(validated, rewritten.change());
+            }
             cheap &= CheapExpressions.in(converted.rel);
             MountScope.Scoped scoped = rewritten.change() != null && rewritten.change().temporary() != null
                     ? MountScope.apply(converted.rel, null, null, grammar.catalog())

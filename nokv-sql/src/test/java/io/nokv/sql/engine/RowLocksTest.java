@@ -56,7 +56,7 @@ final class RowLocksTest {
     }
 
     /** Returns the first column, the update count, or the SQLSTATE. */
-    private static String run(SqlSession session, String sql) {
+    static String run(SqlSession session, String sql) {
         try (SqlResult result = session.execute(session.prepare(sql), List.of(), STATEMENT, 0, 0)) {
             List<String> values = new ArrayList<>();
             for (Object[] row = result.next(); row != null; row = result.next()) {
@@ -77,7 +77,7 @@ final class RowLocksTest {
     }
 
     /** Starts a statement, and returns when it waits for a lock. */
-    private static CompletableFuture<String> blocked(SqlSession session, String sql) {
+    static CompletableFuture<String> blocked(SqlSession session, String sql) {
         CompletableFuture<String> result = new CompletableFuture<>();
         Thread thread = Thread.ofPlatform().daemon().start(() -> result.complete(run(session, sql)));
         Await.until("the statement waits", () -> result.isDone() || Arrays.stream(thread.getStackTrace())
@@ -87,7 +87,7 @@ final class RowLocksTest {
         return result;
     }
 
-    private static String result(CompletableFuture<String> statement) {
+    static String result(CompletableFuture<String> statement) {
         return statement.orTimeout(1, TimeUnit.MINUTES).join();
     }
 
@@ -301,6 +301,46 @@ final class RowLocksTest {
         assertEquals("changed 1", run(a, "INSERT INTO mine SELECT name FROM files WHERE path = '/q/3' FOR UPDATE"));
         assertEquals("1 3", run(a, "SELECT name FROM mine FOR UPDATE"));
         assertEquals("2 4", run(other, FREE));
+    }
+
+    @Test
+    void aLockNeedsThePosixPermissionToChangeItsRow() {
+        try (SqlUnderTest sql = SqlUnderTest.open(TestStore.KV)) {
+            Stream.of("""
+                    INSERT INTO files (path, type, mode, uid) VALUES ('/open', 'DIRECTORY', 511, 0),
+                        ('/sticky', 'DIRECTORY', 1023, 0), ('/private', 'FILE', 384, 0), ('/readable', 'FILE', 420, 0),
+                        ('/writable', 'FILE', 438, 0), ('/own', 'FILE', 0, 1000), ('/open/item', 'FILE', 384, 0),
+                        ('/sticky/item', 'FILE', 420, 0)""",
+                    "INSERT INTO files (path, target) VALUES ('/symlink', 'own')",
+                    "INSERT INTO files (path, inode) VALUES ('/open/link', INODE_OF('/private'))",
+                    "CREATE USER root SUPERUSER", "CREATE USER ann", "ALTER USER ann UID 1000 GID 1000",
+                    "GRANT ALL ON MOUNT m TO ann").forEach(sql::update);
+            AccessControl access = new AccessControl(sql.fs.namespace(), false);
+            try (SqlSession ann = sql.engine.forClients(access::as, access::isAdministrator)
+                    .open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "ann", "ann", ZoneOffset.UTC))) {
+                ann.setAutoCommit(false);
+                for (String path : List.of("/private", "/readable", "/symlink", "/sticky", "/sticky/item",
+                        "/open/link")) {
+                    String where = " WHERE path = '" + path + "'";
+                    assertEquals("NSACC", run(ann, "SELECT 1 FROM files" + where + " FOR UPDATE"), path);
+                    assertEquals("NSACC", run(ann, "SELECT 1 FROM files" + where + " FOR SHARE SKIP LOCKED"), path);
+                    assertEquals("NSACC", run(ann, "UPDATE files SET name = name" + where), path);
+                }
+                for (String path : List.of("/writable", "/own", "/open", "/open/item")) {
+                    assertEquals("1", run(ann, "SELECT 1 FROM files WHERE path = '" + path + "' FOR UPDATE"), path);
+                }
+                ann.rollback();
+
+                // While a change waits, it holds no lock on a row that it may not change.
+                sql.session.setAutoCommit(false);
+                run(sql.session, "SELECT 1 FROM files WHERE path = '/writable' FOR UPDATE");
+                CompletableFuture<String> waiter = blocked(ann,
+                        "UPDATE files SET size = 1 WHERE path IN ('/private', '/writable')");
+                assertEquals("1", run(sql.session, "SELECT 1 FROM files WHERE path = '/private' FOR UPDATE NOWAIT"));
+                sql.session.rollback();
+                assertEquals("NSACC", result(waiter));
+            }
+        }
     }
 
     @Test

@@ -53,10 +53,8 @@ public final class ChangeSet {
     private boolean committed;
     /** Null until a path is resolved. */
     private PathDependencies paths;
-    private boolean checksPathRows;
     /** The keys that do not count towards the limit on one transaction, because they can be spilled. */
     private int spillableKeys;
-    private boolean spilled;
     private int maxKeys = Limits.MAX_TRANSACTION_KEYS;
     /** Null for nobody. */
     private LongConsumer whenCommitted;
@@ -141,7 +139,6 @@ public final class ChangeSet {
             return;
         }
         if (events.endMutation() || spillable.isFull()) {
-            spilled = true;
             events.writePages(spillable.changeRetentionMillis());
             spillable.spill(savepoints.stream().mapToInt(Mark::txnMark).filter(mark -> mark > 0).findFirst()
                     .orElse(Integer.MAX_VALUE));
@@ -153,11 +150,6 @@ public final class ChangeSet {
     /** Does the long part of a large commit; see {@link Spillable#stage}. Only {@link #commit} may follow. */
     public @Nullable CommitOutcome stage(Runnable tick) {
         events.finishPages();
-        if (spilled && paths != null) {
-            // A row cannot be checked any more once it is staged.
-            paths.prepareCommit(txn, shared.runner, false);
-            paths = null;
-        }
         Spillable spillable = txn.spillable();
         return spillable == null ? null : spillable.stage(tick);
     }
@@ -211,6 +203,15 @@ public final class ChangeSet {
             return new PermittedChanges(this, on(mutation.mount()), who, subtree).apply(mutation);
         }
         return apply(mutation, subtree);
+    }
+
+    /** Writes the attributes of the inode that {@code unchanged} names as they are. The caller checks the permissions. */
+    public void rewrite(Mutation.SetAttr unchanged, boolean notifies) {
+        requireNoTrashRecord(unchanged);
+        MountChanges m = on(unchanged.mount());
+        new AuthorityFence(m, CallContext.current().era()).admit(unchanged);
+        SetAttrPrimitive.rewrite(m, unchanged.inode(), notifies);
+        requireNotTooLarge();
     }
 
     /** Rejects a change of a directory directly below the trash. Its attributes decide who sees the removed tree and where it is restored. */
@@ -286,7 +287,10 @@ public final class ChangeSet {
                     throw Attempts.conflict(new CommitOutcome.Conflict(Keys.mount(m.mount)), 1);
                 }
             }
-            byte[] changed = txn.advanceTo(newer);
+            byte[] changed = paths == null ? null : paths.findChanged(() -> newer);
+            if (changed == null) {
+                changed = txn.advanceTo(newer);
+            }
             if (changed != null) {
                 throw Attempts.conflict(new CommitOutcome.Conflict(changed), 1);
             }
@@ -353,14 +357,15 @@ public final class ChangeSet {
 
     public PathDependencies paths() {
         if (paths == null) {
-            paths = new PathDependencies();
+            paths = new PathDependencies(txn, shared.runner);
         }
         return paths;
     }
 
-    /** Makes the commit verify paths by their rows instead of their topics. */
-    public void checkPathRows() {
-        checksPathRows = true;
+    void directoryMoved() {
+        if (paths != null) {
+            paths.directoryMoved();
+        }
     }
 
     /** Locks of the file will be given up. */
@@ -375,7 +380,7 @@ public final class ChangeSet {
             events.annotate(deltas);
         }
         if (paths != null) {
-            paths.prepareCommit(txn, shared.runner, !checksPathRows);
+            paths.prepareCommit();
         }
         // In one order for all, so that no two commits wait for each other.
         List<MountChanges> changed = new ArrayList<>(mounts.values());

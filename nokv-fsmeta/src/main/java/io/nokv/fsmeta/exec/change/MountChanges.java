@@ -243,6 +243,7 @@ public final class MountChanges {
 
     /** A directory has another parent from now on. */
     void directoryMoved(boolean crossesScopes) {
+        changes.directoryMoved();
         directoriesMoved = true;
         topologyChanged = true;
 

@@ -75,6 +75,25 @@ final class SetAttrPrimitive {
         return new MutationResult(0, entry, null, false);
     }
 
+    /** Writes the row that has the attributes of an inode as it is, unless the transaction has written it already. */
+    static void rewrite(MountChanges m, long inode, boolean notifies) {
+        FoundInode found = m.reads.inode(inode);
+        if (found == null) {
+            throw m.reads.noInode(inode);
+        }
+        InodeRecord.Located at = found.record() instanceof InodeRecord.Located located ? located : null;
+        byte[] key = at == null ? Keys.inode(m.mount, inode) : Keys.dentry(m.mount, at.parent(), at.name());
+        if (m.txn.written(key) != null) {
+            return;
+        }
+        m.txn.put(key, m.txn.get(key));
+        if (notifies && at == null) {
+            Removal.changedAtOtherNames(m, inode, 0, null);
+        } else if (notifies) {
+            m.event(WatchEvent.Kind.CHANGED, at.parent(), at.name(), inode);
+        }
+    }
+
     /** Whether all that changes is in the S row. */
     private static boolean onlyTimesOfADirectory(Mutation.SetAttr s, InodeBody body) {
         return body.isDirectory() && s.mode() == null && s.uid() == null && s.gid() == null && s.size() == null

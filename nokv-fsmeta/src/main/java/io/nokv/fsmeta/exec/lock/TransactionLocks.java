@@ -10,6 +10,7 @@ import io.nokv.fsmeta.exec.lock.LockService.Lock;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.InodeRecord;
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
@@ -106,6 +107,11 @@ public final class TransactionLocks {
     private List<Integer> findChanged(List<Lock> granted) {
         List<byte[]> keys = new ArrayList<>(
                 granted.stream().map(lock -> Keys.inode(lock.mount(), lock.inode())).toList());
+        RemoteReads remote = txn.remote();
+        if (remote != null) {
+            // The statement reads these rows again for their paths.
+            remote.prefetch(keys);
+        }
         List<byte[]> rows = txn.multiGet(keys);
         for (int i = 0; i < keys.size(); i++) {
             Lock lock = granted.get(i);

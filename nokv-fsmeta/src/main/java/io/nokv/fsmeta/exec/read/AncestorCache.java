@@ -19,14 +19,22 @@ public final class AncestorCache {
         this.runner = runner;
     }
 
+    /** Returns whether {@link #parentOf} has a result for a number. That is also true of a cached directory that has since been removed. */
+    public boolean exists(NamespaceReads reads, long directory) {
+        return parents(reads).containsKey(directory) || reads.inode(directory) != null;
+    }
+
+    private Map<Long, Long> parents(NamespaceReads reads) {
+        return mounts.computeIfAbsent(reads.mount, mount -> new TopicCache<>(runner, Topic.MOVES.of(mount)))
+                .get(reads.view.version(), ConcurrentHashMap::new);
+    }
+
     /** Returns the parent of a directory that exists, or 0 for a root. */
     public long parentOf(NamespaceReads reads, long directory) {
         if (reads.view instanceof Txn txn && txn.written(Keys.inode(reads.mount, directory)) != null) {
             return reads.parentOf(directory);
         }
-        Map<Long, Long> parents = mounts
-                .computeIfAbsent(reads.mount, mount -> new TopicCache<>(runner, Topic.MOVES.of(mount)))
-                .get(reads.view.version(), ConcurrentHashMap::new);
+        Map<Long, Long> parents = parents(reads);
         Long parent = parents.get(directory);
         if (parent == null) {
             parent = reads.parentOf(directory);

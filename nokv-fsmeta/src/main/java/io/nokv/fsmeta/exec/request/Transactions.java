@@ -161,16 +161,12 @@ public final class Transactions {
      */
     private <T> Done<T> run(Function<ChangeSet, T> body, Predicate<T> known,
             ObjLongConsumer<T> early) {
-        boolean wasOutdated = false;
         for (int attempt = 1;; attempt++) {
             Txn txn = CallContext.current().asyncLeader() == asyncLeader
                     ? runner.beginOrdered()
                     : runner.begin();
             ChangeSet changes = changeSets.begin(txn);
             changes.retriedOnConflict();
-            if (wasOutdated) {
-                changes.checkPathRows();
-            }
             if (early != null) {
                 changes.mayBeToldEarly();
             }
@@ -206,7 +202,6 @@ public final class Transactions {
                     changes.ended();
                 }
             }
-            wasOutdated |= outcome instanceof CommitOutcome.Outdated;
             attempts.next(attempt, outcome);
         }
     }
