@@ -6,6 +6,7 @@ import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.mvcc.KeyCursor;
+import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.store.CommitListener;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
@@ -47,6 +48,16 @@ public interface TransactionalStore extends AutoCloseable {
      *     nobody
      */
     CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered);
+
+    /** Returns the size limit of one atomic write to the store. */
+    default long maxBatchBytes() {
+        return 256 << 20;
+    }
+
+    /** Returns the key and value bytes of the largest atomic write that a commit of {@code mutations} needs. They are in key order. */
+    default long largestBatchBytes(List<Mutation> mutations) {
+        return Mutation.writtenBytes(mutations);
+    }
 
     /** Returns null if every transaction must fit into one {@link WriteSet}. */
     default @Nullable Staging staging() {

@@ -2,6 +2,9 @@ package io.nokv.base.port;
 
 /** Messages between nodes. Delivery is at most once, unordered and unreliable; the layers above assume nothing more. */
 public interface Net {
+    /** The size of the largest message that a network delivers by default. */
+    int MAX_MESSAGE_BYTES = 64 << 20;
+
     /**
      * How urgent a message is. Lanes between the same two nodes have queues of their own and fail on their own; nothing
      * is promised about the order of messages, in one lane or across lanes.

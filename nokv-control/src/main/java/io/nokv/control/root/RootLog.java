@@ -7,6 +7,7 @@ import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
 import io.nokv.lsm.WriteTicket;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class RootLog {
     /** How many events the tail of a cluster keeps. */
     public static final int RETAINED_EVENTS = 10_000;
+
+    private static final int BATCH_BYTES = 1 << 20;
 
     private final Engine root;
     private final int retained;
@@ -62,6 +65,26 @@ public final class RootLog {
         List<WriteTicket> tickets = locked(current -> {
             List<RootEvent> events = change.events(current, clock.wallMillis());
             return batch.isEmpty() && events.isEmpty() ? List.of() : List.of(submit(current, batch, events));
+        });
+        tickets.forEach(WriteTicket::awaitDurable);
+    }
+
+    /** Writes the events of a change of any size, in several batches, and waits until they are durable. A crash can keep a prefix of the events. */
+    public void writeInBatches(RootChange change) {
+        List<WriteTicket> tickets = locked(current -> {
+            List<RootEvent> events = change.events(current, clock.wallMillis());
+            List<WriteTicket> submitted = new ArrayList<>();
+            int from = 0;
+            long bytes = 0;
+            for (int i = 0; i < events.size(); i++) {
+                bytes += events.get(i).encode().length;
+                if (bytes >= BATCH_BYTES || i == events.size() - 1) {
+                    submitted.add(submit(current, new WriteBatch(), events.subList(from, i + 1)));
+                    from = i + 1;
+                    bytes = 0;
+                }
+            }
+            return submitted;
         });
         tickets.forEach(WriteTicket::awaitDurable);
     }

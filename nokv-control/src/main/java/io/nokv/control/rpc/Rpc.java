@@ -45,6 +45,11 @@ public final class Rpc {
         ByteWriter out = new ByteWriter(128).u8(call.id());
         call.request().write(out, request);
         Promise<A> answer = scheduler.promise();
+        if (out.size() > NodeCalls.MAX_REQUEST_BYTES) {
+            answer.fail(new NokvException(FailureCode.TOO_LARGE, "transaction of " + out.size()
+                    + " bytes exceeds the cluster's limit of " + NodeCalls.MAX_REQUEST_BYTES + " bytes"));
+            return answer;
+        }
         Promise<byte[]> sent = calls.call(node, out.finish());
         sent.whenDone((bytes, failure) -> {
             if (failure != null) {
@@ -98,6 +103,11 @@ public final class Rpc {
             }
             ByteWriter out = new ByteWriter(128).u8(0);
             handler.accept(in, out);
+            if (out.size() > NodeCalls.MAX_RESPONSE_BYTES) {
+                throw new NokvException(FailureCode.TOO_LARGE, "the response of " + out.size()
+                        + " bytes to the internal call " + id + " exceeds the cluster's limit of "
+                        + NodeCalls.MAX_RESPONSE_BYTES + " bytes");
+            }
             return out.finish();
         } catch (NokvException e) {
             return failure(e);

@@ -1,5 +1,7 @@
 package io.nokv.fsmeta.runtime;
 
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.txn.CommitOutcome;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class KvTxn extends BufferedTxn implements Spillable {
     /** The pages of the temporary file that stay in memory, for each write that the buffer may hold. */
     private static final int CACHE_BYTES_PER_WRITE = 160;
+    /** Measuring the batches of a commit visits all writes, so it is repeated only after this much growth. */
+    private static final long MEASURE_BYTES = 1 << 20;
 
     private final TransactionalStore kv;
     private SafePoint.Hold hold;
@@ -37,6 +41,8 @@ final class KvTxn extends BufferedTxn implements Spillable {
     /** The keys that the commit checks by their topics. */
     private final List<byte[]> topicKeys = new ArrayList<>(0);
     private final Set<Long> keyTopics = new HashSet<>();
+    /** The size up to which the transaction need not be measured. */
+    private long allowedBytes;
 
     KvTxn(TransactionalStore kv, View view, SafePoint.Hold hold) {
         super(view);
@@ -80,6 +86,26 @@ final class KvTxn extends BufferedTxn implements Spillable {
             other.hold = old;
         }
         return changed;
+    }
+
+    @Override
+    public long bufferedBytes() {
+        return buffer.bytes();
+    }
+
+    @Override
+    public void requireCommittable(long moreBytes) {
+        long bytes = buffer.bytes() + moreBytes;
+        if (bytes <= allowedBytes || bytes <= kv.maxBatchBytes()) {
+            return;
+        }
+        long spareBytes = kv.maxBatchBytes() - kv.largestBatchBytes(buffer.toMutations()) - moreBytes;
+        if (spareBytes < 0) {
+            throw new NokvException(FailureCode.TOO_LARGE, "the transaction exceeds the limit of "
+                    + Math.ceilDiv(kv.maxBatchBytes(), 1 << 20)
+                    + " MiB for the rows, events and results of one commit; split it into several");
+        }
+        allowedBytes = bytes + Math.max(spareBytes, MEASURE_BYTES);
     }
 
     @Override

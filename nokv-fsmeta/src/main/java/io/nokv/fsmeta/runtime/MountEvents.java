@@ -75,7 +75,8 @@ final class MountEvents implements KeySpace {
         for (Fact.Kind kind : List.of(Fact.Kind.QUOTA, Fact.Kind.SNAPSHOT)) {
             change.removeOthers(kind, subject -> complete.contains(mountOf(subject)));
         }
-        log.write(new WriteBatch(), change);
+        log.writeInBatches(change);
+        names.putAll(registered(rows));
     }
 
     /** Returns whether a commit writes a row of the root's own, and so may have events. */
@@ -99,7 +100,9 @@ final class MountEvents implements KeySpace {
         RootChange change = new RootChange();
         describe(rows, change);
         WriteTicket ticket = log.submit(batch, change);
-        if (rows.stream().anyMatch(SettingsChange.Registered.class::isInstance)) {
+        Map<Long, String> added = registered(rows);
+        if (!added.isEmpty()) {
+            names.putAll(added);
             onNewMount.run();
         }
         return ticket;
@@ -114,16 +117,23 @@ final class MountEvents implements KeySpace {
         };
     }
 
+    /** Returns the names of the mounts that {@code rows} register, by number. */
+    private static Map<Long, String> registered(List<SettingsChange> rows) {
+        Map<Long, String> added = new TreeMap<>();
+        for (SettingsChange row : rows) {
+            if (row instanceof SettingsChange.Registered(String name, long mount)) {
+                added.put(mount, name);
+            }
+        }
+        return added;
+    }
+
     /** Adds the facts of {@code rows} to {@code change}. Returns the names of the mounts whose own row is among them. */
     private Set<String> describe(List<SettingsChange> rows, RootChange change) {
-        rows.forEach(row -> {
-            if (row instanceof SettingsChange.Registered(String name, long mount)) {
-                names.put(mount, name);
-            }
-        });
+        Map<Long, String> added = registered(rows);
         Set<String> rewritten = new HashSet<>();
         for (SettingsChange row : rows) {
-            String name = names.getOrDefault(row.mount(), "#" + row.mount());
+            String name = added.getOrDefault(row.mount(), names.getOrDefault(row.mount(), "#" + row.mount()));
             if (row instanceof SettingsChange.MountChanged(long mount, MountRecord record)) {
                 rewritten.add(name);
                 describe(name, mount, record, change);

@@ -104,6 +104,8 @@ final class WriteBuffer {
     private int size;
     /** The bytes written since the last spill, including those that were overwritten or rolled back. */
     private long writtenBytes;
+    /** The size of the keys and values of the changes in memory. */
+    private long bytes;
     private boolean staged;
     /** False as long as no change has been {@linkplain Change#isHopeless hopeless}. */
     private boolean mayBeHopeless;
@@ -126,9 +128,19 @@ final class WriteBuffer {
             undo.add(new Undo(own, before));
             mayBeHopeless |= after.isHopeless();
             size += before == null ? 1 : 0;
+            bytes += bytesOf(own, after) - bytesOf(own, inMemory);
             writtenBytes += own.length + (after.value == null ? 0 : after.value.length);
             return after;
         });
+    }
+
+    private static int bytesOf(byte[] key, @Nullable Change change) {
+        return change == null ? 0 : key.length + (change.value == null ? 0 : change.value.length);
+    }
+
+    /** Returns the size of the keys and values of the changes in memory. */
+    long bytes() {
+        return bytes;
     }
 
     void put(byte[] key, byte[] value, long ttlMillis) {
@@ -233,6 +245,7 @@ final class WriteBuffer {
         changes.clear();
         undo.clear();
         writtenBytes = 0;
+        bytes = 0;
     }
 
     boolean isSpilled() {
@@ -295,15 +308,16 @@ final class WriteBuffer {
             changeCount++;
             Undo last = undo.removeLast();
             if (last.before == null) {
-                changes.remove(last.key);
+                bytes -= bytesOf(last.key, changes.remove(last.key));
                 size--;
             } else {
-                changes.put(last.key, last.before);
+                bytes += bytesOf(last.key, last.before) - bytesOf(last.key, changes.put(last.key, last.before));
             }
         }
         if (spilled != null && mark < spilledWrites) {
             // The changes that remain in memory equal the spilled changes, and would hide their rollback.
             changes.clear();
+            bytes = 0;
             changeCount++;
             size -= spilled.undo(mark, spilledWrites);
             spilledWrites = mark;
@@ -329,6 +343,7 @@ final class WriteBuffer {
         size = 0;
         spilledWrites = 0;
         writtenBytes = 0;
+        bytes = 0;
         SpilledChanges files = spilled;
         spilled = null;
         if (files != null) {

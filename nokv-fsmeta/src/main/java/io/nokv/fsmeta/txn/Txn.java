@@ -65,6 +65,18 @@ public interface Txn extends View, AutoCloseable {
     /** How many keys this transaction writes or checks; to bound it. */
     int size();
 
+    /** Returns the size of the keys and values that this transaction holds in memory, or 0 if it does not count them. */
+    default long bufferedBytes() {
+        return 0;
+    }
+
+    /**
+     * Checks that a commit could hold the writes in memory and {@code moreBytes}. The commit checks again, with the exact size.
+     *
+     * @throws io.nokv.base.error.NokvException TOO_LARGE if it certainly could not
+     */
+    default void requireCommittable(long moreBytes) {}
+
     /** A mark to which {@link #rollbackTo} returns: drops all buffered writes made since. For statements in a transaction. */
     int mark();
 

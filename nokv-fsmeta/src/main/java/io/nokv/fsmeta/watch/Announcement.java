@@ -7,4 +7,13 @@ public sealed interface Announcement permits FeedEvent, Announcement.Encoded {
 
     /** Of events. */
     int count();
+
+    /** Returns a lower bound of the encoded size. */
+    default int minBytes() {
+        return switch (this) {
+            case Encoded encoded -> encoded.bytes().length;
+            case FeedEvent event -> (event.name() == null ? 0 : event.name().length())
+                    + (event.otherName() == null ? 0 : event.otherName().length());
+        };
+    }
 }

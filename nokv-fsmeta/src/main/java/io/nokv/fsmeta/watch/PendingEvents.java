@@ -11,6 +11,7 @@ public final class PendingEvents {
     /** A page ends with the first mutation that reaches this many events. */
     private static final int PAGE_EVENTS = 512;
     private static final int MAX_UNPAGED_EVENTS = 100_000;
+    private static final int MAX_UNPAGED_BYTES = 8 << 20;
 
     private final Txn txn;
     private final Entropy entropy;
@@ -21,6 +22,7 @@ public final class PendingEvents {
     private final BitSet directories = new BitSet(0);
     private int count;
     private int paged;
+    private long unpagedBytes;
     private long id;
     private long ttlMillis;
     private boolean removesTrees;
@@ -33,6 +35,12 @@ public final class PendingEvents {
     public void add(Announcement events) {
         unpaged.add(events);
         count = Math.addExact(count, events.count());
+        unpagedBytes += events.minBytes();
+    }
+
+    /** Returns a lower bound of the size that the events add to the commit, apart from the pages. */
+    public long unpagedBytes() {
+        return unpagedBytes;
     }
 
     public boolean isEmpty() {
@@ -54,11 +62,14 @@ public final class PendingEvents {
             }
             unpaged.clear();
             unpaged.addAll(restored);
+            unpagedBytes = restored.stream().mapToLong(Announcement::minBytes).sum();
             paged = markPaged;
             count = markPaged + restored.size();
         }
         while (count > markCount) {
-            count -= unpaged.removeLast().count();
+            Announcement last = unpaged.removeLast();
+            count -= last.count();
+            unpagedBytes -= last.minBytes();
         }
         while (!cuts.isEmpty() && cuts.getLast() > count) {
             cuts.removeLast();
@@ -70,7 +81,7 @@ public final class PendingEvents {
         if (count - (cuts.isEmpty() ? paged : cuts.getLast()) >= PAGE_EVENTS) {
             cuts.add(count);
         }
-        return count - paged >= MAX_UNPAGED_EVENTS;
+        return count - paged >= MAX_UNPAGED_EVENTS || unpagedBytes >= MAX_UNPAGED_BYTES;
     }
 
     /** Moves all events into rows of the transaction. Call it between two mutations. */
@@ -93,6 +104,7 @@ public final class PendingEvents {
             from = to;
         }
         unpaged.clear();
+        unpagedBytes = 0;
         cuts.clear();
     }
 

@@ -15,11 +15,13 @@ import io.nokv.kv.client.CommitAnswer;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.mvcc.KeyCursor;
+import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.replica.CompleteVersion;
 import io.nokv.kv.store.CommitListener;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
 import io.nokv.raft.region.KeyRange;
+import io.nokv.raft.store.RaftStore;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -185,6 +187,18 @@ public final class ClusterKv implements TransactionalStore {
     public CommitAnswer commit(WriteSet writes, @Nullable Consumer<Timestamp> ordered) {
         requireOpen();
         return commits.commit(writes);
+    }
+
+    @Override
+    public long maxBatchBytes() {
+        return RaftStore.MAX_COMMAND_BYTES;
+    }
+
+    /** A commit writes one batch in each region. */
+    @Override
+    public long largestBatchBytes(List<Mutation> mutations) {
+        return regions.group(mutations, Mutation::key, regions.clientPatience()).stream()
+                .mapToLong(group -> Mutation.writtenBytes(group.items())).max().orElse(0);
     }
 
     @Override

@@ -125,7 +125,20 @@ final class MergedChangeLog {
 
     private static Page page(List<LedRegion> written, Span span) {
         int maxBytes = Math.max(MIN_REGION_BYTES, PAGE_BYTES / Math.max(1, written.size()));
-        return merge(written.stream().map(region -> page(region, span, maxBytes)).toList(), span);
+        return cut(merge(written.stream().map(region -> page(region, span, maxBytes)).toList(), span));
+    }
+
+    /** Shortens a page to about the budget. Each region returns at least one change, which can be as large as a response. */
+    private static Page cut(Page page) {
+        long bytes = 0;
+        for (int i = 0; i < page.changes.size(); i++) {
+            Change change = page.changes.get(i);
+            bytes += change.annotation.length;
+            if (i > 0 && bytes > 2L * PAGE_BYTES && change.commitTs.isAfter(page.changes.get(i - 1).commitTs)) {
+                return new Page(page.changes.subList(0, i), page.changes.get(i - 1).commitTs);
+            }
+        }
+        return page;
     }
 
     private static Page page(LedRegion region, Span span, int maxBytes) {

@@ -113,14 +113,9 @@ final class RegionReads {
     }
 
     private Got serve(LedRegion region, Get request) {
-        List<StoredRow> rows = region.get(request.keys, request.at, resolver.forReader(region, request.at));
-        long bytes = 0;
-        int count = 0;
-        while (count < rows.size() && bytes < MAX_GET_BYTES) {
-            StoredRow row = rows.get(count++);
-            bytes += row == null ? 0 : row.value().length;
-        }
-        return new Got(rows.subList(0, count), region.position());
+        List<StoredRow> rows = region.get(request.keys, request.at, MAX_GET_BYTES,
+                resolver.forReader(region, request.at));
+        return new Got(rows, region.position());
     }
 
     private Page serve(LedRegion region, Scan request) {
@@ -191,17 +186,27 @@ final class RegionReads {
         }
         if (regions.router().isLocal(route)) {
             LedRegion region = regions.led(route);
-            return region.get(keys, at, resolver.forReader(region, at));
+            return region.get(keys, at, Long.MAX_VALUE, resolver.forReader(region, at));
         }
         List<StoredRow> rows = new ArrayList<>(keys.size());
         while (rows.size() < keys.size()) {
-            Got got = get.once(route, new Get(keys.subList(rows.size(), keys.size()), at), patience);
+            Got got = get.once(route, new Get(firstKeys(keys.subList(rows.size(), keys.size())), at), patience);
             counters.remoteReads.increment();
             replicas.learn(route.region(), got.position);
             rows.addAll(got.rows);
             got.rows.forEach(row -> meter.read(route.region().id(), row == null ? 0 : row.value().length, false));
         }
         return rows;
+    }
+
+    /** Returns the keys for one request. */
+    private static List<byte[]> firstKeys(List<byte[]> keys) {
+        long bytes = 0;
+        int count = 0;
+        while (count < keys.size() && bytes < MAX_GET_BYTES) {
+            bytes += keys.get(count++).length;
+        }
+        return keys.subList(0, count);
     }
 
     /** Returns a reader of this node's rows for {@code range}, or null if the leader must be asked. */

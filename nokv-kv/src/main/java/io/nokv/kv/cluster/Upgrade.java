@@ -12,6 +12,7 @@ import io.nokv.kv.layout.SharedTxn;
 import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.mvcc.VersionReader;
 import io.nokv.kv.replica.OldParts;
+import io.nokv.kv.store.BatchCutter;
 import io.nokv.kv.store.EngineFence;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Durability;
@@ -99,17 +100,16 @@ final class Upgrade {
 
     private static boolean decide(LedRegion region, List<PartRecord> committed) {
         Set<SharedTxn> txns = committed.stream().map(PartRecord::txn).collect(Collectors.toSet());
-        WriteBatch batch = new WriteBatch();
+        BatchCutter batches = new BatchCutter(region.engine());
         for (PartRecord part : parts(region)) {
+            WriteBatch batch = batches.nextGroup();
             if (txns.contains(part.txn())) {
                 batch.put(Family.DEFAULT, part.key(), part.asCommitted().encode());
             } else {
                 OldParts.undo(part, new VersionReader(region.engine()), batch);
             }
         }
-        if (!batch.isEmpty()) {
-            region.engine().write(batch, Durability.FSYNC);
-        }
+        batches.sync();
         return true;
     }
 

@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
+import io.nokv.kv.store.BatchCutter;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
@@ -21,7 +22,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class GarbageSweeper {
     private static final int MAX_REPORTS = 1 << 16;
-    private static final int KEYS_PER_BATCH = 64;
+    private static final int KEYS_PER_ROUND = 64;
 
     private final Engine engine;
     private final SafePoint safePoint;
@@ -60,14 +61,12 @@ public final class GarbageSweeper {
             if (keys.isEmpty()) {
                 return removed;
             }
-            WriteBatch batch = new WriteBatch();
+            BatchCutter batches = new BatchCutter(engine);
             for (byte[] key : keys) {
-                removed += collect(key, batch);
+                removed += collect(key, batches);
             }
-            if (!batch.isEmpty()) {
-                // Need not be durable: what a crash brings back is reported again.
-                engine.submit(batch);
-            }
+            // Need not be durable: what a crash brings back is reported again.
+            batches.flush();
         }
     }
 
@@ -75,7 +74,7 @@ public final class GarbageSweeper {
         guard.lock();
         try {
             List<byte[]> keys = new ArrayList<>();
-            while (keys.size() < KEYS_PER_BATCH && !reports.isEmpty()) {
+            while (keys.size() < KEYS_PER_ROUND && !reports.isEmpty()) {
                 keys.add(reports.pollFirst());
             }
             return keys;
@@ -85,31 +84,35 @@ public final class GarbageSweeper {
     }
 
     /**
-     * Adds to {@code batch} the removal of what nobody at or above the safe point can see. All removals of a key are one
-     * batch, so a deletion never goes before what it hides. Commits at or below the safe point are over, so nothing is
-     * added there meanwhile.
+     * Removes the records that no reader at or above the safe point can see. They can fill many batches. A deletion marker or an expired row is removed
+     * last, so that no prefix of the batches uncovers an older version. No commit adds a record at or below the safe point meanwhile.
      */
-    private int collect(byte[] userKey, WriteBatch batch) {
+    private int collect(byte[] userKey, BatchCutter batches) {
         Timestamp at = safePoint.get();
         int removed = 0;
-        boolean sawVisible = false;
+        WriteRecord visible = null;
         try (Cursor cursor = engine.cursor(Family.WRITE, VersionedKey.versionsOf(userKey, at), null)) {
             for (cursor.seekToFirst(); cursor.isValid(); cursor.next()) {
-                byte[] stored = cursor.key();
-                WriteRecord record = WriteRecord.decode(VersionedKey.timestampValue(stored), cursor.value());
-                if (record.isVersion() && !sawVisible) {
-                    sawVisible = true;
-                    if (record.isPresentAt(at.millis())) {
-                        continue;
-                    }
+                WriteRecord record = WriteRecord.decode(VersionedKey.timestampValue(cursor.key()), cursor.value());
+                if (record.isVersion() && visible == null) {
+                    visible = record;
+                } else {
+                    remove(userKey, record, batches.nextGroup());
+                    removed++;
                 }
-                batch.delete(Family.WRITE, stored);
-                if (record.isLong()) {
-                    batch.delete(Family.DEFAULT, VersionedKey.at(userKey, record.startTs()));
-                }
-                removed++;
             }
         }
+        if (visible != null && !visible.isPresentAt(at.millis())) {
+            remove(userKey, visible, batches.nextGroup());
+            removed++;
+        }
         return removed;
+    }
+
+    private static void remove(byte[] userKey, WriteRecord record, WriteBatch batch) {
+        batch.delete(Family.WRITE, VersionedKey.at(userKey, record.commitTs()));
+        if (record.isLong()) {
+            batch.delete(Family.DEFAULT, VersionedKey.at(userKey, record.startTs()));
+        }
     }
 }

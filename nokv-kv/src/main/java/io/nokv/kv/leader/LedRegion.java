@@ -194,19 +194,27 @@ public final class LedRegion implements AutoCloseable {
         queue.awaitPlaced(at);
     }
 
-    /** Reads rows; null where there is none. It waits for the replication of these keys only. */
-    public List<StoredRow> get(List<byte[]> wanted, Timestamp at, LockHandler handler) {
+    /**
+     * Reads rows; null where there is none. It waits for the replication of these keys only.
+     *
+     * @param maxBytes the result ends with the row that reaches this size
+     */
+    public List<StoredRow> get(List<byte[]> wanted, Timestamp at, long maxBytes, LockHandler handler) {
         beginRead(at);
         countRead(wanted);
         List<StoredRow> rows = new ArrayList<>(wanted.size());
         Set<Timestamp> passed = new HashSet<>(0);
         Timestamp newest = Timestamp.ZERO;
-        for (byte[] key : wanted) {
+        long bytes = 0;
+        while (rows.size() < wanted.size() && bytes < maxBytes) {
+            byte[] key = wanted.get(rows.size());
             awaitLock(key, at, passed, handler);
             WriteRecord record = staged().isEmpty() ? null : staged().versionAt(key, at);
             record = record == null ? store.versionAt(key, at) : record;
             newest = record == null ? newest : Timestamp.max(newest, record.commitTs());
-            rows.add(store.rowOf(key, record, at));
+            StoredRow row = store.rowOf(key, record, at);
+            rows.add(row);
+            bytes += row == null ? 0 : row.value().length;
         }
         queue.awaitDurable(newest);
         return rows;

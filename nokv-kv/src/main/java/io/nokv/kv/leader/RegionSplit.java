@@ -37,10 +37,7 @@ final class RegionSplit {
             child.setFence(written, FenceKey.REGION_END, child.range().to());
             fences.forEach((fence, value) -> child.setFence(written, fence, value));
         }
-        WriteBatch segments = StagedWrites.cut(writes, parent.range(), boundaries);
-        if (!segments.isEmpty()) {
-            writes.submit(segments);
-        }
+        StagedWrites.cut(writes, parent.range(), boundaries);
         writes.submit(cleared);
         writes.write(written, Durability.FSYNC);
     }

@@ -306,6 +306,10 @@ public final class RegionWrites {
             // A commit with an earlier timestamp must meet the lock, and not the version that replaces it.
             queue.awaitPlaced(commitTs);
         }
+        return ResolveLock.divide(request).stream().mapToInt(this::resolveBatch).sum();
+    }
+
+    private int resolveBatch(ResolveLock.Request request) {
         LatchTable.Held held = node.latches().acquire(request.keys());
         try {
             Evaluation<Integer> evaluation = ResolveLock.evaluate(request, latestState());

@@ -16,6 +16,11 @@ public sealed interface Mutation {
         return keys;
     }
 
+    /** Returns the size of the keys and values that {@code mutations} write. */
+    static long writtenBytes(List<Mutation> mutations) {
+        return mutations.stream().filter(Mutation::writes).mapToLong(Mutation::payloadBytes).sum();
+    }
+
     /** Returns the size of the key and the value. */
     default int payloadBytes() {
         return key().length + switch (this) {

@@ -5,6 +5,7 @@ import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.WriteBatch;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,25 @@ public final class ResolveLock {
     /** @param commitTs the commit of the transaction, or null when it was rolled back */
     public record Request(List<byte[]> keys, Timestamp startTs, @Nullable Timestamp commitTs) {}
 
+    private static final int BATCH_BYTES = 4 << 20;
+
     private ResolveLock() {}
+
+    /** Divides a request into requests whose writes fit into a batch. Ending a lock writes its key twice, so it can take more bytes than the prewrite. */
+    public static List<Request> divide(Request request) {
+        List<Request> parts = new ArrayList<>(1);
+        int from = 0;
+        long bytes = 0;
+        for (int i = 0; i < request.keys.size(); i++) {
+            bytes += 2L * request.keys.get(i).length + PendingWrite.MAX_INLINE_VALUE_BYTES;
+            if (bytes >= BATCH_BYTES || i == request.keys.size() - 1) {
+                parts.add(new Request(request.keys.subList(from, i + 1), request.startTs, request.commitTs));
+                from = i + 1;
+                bytes = 0;
+            }
+        }
+        return parts;
+    }
 
     /** How many locks were ended. */
     public static Evaluation<Integer> evaluate(Request request, KeyState state) {

@@ -9,6 +9,7 @@ import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.SegmentRecord;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.percolator.ResolveLock;
+import io.nokv.kv.store.BatchCutter;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
@@ -110,18 +111,16 @@ public final class NewRegions {
 
     /** Rolls back every lock in {@code copy}, durably. That is right after a cut at a complete version, up to which all locks are resolved. */
     public static void rollBackLocks(Engine copy) {
-        WriteBatch batch = new WriteBatch();
+        BatchCutter batches = new BatchCutter(copy);
         try (Cursor locks = copy.cursor(Family.LOCK, Range.ALL, null)) {
             for (locks.seekToFirst(); locks.isValid(); locks.next()) {
                 if (!SegmentRecord.isHeader(locks.value())) {
                     ResolveLock.end(VersionedKey.beginningOf(locks.key()), LockRecord.decode(locks.value()), null,
-                            batch);
+                            batches.nextGroup());
                 }
             }
         }
-        SegmentRecord.readAll(copy, Range.ALL).forEach(segment -> segment.delete(batch));
-        if (!batch.isEmpty()) {
-            copy.write(batch, Durability.FSYNC);
-        }
+        SegmentRecord.readAll(copy, Range.ALL).forEach(segment -> segment.delete(batches.nextGroup()));
+        batches.sync();
     }
 }

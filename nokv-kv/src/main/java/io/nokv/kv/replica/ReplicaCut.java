@@ -7,8 +7,8 @@ import io.nokv.kv.layout.ChangeKey;
 import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
+import io.nokv.kv.store.BatchCutter;
 import io.nokv.lsm.Cursor;
-import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
@@ -25,8 +25,6 @@ import org.jspecify.annotations.Nullable;
  * one region and lack an older one of another, or half of a transaction. Each node therefore stores its {@link CompleteVersion}.
  */
 public final class ReplicaCut {
-    private static final int BATCH_OPS = 10_000;
-
     /**
      * The result of a cut.
      *
@@ -115,7 +113,7 @@ public final class ReplicaCut {
     public static Result apply(Engine copy, Timestamp version) {
         long newest = 0;
         long dropped = 0;
-        WriteBatch batch = new WriteBatch();
+        BatchCutter batches = new BatchCutter(copy);
         try (Cursor rows = copy.cursor(Family.WRITE, Range.ALL, null)) {
             for (rows.seekToFirst(); rows.isValid(); rows.next()) {
                 byte[] key = rows.key();
@@ -131,19 +129,18 @@ public final class ReplicaCut {
                     newest = row.isVersion() ? commitTs : newest;
                     continue;
                 }
+                WriteBatch batch = batches.nextGroup();
                 if (row.isLong()) {
                     batch.delete(Family.DEFAULT, VersionedKey.withTimestamp(VersionedKey.prefixOf(key), row.startTs()));
                 }
                 batch.put(Family.WRITE, key, WriteRecord.rollback(row.commitTs()).encode());
-                if (++dropped % BATCH_OPS == 0) {
-                    copy.write(batch, Durability.FSYNC);
-                    batch = new WriteBatch();
-                }
+                dropped++;
             }
         }
         if (dropped > 0) {
             Range changes = ChangeKey.range(version, Timestamp.MAX.previous());
-            copy.write(batch.deleteRange(Family.DEFAULT, changes.from(), changes.to()), Durability.FSYNC);
+            batches.nextGroup().deleteRange(Family.DEFAULT, changes.from(), changes.to());
+            batches.sync();
         }
         return new Result(new Timestamp(newest), dropped);
     }

@@ -165,20 +165,36 @@ public final class ReplicatedEngine extends RegionEngine {
             }
             long number = last + 1;
             byte[] command = WriteCommand.batch(token, number, batch, layout);
-            mine = new InFlight(number, batch, command.length, scheduler.promise());
-            if (observer != null) {
-                observer.applying(batch);
+            if (command.length > RaftStore.MAX_COMMAND_BYTES) {
+                throw new NokvException(FailureCode.TOO_LARGE, "a write of " + command.length + " bytes to region "
+                        + region.regionId() + " exceeds the cluster's limit of " + RaftStore.MAX_COMMAND_BYTES
+                        + " bytes; split the transaction into several");
             }
-            pending.add(batch.ops(), number);
+            mine = new InFlight(number, batch, command.length, scheduler.promise());
+            outcome = propose(batch, command);
             inFlight.add(mine);
             inFlightBytes += mine.bytes;
             last = number;
-            outcome = store.propose(region, command);
+            pending.add(batch.ops(), number);
         } finally {
             guard.unlock();
         }
         outcome.whenDone((what, failure) -> settled(mine, what, failure));
         return mine;
+    }
+
+    /** Passes a batch to Raft. If this throws, the batch has left no trace. */
+    private Promise<ProposalOutcome> propose(WriteBatch batch, byte[] command) {
+        if (observer == null) {
+            return store.propose(region, command);
+        }
+        observer.applying(batch);
+        try {
+            return store.propose(region, command);
+        } catch (RuntimeException | Error e) {
+            observer.refused(batch);
+            throw e;
+        }
     }
 
     /** Waits until Raft has room for a batch. A refusal would end this leadership, and the next one could repeat the same writes. */

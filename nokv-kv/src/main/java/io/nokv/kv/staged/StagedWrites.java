@@ -16,6 +16,7 @@ import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.percolator.Prewrite;
 import io.nokv.kv.percolator.SegmentBody;
+import io.nokv.kv.store.BatchCutter;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;
@@ -301,28 +302,29 @@ public final class StagedWrites {
     }
 
     /**
-     * Returns the writes that cut each segment of a region at the boundaries of a split. The caller must exclude other writes.
+     * Cuts each segment of a region at the boundaries of a split, without waiting for durability. The caller must exclude other writes.
      *
      * @param range the engine keys of the region
      * @param boundaries ascending engine keys
      */
-    public static WriteBatch cut(Engine engine, KeyRange range, List<byte[]> boundaries) {
+    public static void cut(Engine engine, KeyRange range, List<byte[]> boundaries) {
         List<byte[]> cuts = boundaries.stream().map(VersionedKey::beginningOf).toList();
         List<KeyRange> parts = IntStream.rangeClosed(0, cuts.size())
                 .mapToObj(
                         i -> new KeyRange(i == 0 ? Bytes.EMPTY : cuts.get(i - 1), i < cuts.size() ? cuts.get(i) : null))
                 .toList();
-        WriteBatch batch = new WriteBatch();
+        BatchCutter batches = new BatchCutter(engine);
         for (SegmentRecord header : SegmentRecord.readAll(engine, new Range(range.from(), range.to()))) {
             if (parts.stream().anyMatch(part -> part.contains(header.first()) && part.contains(header.last()))) {
                 continue;
             }
             SegmentBody whole = new SegmentBody(engine.get(Family.DEFAULT, header.key(), null));
+            WriteBatch batch = batches.nextGroup();
             // The first part has the key of the whole, and replaces it.
             parts.stream().map(whole::within).filter(body -> body.bytes().length > 0)
                     .forEach(body -> SegmentRecord.of(header.startTs(), header.pass(), body.keys()).put(body.bytes(),
                             batch));
         }
-        return batch;
+        batches.flush();
     }
 }

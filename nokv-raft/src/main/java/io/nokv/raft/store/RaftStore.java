@@ -1,5 +1,6 @@
 package io.nokv.raft.store;
 
+import io.nokv.base.port.Net;
 import io.nokv.base.port.Promise;
 import io.nokv.lsm.Engine;
 import io.nokv.raft.region.RegionDescriptor;
@@ -13,6 +14,9 @@ import java.util.List;
  * only for a caller's mistake (INVALID_ARGUMENT) or a broken store. Refusals are values.
  */
 public interface RaftStore extends AutoCloseable {
+    /** The size limit of a command. It leaves room for the headers of the message that replicates the command. */
+    int MAX_COMMAND_BYTES = Net.MAX_MESSAGE_BYTES - 256;
+
     /**
      * Brings back what the engine holds and begins to take part. Waits for that. The regions are back when this returns; what did
      * not come back is in {@link #execution()}. CORRUPTION when the log is not whole.
@@ -44,7 +48,7 @@ public interface RaftStore extends AutoCloseable {
      * Has {@code command} carried out by all replicas of the region, once, in the order of its log. It is handed to the
      * {@link Applier} as it is; nobody may change it any more.
      *
-     * @param command 64 MiB at most
+     * @param command at most {@link #MAX_COMMAND_BYTES}
      */
     Promise<ProposalOutcome> propose(RegionHeader header, byte[] command);
 

@@ -88,7 +88,7 @@ public record GrpcNetOptions(String clusterId, String host, int port, int loops,
 
     /** Loopback and a port the system chooses, one thread, messages up to 64 MiB in frames of 256 KiB. */
     public static GrpcNetOptions of(String clusterId) {
-        return new GrpcNetOptions(clusterId, "127.0.0.1", 0, 1, 64 << 20, 256 << 10,
+        return new GrpcNetOptions(clusterId, "127.0.0.1", 0, 1, Net.MAX_MESSAGE_BYTES, 256 << 10,
                 new LaneLimit(16_384, 4 << 20), new LaneLimit(65_536, 64 << 20), new LaneLimit(4_096, 16 << 20),
                 Duration.ofSeconds(2), Duration.ofMillis(20), Duration.ofSeconds(1), Duration.ofSeconds(5),
                 Duration.ofSeconds(5), Duration.ofMinutes(5));

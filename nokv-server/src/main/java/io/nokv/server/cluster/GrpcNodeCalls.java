@@ -35,7 +35,6 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("ArrayRecordComponent") // These records are never compared.
 final class GrpcNodeCalls implements NodeCalls {
-    private static final int MAX_REQUEST_BYTES = 60 << 20;
     private static final String SERVICE = "nokv.cluster.v1.NodeCalls";
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new MethodDescriptor.Marshaller<>() {
         @Override
@@ -112,13 +111,7 @@ final class GrpcNodeCalls implements NodeCalls {
     @Override
     public Promise<byte[]> call(long node, byte[] request) {
         Promise<byte[]> answer = scheduler.promise();
-        if (request.length > MAX_REQUEST_BYTES) {
-            answer.fail(new NokvException(FailureCode.TOO_LARGE,
-                    "transaction of " + request.length + " bytes exceeds the cluster's limit of " + MAX_REQUEST_BYTES
-                            + " bytes"));
-        } else {
-            connections.computeIfAbsent(node, Connection::new).send(request, answer);
-        }
+        connections.computeIfAbsent(node, Connection::new).send(request, answer);
         return answer;
     }
 

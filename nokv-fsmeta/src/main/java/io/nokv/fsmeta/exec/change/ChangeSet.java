@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.error.NokvException;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mutation;
@@ -27,6 +28,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -116,6 +118,32 @@ public final class ChangeSet {
                     "a transaction can write at most " + maxKeys + " rows"
                             + (txn.spillable() == null ? " in this store; split it into several" : ""));
         }
+        requireCommittable(0);
+    }
+
+    /** Fails with TOO_LARGE if one commit cannot hold the writes, the events and {@code moreBytes}. */
+    public void requireCommittable(long moreBytes) {
+        try {
+            if (!trial) {
+                txn.requireCommittable(events.unpagedBytes() + moreBytes);
+            }
+        } catch (NokvException e) {
+            throw NamespaceException.of(e);
+        }
+    }
+
+    /**
+     * Runs {@code step} for the first of {@code items}, until the transaction is large enough for background work. One step can write thousands of rows.
+     *
+     * @return how many items it took; at least one, unless there is none
+     */
+    public <T> int fill(List<T> items, Consumer<T> step) {
+        int taken = 0;
+        while (taken < items.size() && (taken == 0
+                || (txn.size() < Limits.BACKGROUND_KEYS && txn.bufferedBytes() < Limits.BACKGROUND_BYTES))) {
+            step.accept(items.get(taken++));
+        }
+        return taken;
     }
 
     boolean isTooLarge() {

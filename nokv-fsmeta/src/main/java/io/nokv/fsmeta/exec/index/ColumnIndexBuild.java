@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.exec.change.MountChanges;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.ColumnIndexRows;
 import io.nokv.fsmeta.record.DentryRecord;
 import io.nokv.fsmeta.record.IndexRecord;
@@ -31,6 +32,7 @@ final class ColumnIndexBuild implements MountIndexes.Build {
     private final List<Long> directories = new ArrayList<>();
     private byte[] lastStart = Bytes.EMPTY;
     private int rowsPerStep = MAX_SCANNED;
+    private long entryBytes;
 
     ColumnIndexBuild(ColumnIndexRows index, Scheduler scheduler) {
         this.index = index;
@@ -65,6 +67,7 @@ final class ColumnIndexBuild implements MountIndexes.Build {
     /** Collects the entries of the next rows. Returns the first key that was not read, or null at the end. */
     private byte @Nullable [] read(MountChanges m, byte[] start) {
         entries.clear();
+        entryBytes = 0;
         sources.clear();
         directories.clear();
         byte[] mountPrefix = Keys.mountPrefix(m.mount);
@@ -72,7 +75,7 @@ final class ColumnIndexBuild implements MountIndexes.Build {
             for (int seen = 0; rows.next(); seen++) {
                 scheduler.makeWay();
                 byte[] key = rows.key();
-                if (seen == rowsPerStep) {
+                if (seen == rowsPerStep || entryBytes >= Limits.BACKGROUND_BYTES) {
                     return key;
                 }
                 switch (ColumnIndexRows.kindOf(key, mountPrefix)) {
@@ -113,6 +116,7 @@ final class ColumnIndexBuild implements MountIndexes.Build {
     private void add(byte @Nullable [] entry, byte[] source) {
         if (entry != null) {
             entries.add(entry);
+            entryBytes += entry.length + source.length;
             sources.add(source);
         }
     }

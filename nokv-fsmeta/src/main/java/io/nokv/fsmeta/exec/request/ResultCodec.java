@@ -51,6 +51,15 @@ final class ResultCodec {
         return out.toBytes();
     }
 
+    /** Returns a lower bound of the encoded size of a result. */
+    static int minBytes(MutationResult result) {
+        return targetBytes(result.entry()) + targetBytes(result.replaced());
+    }
+
+    private static int targetBytes(Entry entry) {
+        return entry == null || entry.attributes().type() != FileType.SYMLINK ? 0 : entry.attributes().target().length;
+    }
+
     /** Encodes the rejection of a whole request: no results, then the reason and the message. */
     static byte[] encode(NamespaceException rejection) {
         ByteWriter out = new ByteWriter(128);

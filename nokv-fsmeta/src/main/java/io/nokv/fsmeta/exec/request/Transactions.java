@@ -219,7 +219,15 @@ public final class Transactions {
         List<MutationResult> results = new ArrayList<>(steps.size());
         BatchPrefetch.before(changes, steps);
         GuardedSteps guarded = new GuardedSteps(changes, views);
-        Consumer<Operation> single = step -> results.add(step(changes, guarded, steps.size(), step, subtree, results));
+        long[] resultBytes = {0};
+        Consumer<Operation> single = step -> {
+            results.add(step(changes, guarded, steps.size(), step, subtree, results));
+            if (remembered != null) {
+                // The commit stores the results too.
+                resultBytes[0] += ResultCodec.minBytes(results.getLast());
+                changes.requireCommittable(resultBytes[0]);
+            }
+        };
         if (guarded.isUnrestricted()) {
             SiblingBatch.applyAll(changes, steps, results, () -> {}, single);
         } else {
@@ -232,6 +240,7 @@ public final class Transactions {
         }
         if (remembered != null) {
             remembered.remember(results, options.requestTtlMillis());
+            changes.requireCommittable(0);
         }
         return new Answers(results, 0);
     }

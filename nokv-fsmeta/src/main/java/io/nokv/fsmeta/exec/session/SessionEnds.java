@@ -57,22 +57,22 @@ final class SessionEnds {
                 left.add(file);
             }
         });
-        for (int from = 0; from < left.size() && !worker.shouldStop(mount); from += STEPS) {
-            close(mount.name(), left.subList(from, Math.min(left.size(), from + STEPS)));
+        for (int from = 0; from < left.size() && !worker.shouldStop(mount);) {
+            from += close(mount.name(), left.subList(from, Math.min(left.size(), from + STEPS)));
         }
         return BackgroundRounds.NEVER;
     }
 
-    private void close(String mount, List<RowKey.SessionFile> files) {
-        transactions.run(changes -> {
+    /** Closes as many of the files as fit into one transaction, and returns their number. */
+    private int close(String mount, List<RowKey.SessionFile> files) {
+        return transactions.run(changes -> {
             MountChanges m = changes.on(mount);
-            for (RowKey.SessionFile file : files) {
+            return changes.fill(files, file -> {
                 ports.scheduler().makeWay();
                 if (m.txn.get(Keys.openFile(m.mount, file.inode(), file.session())) != null) {
                     OpenFiles.release(m, file.inode(), file.session());
                 }
-            }
-            return null;
-        });
+            });
+        }).value();
     }
 }

@@ -11,6 +11,12 @@ public final class Limits {
 
     /** Keys one transaction may write or check. */
     public static final int MAX_TRANSACTION_KEYS = 100_000;
+    /** A transaction of background work takes no further step once it has this many keys. */
+    public static final int BACKGROUND_KEYS = 20_000;
+
+    /** A transaction of background work takes no further step once it has this many bytes. */
+    public static final int BACKGROUND_BYTES = 4 << 20;
+
     /** The number of column indexes that each allow a transaction {@link #MAX_TRANSACTION_KEYS} more keys. */
     public static final int MAX_ALLOWED_INDEXES = 7;
 

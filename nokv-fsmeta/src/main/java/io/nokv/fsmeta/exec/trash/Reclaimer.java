@@ -41,7 +41,6 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
 
 /**
@@ -184,18 +183,18 @@ public final class Reclaimer {
     private void closeFiles(Mounts.Registered mount) {
         List<RowKey.SessionFile> open = new ArrayList<>();
         SessionFiles.forEach(runner.latest(), mount.mount(), open::add);
-        open.stream().gather(Gatherers.windowFixed(STEPS)).forEach(files -> {
+        for (int done = 0; done < open.size();) {
+            List<RowKey.SessionFile> files = open.subList(done, Math.min(open.size(), done + STEPS));
             ChangeSet[] changes = new ChangeSet[1];
-            attempts.run(txn -> {
+            done += attempts.run(txn -> {
                 changes[0] = changeSets.begin(txn).reclaiming();
-                for (RowKey.SessionFile file : files) {
+                return changes[0].fill(files, file -> {
                     if (txn.get(Keys.openFile(file.mount(), file.inode(), file.session())) != null) {
                         OpenFiles.release(changes[0].on(mount.name()), file.inode(), file.session());
                     }
-                }
-                return null;
-            }, _ -> changes[0].commit());
-        });
+                });
+            }, _ -> changes[0].commit()).value();
+        }
     }
 
     private NamespaceReads latest(Mounts.Registered mount) {
@@ -289,22 +288,26 @@ public final class Reclaimer {
 
     /** @param rest the length of the pause afterwards, as a multiple of the time worked */
     private void apply(List<Mutation> steps, int rest) {
-        if (steps.isEmpty()) {
-            return;
+        for (int done = 0; done < steps.size();) {
+            done += applyFirst(steps.subList(done, steps.size()), rest);
         }
+    }
+
+    /** Commits as many of the steps as fit into one transaction, and returns their number. */
+    private int applyFirst(List<Mutation> steps, int rest) {
         long began = ports.clock().monotonicNanos();
         ChangeSet[] changes = new ChangeSet[1];
-        attempts.run(txn -> {
+        int taken = attempts.run(txn -> {
             changes[0] = changeSets.begin(txn).reclaiming();
             BatchPrefetch.before(changes[0], steps);
-            for (Mutation step : steps) {
+            return changes[0].fill(steps, step -> {
                 ports.scheduler().makeWay();
                 changes[0].apply(step);
-            }
-            return null;
-        }, _ -> changes[0].commit());
+            });
+        }, _ -> changes[0].commit()).value();
         if (rest > 0) {
             ports.scheduler().pause(rest * (ports.clock().monotonicNanos() - began));
         }
+        return taken;
     }
 }

@@ -57,8 +57,6 @@ import java.util.stream.Stream;
 
 /** The store: it creates and connects its parts, and implements the public methods. Thread-safe. */
 final class HostedStore implements RaftStore, RaftLogs.Listener {
-    private static final int MOST_COMMAND_BYTES = 64 << 20;
-
     private final RaftStoreSetup setup;
     private final StoreRules rules;
     private final Counters counters = new Counters();
@@ -247,9 +245,9 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
 
     @Override
     public Promise<ProposalOutcome> propose(RegionHeader header, byte[] command) {
-        if (command.length > MOST_COMMAND_BYTES) {
+        if (command.length > MAX_COMMAND_BYTES) {
             throw NokvException.invalid("cannot replicate a write: a Raft command of " + command.length
-                    + " bytes is too long; the limit is " + MOST_COMMAND_BYTES + " bytes");
+                    + " bytes is too long; the limit is " + MAX_COMMAND_BYTES + " bytes");
         }
         RegionRefusal refusal = admit(header);
         HostedRegion region = table.region(header.regionId());

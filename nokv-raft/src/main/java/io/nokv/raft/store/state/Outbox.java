@@ -2,6 +2,7 @@ package io.nokv.raft.store.state;
 
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.port.Net;
+import io.nokv.raft.core.Entry;
 import io.nokv.raft.core.Message;
 import io.nokv.raft.region.RegionEpoch;
 import java.util.TreeMap;
@@ -25,6 +26,10 @@ public final class Outbox {
     public void add(long toStore, long region, RegionEpoch epoch, Message message) {
         boolean hurry = isUrgent(message);
         ByteWriter frame = (hurry ? urgent : normal).computeIfAbsent(toStore, _ -> new ByteWriter(512));
+        if (message instanceof Message.Append append && Entry.bytes(append.entries()) >= frameBytes) {
+            // Together with earlier messages, the largest entry would exceed the network's limit.
+            send(toStore, Net.Lane.NORMAL, frame);
+        }
         if (frame.size() == 0) {
             frame.u8(Frames.RAFT);
         }

@@ -9,7 +9,8 @@ import java.util.function.BiConsumer;
 /**
  * The network of a world. Every link has its own delay, loss and duplication; messages overtake each other when their
  * delays say so; links can be cut in one direction or both. Delivery is on a flow of the receiving node, one message at
- * a time per sender. A message to a node that is dead or does not listen is lost. Lanes make no difference here: any
+ * a time per sender. A message to a node that is dead or does not listen is lost, and so is
+ * one above {@link Net#MAX_MESSAGE_BYTES}. Lanes make no difference here: any
  * message may overtake any other.
  */
 public final class SimNet implements Net {
@@ -139,7 +140,7 @@ public final class SimNet implements Net {
         Pair pair = new Pair(fromNode, toNode);
         Link link = links.getOrDefault(pair, usual);
         onSend.accept(fromNode, toNode);
-        boolean lost = cuts.containsKey(pair) || random.chance(link.loss);
+        boolean lost = message.length > MAX_MESSAGE_BYTES || cuts.containsKey(pair) || random.chance(link.loss);
         int copies = lost ? 0 : random.chance(link.duplication) ? 2 : 1;
         world.note("send", fromNode, toNode, copies);
         for (int i = 0; i < copies; i++) {

@@ -211,6 +211,10 @@ final class SimCalls {
     }
 
     private void send(Message message) {
+        if (message.bytes.length > (message.isResponse ? NodeCalls.MAX_RESPONSE_BYTES : NodeCalls.MAX_REQUEST_BYTES)) {
+            throw new AssertionError("a message of " + message.bytes.length + " bytes for call " + message.call()
+                    + " would break a real connection");
+        }
         world.note(message.isResponse ? "respond" : "call", message.caller(), message.callee(), message.request()[0]);
         for (Consumer<Message> observer : List.copyOf(observers)) {
             observer.accept(message);
