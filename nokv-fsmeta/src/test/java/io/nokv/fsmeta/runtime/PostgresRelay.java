@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.runtime;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nokv.kv.postgres.PostgresAddress;
@@ -23,7 +24,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -100,7 +103,9 @@ public final class PostgresRelay implements AutoCloseable {
     private final int serverPort;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final Queue<Delayed> delayed = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger largestResponse = new AtomicInteger();
     private volatile Function<Request, Fault> faults = _ -> null;
+    private volatile UnaryOperator<String> rewriter = UnaryOperator.identity();
 
     public PostgresRelay(int serverPort) {
         this.serverPort = serverPort;
@@ -121,6 +126,16 @@ public final class PostgresRelay implements AutoCloseable {
     /** Sets the function that chooses the fault of each request, or null for none. It may block. */
     public void inject(Function<Request, Fault> chooser) {
         faults = chooser;
+    }
+
+    /** Replaces {@code text} in every statement, to imitate another database. */
+    public void rewrite(String text, String replacement) {
+        rewriter = sql -> sql.replace(text, replacement);
+    }
+
+    /** Returns the size in bytes of the largest response so far. */
+    public int largestResponse() {
+        return largestResponse.get();
     }
 
     /** Fails the next request at {@code point}. Returns a flag that is set when it has. */
@@ -207,18 +222,20 @@ public final class PostgresRelay implements AutoCloseable {
                 return false;
             }
             response.writeBytes(READY);
+            largestResponse.accumulateAndGet(response.size(), Math::max);
             client.getOutputStream().write(response.toByteArray());
         }
     }
 
-    private static Point readRequest(DataInputStream in, Map<String, Point> statements, ByteArrayOutputStream request)
+    private Point readRequest(DataInputStream in, Map<String, Point> statements, ByteArrayOutputStream request)
             throws IOException {
         request.reset();
         Point point = Point.OTHER;
         while (true) {
             int type = in.readByte();
             byte[] body = in.readNBytes(in.readInt() - 4);
-            request.writeBytes(message(type, body));
+            request.writeBytes(message(type,
+                    type == 'P' ? rewriter.apply(new String(body, ISO_8859_1)).getBytes(ISO_8859_1) : body));
             // Parse starts with the statement's name and text, Bind with the names of the portal and the statement.
             String[] strings = new String(body, 0, Math.min(body.length, 4096), UTF_8).split("\0", 3);
             if (type == 'P') {

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
@@ -105,8 +106,12 @@ class SharedPostgresTest {
     }
 
     private void awaitLockWait() {
-        Await.until("a wait for a lock", () -> stores.count("SELECT count(*) FROM pg_stat_activity"
-                + " WHERE wait_event_type = 'Lock' AND datname = current_database()") > 0);
+        Await.until("a wait for a lock", this::isWaitingForLock);
+    }
+
+    private boolean isWaitingForLock() {
+        return stores.count("SELECT count(*) FROM pg_stat_activity"
+                + " WHERE wait_event_type = 'Lock' AND datname = current_database()") > 0;
     }
 
     @Test
@@ -182,6 +187,32 @@ class SharedPostgresTest {
         resumed.complete(null);
         assertTrue(stalled.get() < inserted.get());
         assertEquals(2, stores.count("SELECT count(*) FROM nokv.rows"));
+    }
+
+    /** CockroachDB takes no lock on a row that an upsert leaves unchanged. */
+    @Test
+    void additionsToOneCounterAreOrderedWhereAnIdleUpsertTakesNoLock() throws Exception {
+        for (Server server : List.of(first, second)) {
+            server.relay().rewrite("DO UPDATE SET version = excluded.version WHERE false", "DO NOTHING");
+        }
+        Txn creating = third.runner().begin();
+        creating.put(key("counter"), new CounterRecord(new byte[1], 0).encode());
+        commit(creating);
+        Txn one = increment(first);
+        Txn other = increment(second);
+        Future<Long> stalled = stall(first, () -> commit(one));
+        Future<Long> later = pool.submit(() -> commit(other));
+        Await.until("the second addition to wait or end", () -> later.isDone() || isWaitingForLock());
+        resumed.complete(null);
+        stalled.get();
+        later.get();
+        assertEquals(2, CounterRecord.decode(third.runner().latest().get(key("counter"))).slot(0));
+    }
+
+    private static Txn increment(Server server) {
+        Txn txn = server.runner().begin();
+        txn.add(key("counter"), List.of(CounterRecord.Delta.add(0, 1)));
+        return txn;
     }
 
     @Test

@@ -86,11 +86,12 @@ final class ActiveServers {
             write.add(new Query("UPDATE nokv.writers SET owner = ?, version = ? WHERE slot = ?", id, version,
                     (long) slots.getFirst()));
             write.add(new Query("UPDATE nokv.store SET leader = ?, place = 'the active servers in nokv.servers',"
-                    + " token = token + 1, until = " + Lease.until(options.leaseMillis()) + ", " + Schema.RAISE_FORMAT
+                    + " token = token + 1, until = " + Lease.until(options.leaseMillis())
                     + ", forgotten = CASE WHEN forgotten = 0 THEN ? ELSE forgotten END, lifetime = ?", group, version,
                     lifetime));
             write.add(new Query("INSERT INTO nokv.servers VALUES (?, ?, ?, ?, " + Lease.until(options.leaseMillis())
-                    + ", ?, ?, ?) ON CONFLICT (id) DO UPDATE SET until = excluded.until", id, store.token,
+                    + ", ?, ?, ?, " + Schema.FORMAT + ") ON CONFLICT (id) DO UPDATE SET until = excluded.until", id,
+                    store.token,
                     options.place(), options.address(), lifetime, store.safePoint, store.safePoint));
             List<ActiveServer> servers = write.query(ActiveServer.ALL, ActiveServer::parse);
             write.commit().run(connection);

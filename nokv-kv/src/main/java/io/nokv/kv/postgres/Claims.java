@@ -12,7 +12,13 @@ final class Claims {
     private static final int MAX_BLOCK = 64;
     private static final int MAX_CACHED = 4_096;
     private static final int DELETE_STEP = 5_000;
-    private static final String CLAIM = "INSERT INTO nokv.claims AS c (key, next, used) VALUES (?, ?, now())"
+    /**
+     * A counter moves to a new row every 1,024 numbers, because PostgreSQL may have to keep and pass all replaced versions of a row. The new row
+     * continues after the previous one.
+     */
+    private static final int GENERATION_BITS = 10;
+    private static final String CLAIM = "INSERT INTO nokv.claims AS c (key, next, used)"
+            + " VALUES (?, greatest(?, (SELECT next FROM nokv.claims WHERE key = ?)) + ?, now())"
             + " ON CONFLICT (key) DO UPDATE SET next = greatest(c.next + ?, excluded.next), used = now() RETURNING next";
     private static final Query ASYNCHRONOUS = new Query("SELECT set_config('synchronous_commit', 'off', true)");
 
@@ -40,9 +46,11 @@ final class Claims {
             }
         }
         int size = Math.max(count, last.nextSize);
+        long generation = floor >>> GENERATION_BITS;
         long end = lease.connections.call(connection -> {
             Script script = new Script().begin().discard(ASYNCHRONOUS);
-            List<Long> next = script.query(new Query(CLAIM, key, floor + size, (long) size), row -> row.getLong(1));
+            List<Long> next = script.query(new Query(CLAIM, rowKey(key, generation), floor, rowKey(key, generation - 1),
+                    (long) size, (long) size), row -> row.getLong(1));
             script.commit().run(connection);
             return next.getFirst();
         });
@@ -54,6 +62,10 @@ final class Claims {
             }
         }
         return first;
+    }
+
+    private static byte[] rowKey(byte[] key, long generation) {
+        return ByteBuffer.allocate(key.length + Long.BYTES).put(key).putLong(generation).array();
     }
 
     /** Deletes the counters that were not used for an hour. */

@@ -18,17 +18,26 @@ import java.util.stream.Stream;
 final class CommitBatch {
     /** Follows an update named {@code led}, and writes only if that has changed a row. */
     private static final String WRITES =
-            // Older versions: those that the table has, and those that came and went within this batch.
-            " older AS (INSERT INTO nokv.past (key, version, expires, value, replaced)"
-                    + " SELECT r.key, r.version, r.expires, r.value, o.replaced FROM led,"
-                    + " unnest(?::bytea[], ?::bigint[]) AS o (key, replaced) JOIN nokv.rows AS r ON r.key = o.key"
-                    + " WHERE r.value IS NOT NULL UNION ALL SELECT p.key, p.version, p.expires, p.value, p.replaced FROM led,"
+            // Each key with its stored version, if that has a value, and with the place of its new version.
+            " n AS (SELECT k.*, o.version AS old_version, o.expires AS old_expires, o.value AS old_value,"
+                    + " coalesce(o.is_hot, false) AS was_hot, k.placement = " + HotRows.Placement.HOT.ordinal()
+                    + " OR k.placement = " + HotRows.Placement.UNCHANGED.ordinal()
+                    + " AND coalesce(o.is_hot, false) AS is_hot FROM led CROSS JOIN"
+                    + " unnest(?::bytea[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bytea[], ?::bigint[], ?::bigint[])"
+                    + " AS k (key, version, base, expires, value, replaced, placement) LEFT JOIN LATERAL (SELECT * FROM "
+                    + HotRows.NEWEST + " AS r WHERE k.replaced <> 0 AND r.key = k.key LIMIT 1) AS o ON true),"
+                    // The replaced versions, the new versions of hot keys, and those that came and went within this batch.
+                    + " older AS (INSERT INTO nokv.past (key, version, base, expires, value, replaced)"
+                    + " SELECT key, old_version, NULL::bigint, old_expires, CASE WHEN NOT was_hot THEN old_value END,"
+                    + " replaced FROM n WHERE old_value IS NOT NULL UNION ALL SELECT key, version, base, expires, value, "
+                    + HotRows.NOT_REPLACED + " FROM n WHERE is_hot"
+                    + " UNION ALL SELECT p.key, p.version, NULL, p.expires, p.value, p.replaced FROM led,"
                     + " unnest(?::bytea[], ?::bigint[], ?::bigint[], ?::bytea[], ?::bigint[])"
-                    + " AS p (key, version, expires, value, replaced)),"
-                    + " written AS (INSERT INTO nokv.rows (key, version, base, expires, value)"
-                    + " SELECT n.key, n.version, n.base, n.expires, n.value FROM led,"
-                    + " unnest(?::bytea[], ?::bigint[], ?::bigint[], ?::bigint[], ?::bytea[])"
-                    + " AS n (key, version, base, expires, value) ON CONFLICT (key) DO UPDATE SET version = excluded.version,"
+                    + " AS p (key, version, expires, value, replaced)" + HotRows.REPLACE + "),"
+                    + " written AS (INSERT INTO nokv.rows (key, version, base, expires, value) SELECT key,"
+                    + " CASE WHEN is_hot THEN " + HotRows.MARKER + " ELSE version END, base, expires,"
+                    + " CASE WHEN is_hot THEN ''::bytea ELSE value END FROM n WHERE NOT (was_hot AND is_hot)"
+                    + " ON CONFLICT (key) DO UPDATE SET version = excluded.version,"
                     + " base = excluded.base, expires = excluded.expires, value = excluded.value),"
                     + " garbage AS (INSERT INTO nokv.leftovers (at, key) SELECT g.at, g.key FROM led,"
                     + " unnest(?::bigint[], ?::bytea[]) AS g (at, key) ON CONFLICT (at, key) DO NOTHING),"
@@ -41,9 +50,12 @@ final class CommitBatch {
 
     private record Leftover(long at, byte[] key) {}
 
+    /** The stored version of a key, and the commit that replaces it. */
+    private record Replaced(Timestamp version, long at) {}
+
     private final Map<byte[], WriteRecord> rows = new TreeMap<>(Bytes.ORDER);
-    /** When the stored versions of keys were replaced. */
-    private final Map<byte[], Long> replaced = new TreeMap<>(Bytes.ORDER);
+    /** Has only the keys that have a stored value. */
+    private final Map<byte[], Replaced> replaced = new TreeMap<>(Bytes.ORDER);
     private final List<PastRow> past = new ArrayList<>();
     /** The last row in {@link #past} of each key. */
     private final Map<byte[], PastRow> lastPast = new TreeMap<>(Bytes.ORDER);
@@ -85,7 +97,7 @@ final class CommitBatch {
             if (ofBatch != null && ofBatch.value() != null) {
                 addPast(key, ofBatch, commitTs.value());
             } else if (ofBatch == null && before != null && before.value() != null) {
-                replaced.put(key, commitTs.value());
+                replaced.put(key, new Replaced(before.commitTs(), commitTs.value()));
             }
             if (record.value() == null) {
                 leftovers.add(new Leftover(commitTs.value(), key));
@@ -124,17 +136,27 @@ final class CommitBatch {
         Object[] decided = decisions.isEmpty()
                 ? new Object[0]
                 : new Object[]{decisions.keySet().toArray(Long[]::new), decisions.values().toArray(Long[]::new)};
-        Object[] writes = {bytes(replaced.entrySet(), Map.Entry::getKey),
-                longs(replaced.entrySet(), Map.Entry::getValue),
-                bytes(past, PastRow::key), longs(past, PastRow::version), longs(past, PastRow::expires),
-                bytes(past, PastRow::value), longs(past, PastRow::replaced),
-                bytes(rows.entrySet(), Map.Entry::getKey), longs(rows.values(), row -> row.commitTs().value()),
+        Object[] writes = {bytes(rows.entrySet(), Map.Entry::getKey),
+                longs(rows.values(), row -> row.commitTs().value()),
                 longs(rows.values(), row -> row.replacedAt().value()),
                 longs(rows.values(), WriteRecord::expiresAtMillis), bytes(rows.values(), WriteRecord::value),
+                longs(rows.keySet(), this::replacedAt), longs(rows.keySet(), this::placement),
+                bytes(past, PastRow::key), longs(past, PastRow::version), longs(past, PastRow::expires),
+                bytes(past, PastRow::value), longs(past, PastRow::replaced),
                 longs(leftovers, Leftover::at), bytes(leftovers, Leftover::key),
                 longs(changes, Told::version), bytes(changes, Told::annotation)};
         return new Query(led + WRITES + (decisions.isEmpty() ? "" : DECISIONS) + " SELECT batch FROM led",
                 Stream.of(guardParameters, writes, decided).flatMap(Arrays::stream).toArray());
+    }
+
+    private long replacedAt(byte[] key) {
+        Replaced stored = replaced.get(key);
+        return stored == null ? 0 : stored.at;
+    }
+
+    private long placement(byte[] key) {
+        Replaced stored = replaced.get(key);
+        return (stored == null ? HotRows.Placement.COLD : HotRows.place(key, rows.get(key), stored.version)).ordinal();
     }
 
     private static <T> byte[][] bytes(Collection<T> of, Function<T, byte[]> column) {

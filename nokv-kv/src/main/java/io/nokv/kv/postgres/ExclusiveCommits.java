@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * possible. It is then one statement on top of its predecessor. Not thread-safe.
  */
 final class ExclusiveCommits implements GroupCommit.Target {
-    private static final String GUARD = "UPDATE nokv.store SET batch = ?, until = " + ExclusiveLease.UNTIL
-            + ", timestamps = greatest(timestamps, ?) WHERE leader = ? AND token = ? AND batch = ?";
+    private static final String GUARD = StoreRow.update("batch = ?, until = " + ExclusiveLease.UNTIL
+            + ", timestamps = greatest(timestamps, ?)") + " AND leader = ? AND token = ? AND batch = ?";
 
     private final BatchWriter writer;
     private final KnownRows known;

@@ -65,7 +65,7 @@ final class ExclusiveLease extends Lease {
     static ExclusiveLease take(Connections connections, Ports ports, String place, Consumer<String> whenEnded) {
         String leader = newId(ports);
         Query take = new Query("UPDATE nokv.store SET leader = ?, place = ?, token = token + 1, until = " + UNTIL
-                + ", " + Schema.RAISE_FORMAT + ", lifetime = " + Schema.LAST_LIFETIME
+                + ", lifetime = " + Schema.LAST_LIFETIME
                 + " WHERE leader IN ('', ?) OR until < now() RETURNING token, batch, timestamps, safe_point, forgotten,"
                 + " (SELECT coalesce(max(version), 0) FROM nokv.changes), lifetime", leader, place, leader);
         long sent = ports.clock().bootNanos();
@@ -171,8 +171,8 @@ final class ExclusiveLease extends Lease {
         parameters[values.length] = leader;
         parameters[values.length + 1] = expected.token();
         parameters[values.length + 2] = expected.batch();
-        Query.Result<Position> result = new Query("UPDATE nokv.store SET " + assignments
-                + " WHERE leader = ? AND token >= ? AND batch >= ? RETURNING token, batch", parameters)
+        Query.Result<Position> result = new Query(StoreRow.update(assignments)
+                + " AND leader = ? AND token >= ? AND batch >= ? RETURNING token, batch", parameters)
                 .execute(connection, row -> new Position(row.getLong(1), row.getLong(2)));
         verify(expected, result);
         if (result.rows().isEmpty()) {

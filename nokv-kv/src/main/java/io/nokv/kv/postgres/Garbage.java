@@ -9,8 +9,8 @@ import java.util.List;
  */
 final class Garbage {
     private static final int STEP = 5_000;
-    private static final String AT_SAFE_POINT = " AND (SELECT safe_point FROM nokv.store) >= ?";
-    private static final String FORGOTTEN = " AND (SELECT forgotten FROM nokv.store) >= ?";
+    private static final String AT_SAFE_POINT = " AND " + StoreRow.column("safe_point") + " >= ?";
+    private static final String FORGOTTEN = " AND " + StoreRow.column("forgotten") + " >= ?";
 
     /** A key that is written meanwhile gets a version above the safe point, so its row stays. Rows are locked in key order, as active servers lock them. */
     private static final String LEFTOVERS = "WITH due AS (DELETE FROM nokv.leftovers WHERE (at, key) IN (SELECT at, key"
@@ -39,6 +39,13 @@ final class Garbage {
         delete("nokv.changes WHERE version IN (SELECT version FROM nokv.changes WHERE version <= ?"
                 + " ORDER BY version LIMIT " + STEP + ")" + FORGOTTEN, upTo);
         delete("nokv.openings WHERE version <= ?" + FORGOTTEN, upTo);
+    }
+
+    /** Deletes all but the newest mark of each topic. */
+    void collectMarks() {
+        repeat(new Query("WITH gone AS (DELETE FROM nokv.marks WHERE (topic, version) IN (SELECT topic, version"
+                + " FROM nokv.marks AS m WHERE version < (SELECT version FROM nokv.marks WHERE topic = m.topic"
+                + " ORDER BY version DESC LIMIT 1) LIMIT " + STEP + ") RETURNING 1) SELECT count(*) FROM gone"));
     }
 
     private void delete(String rows, Timestamp upTo) {

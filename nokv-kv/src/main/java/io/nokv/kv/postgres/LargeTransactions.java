@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LargeTransactions {
     private static final long POLL_NANOS = 200_000_000L;
-    private static final String UNFINISHED = "SELECT s.txn, s.owner, s.owner IN (SELECT leader FROM nokv.store)"
+    private static final String UNFINISHED = "SELECT s.txn, s.owner, s.owner = " + StoreRow.column("leader")
             + " OR s.owner IN (SELECT id FROM nokv.servers), s.txn IN (SELECT txn FROM nokv.decisions)"
             + " FROM (SELECT DISTINCT txn, owner FROM nokv.segments) AS s";
 

@@ -3,6 +3,7 @@ package io.nokv.kv.postgres;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -12,15 +13,21 @@ import org.jspecify.annotations.Nullable;
  * an error the observer therefore gives the holder one full lease period to renew it. Not thread-safe.
  */
 public final class LeaseObserver implements AutoCloseable {
-    private static final Query STATE = new Query("SELECT place, until < now() FROM nokv.store");
+    private static final String STATE = "SELECT place, until < now(), format FROM ";
 
-    private record Holder(String place, boolean isExpired) {}
+    private record Holder(String place, boolean isExpired, int format) {
+        static Holder parse(ResultSet row) throws SQLException {
+            return new Holder(row.getString(1), row.getBoolean(2), row.getInt(3));
+        }
+    }
 
     private final PostgresAddress address;
     private final Supplier<@Nullable String> password;
     private final Ports ports;
     private @Nullable Connections connections;
     private boolean failed;
+    /** Whether the last poll found the current format. Otherwise an earlier release may hold the lease. */
+    private boolean isMigrated;
     private long graceEndNanos;
 
     /** Creates an observer that asks for the {@code password} again after each error, because it may have been changed. */
@@ -51,9 +58,11 @@ public final class LeaseObserver implements AutoCloseable {
         }
         Query.Result<Holder> state;
         try {
-            state = connections.renewal(
-                    connection -> STATE.execute(connection, row -> new Holder(row.getString(1), row.getBoolean(2))));
+            state = connections.renewal(connection -> isMigrated
+                    ? new Query(STATE + StoreRow.RELATION).execute(connection, Holder::parse)
+                    : new Query(STATE + "nokv.store").execute(connection, Query.ANY_FORMAT, Holder::parse));
         } catch (SQLException e) {
+            isMigrated = false;
             failed = true;
             close();
             throw PostgresFailure.of(e, address);
@@ -64,9 +73,10 @@ public final class LeaseObserver implements AutoCloseable {
             graceEndNanos = now + Lease.PERIOD_NANOS;
         }
         for (Holder holder : state.rows()) {
+            isMigrated = holder.format == Schema.FORMAT;
             boolean isShared = ActiveServers.isGroup(state.leader());
             boolean inGrace = now - graceEndNanos < 0;
-            if (joins && isShared && !holder.isExpired) {
+            if (joins && isShared && isMigrated && !holder.isExpired) {
                 return;
             }
             if (!state.leader().isEmpty() && (!holder.isExpired || inGrace)) {

@@ -1,6 +1,8 @@
 package io.nokv.kv.postgres;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.WriteRecord;
@@ -22,7 +24,7 @@ final class NewestRows implements KeyState {
     private static final byte[] NOT_READ = new byte[0];
     private static final String NEWEST = "SELECT r.key, r.version, r.base, r.expires, r.value IS NULL,"
             + " CASE WHEN k.counted THEN r.value END, r.staged_ttl FROM unnest(?::bytea[], ?::boolean[]) AS k (key, counted)"
-            + " JOIN nokv.rows AS r ON r.key = k.key";
+            + " CROSS JOIN LATERAL (SELECT * FROM " + HotRows.NEWEST + " AS n WHERE n.key = k.key LIMIT 1) AS r";
 
     private final Map<byte[], WriteRecord> newest = new TreeMap<>(Bytes.ORDER);
     /** The keys that large transactions have staged, with whether each is written or only checked. */
@@ -103,6 +105,10 @@ final class NewestRows implements KeyState {
 
     /** A row of the table. */
     static WriteRecord record(long version, long base, long expires, boolean isDeleted, byte[] value) {
+        if (version == HotRows.MARKER) {
+            throw new NokvException(FailureCode.CORRUPTION, "a row of the PostgreSQL table nokv.rows refers to a value"
+                    + " that nokv.past lacks; restore the whole schema nokv from one backup");
+        }
         WriteRecord.Kind kind = isDeleted
                 ? WriteRecord.Kind.DELETE
                 : base == version ? WriteRecord.Kind.PUT : WriteRecord.Kind.ADD;

@@ -9,6 +9,7 @@ import java.util.List;
 final class PostgresFailure {
     static final String CONNECTION_FAILURE = "08006";
     static final String SERIALIZATION_FAILURE = "40001";
+    static final String LOCK_TIMEOUT = "55P03";
 
     private static final List<String> TRANSIENT = List.of(
             // Connection errors; shutdown, cancellation and idle timeouts.

@@ -17,7 +17,10 @@ import java.util.TreeMap;
 
 /** Reads at one version: the newest rows, and what was there before those that have changed since. Thread-safe. */
 final class PostgresReader implements RowReader {
-    private static final String ROWS = "SELECT key, version, base, expires, value, staged FROM nokv.rows WHERE ";
+    /** The values of one response. The row that passes this limit is the last. */
+    private static final long MAX_RESPONSE_BYTES = 4 << 20;
+    private static final String ROWS = "SELECT key, version, base, expires, value, staged FROM " + HotRows.NEWEST
+            + " AS r WHERE ";
     private static final String EARLIER = "SELECT k.key, p.version, p.expires, p.value"
             + " FROM unnest(?::bytea[]) AS k (key) CROSS JOIN LATERAL (SELECT version, expires, value, replaced"
             + " FROM nokv.past WHERE past.key = k.key AND past.version <= ? ORDER BY past.version DESC LIMIT 1) AS p"
@@ -26,8 +29,14 @@ final class PostgresReader implements RowReader {
     /** @param value null when it is not there at the reader's version */
     record Found(byte[] key, StoredRow value) {}
 
-    /** @param staged the large transaction that has staged the row, or 0 */
-    private record Row(byte[] key, WriteRecord record, long staged) {}
+    /** @param isLast whether the range has no further key */
+    record Page(List<Found> rows, boolean isLast) {}
+
+    /**
+     * @param staged the large transaction that has staged the row, or 0
+     * @param bytes the size of the stored value
+     */
+    private record Row(byte[] key, WriteRecord record, long staged, long bytes) {}
 
     private final Lease lease;
     private final KnownRows known;
@@ -91,7 +100,7 @@ final class PostgresReader implements RowReader {
             rows.addAll(query(new Query(ROWS + "key = ANY (?)", (Object) chunk)));
         }
         rows.forEach(row -> newest.put(row.key, row));
-        List<Found> found = visible(rows);
+        List<Found> found = visible(rows, null);
         safePoint.check(at);
         found.forEach(row -> visible.put(row.key, own(row.value)));
         for (int i = 0; i < moments.length; i++) {
@@ -108,14 +117,34 @@ final class PostgresReader implements RowReader {
         return new PostgresRows(this, from, to, reverse);
     }
 
-    /** At most {@code limit} keys of a range, in its direction, also those that are deleted. @param to null: no end */
-    List<Found> page(byte[] from, byte[] to, boolean reverse, int limit) {
-        String sql = ROWS + "key >= ?" + (to == null ? "" : " AND key < ?") + " ORDER BY key"
-                + (reverse ? " DESC" : "") + " LIMIT " + limit;
-        List<Found> found = visible(query(to == null ? new Query(sql, (Object) from) : new Query(sql, from, to)));
+    /**
+     * Returns the first keys of a range in its direction, also those that are deleted. Their number is bounded by {@code limit}, and by the size of
+     * their values.
+     *
+     * @param to null for no end
+     */
+    Page page(byte[] from, byte[] to, boolean reverse, int limit) {
+        String order = reverse ? "key DESC" : "key";
+        String sql = limitBytes(ROWS + "key >= ?" + (to == null ? "" : " AND key < ?") + " ORDER BY " + order
+                + " LIMIT " + limit, order);
+        List<Row> newest = query(to == null ? new Query(sql, (Object) from) : new Query(sql, from, to));
+        List<Found> found = visible(newest, order);
         // Afterwards: what is deleted lies below it.
         safePoint.check(at);
-        return found;
+        return new Page(found, newest.size() < limit && !isFull(newest) && found.size() == newest.size());
+    }
+
+    /** Returns a query for the first rows of {@code query}, up to the one whose value fills a response. */
+    private static String limitBytes(String query, String order) {
+        String bytes = "coalesce(octet_length(value), 0)";
+        return "SELECT * FROM (SELECT *, sum(" + bytes + ") OVER (ORDER BY " + order + " ROWS UNBOUNDED PRECEDING) - "
+                + bytes + " AS bytes_before FROM (" + query + ") AS unlimited) AS counted WHERE bytes_before < "
+                + MAX_RESPONSE_BYTES + " ORDER BY " + order;
+    }
+
+    /** Returns whether {@link #limitBytes} may have omitted rows after these. */
+    private static boolean isFull(List<Row> rows) {
+        return rows.stream().mapToLong(Row::bytes).sum() >= MAX_RESPONSE_BYTES;
     }
 
     /** Reads the newest rows. It first resolves the staged writes that this reader must see. */
@@ -135,21 +164,39 @@ final class PostgresReader implements RowReader {
         byte[] value = row.getBytes(5);
         return new Row(row.getBytes(1),
                 NewestRows.record(row.getLong(2), row.getLong(3), row.getLong(4), value == null, value),
-                row.getLong(6));
+                row.getLong(6), value == null ? 0 : value.length);
     }
 
-    private List<Found> visible(List<Row> newest) {
+    /**
+     * Returns the rows as this reader sees them.
+     *
+     * @param pageOrder the order of {@code newest}, if the result may end early when older values fill a response; null to return all
+     */
+    private List<Found> visible(List<Row> newest, String pageOrder) {
         List<byte[]> changed = newest.stream().filter(row -> row.record.commitTs().isAfter(at)).map(Row::key).toList();
         Map<byte[], WriteRecord> earlier = new TreeMap<>(Bytes.ORDER);
+        List<Row> fetched = new ArrayList<>();
+        int count = newest.size();
         for (byte[][] chunk : Query.chunks(changed)) {
-            lease.query(new Query(EARLIER, chunk, at.value(), at.value()),
-                    row -> new Row(row.getBytes(1), PastRow.read(row.getLong(2), row.getLong(3), row.getBytes(4), at),
-                            0))
-                    .forEach(row -> earlier.put(row.key, row.record));
+            fetched.addAll(lease.query(
+                    new Query(pageOrder == null ? EARLIER : limitBytes(EARLIER, pageOrder), chunk, at.value(),
+                            at.value()),
+                    this::earlierRow));
+            if (pageOrder != null && isFull(fetched)) {
+                byte[] last = fetched.getLast().key;
+                count = (int) newest.stream().takeWhile(row -> !Arrays.equals(row.key, last)).count() + 1;
+                break;
+            }
         }
-        return newest.stream().map(row -> new Found(row.key, visible(
+        fetched.forEach(row -> earlier.put(row.key, row.record));
+        return newest.stream().limit(count).map(row -> new Found(row.key, visible(
                 row.record.commitTs().isAfter(at) ? earlier.getOrDefault(row.key, KnownRows.NONE) : row.record)))
                 .toList();
+    }
+
+    private Row earlierRow(ResultSet row) throws SQLException {
+        byte[] value = row.getBytes(4);
+        return new Row(row.getBytes(1), PastRow.read(row.getLong(2), row.getLong(3), value, at), 0, value.length);
     }
 
     /** Null when it is deleted or has expired. */

@@ -11,7 +11,6 @@ import java.util.List;
 final class PostgresRows implements RowReader.Rows {
     private static final int FIRST_ROWS = 128;
     private static final int MOST_ROWS = 4_096;
-    private static final long LARGE_BYTES = 4 << 20;
 
     private final PostgresReader reader;
     private final boolean reverse;
@@ -51,9 +50,10 @@ final class PostgresRows implements RowReader.Rows {
     }
 
     private void read() {
-        page = reader.page(from, to, reverse, limit);
+        PostgresReader.Page read = reader.page(from, to, reverse, limit);
+        page = read.rows();
         next = 0;
-        ended = page.size() < limit;
+        ended = read.isLast();
         if (ended) {
             return;
         }
@@ -64,8 +64,7 @@ final class PostgresRows implements RowReader.Rows {
             // The first key behind it.
             from = Arrays.copyOf(last, last.length + 1);
         }
-        long bytes = page.stream().mapToLong(found -> found.value() == null ? 0 : found.value().value().length).sum();
-        limit = bytes > LARGE_BYTES ? Math.max(1, limit / 4) : Math.min(MOST_ROWS, limit * 4);
+        limit = Math.min(MOST_ROWS, page.size() * 4);
     }
 
     @Override

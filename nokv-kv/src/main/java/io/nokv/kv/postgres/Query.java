@@ -13,12 +13,18 @@ import java.util.List;
  * applies NoKV's settings to that transaction only, so nothing is left in a pooled session. Immutable.
  */
 final class Query {
-    /** Sequential scans are disabled because a plan is cached while a table grows. JIT compilation takes longer than these statements. */
-    static final String PLANNING = setting("enable_seqscan", "on", "off") + ", " + setting("jit", "on", "off");
+    /**
+     * Sequential scans are disabled because a plan is cached while a table grows, and bitmap scans because they cannot stop at the newest version
+     * of a row. JIT compilation takes longer than these statements.
+     */
+    static final String PLANNING = setting("enable_seqscan", "on", "off") + ", "
+            + setting("enable_bitmapscan", "on", "off") + ", " + setting("jit", "on", "off");
     /** An acknowledged commit must be durable. */
     static final String DURABILITY = setting("synchronous_commit", "off", "on");
 
-    private static final String EXCLUSIVE = prelude("leader", "batch");
+    private static final String EXCLUSIVE = prelude("leader", "batch", StoreRow.RELATION);
+    /** The prelude for a store that may have an earlier format. */
+    static final String ANY_FORMAT = prelude("leader", "batch", "nokv.store");
 
     /** Limit for the keys of one read, far below the message size limit of any supported database. */
     private static final int MAX_KEY_BYTES = 512 << 10;
@@ -45,10 +51,11 @@ final class Query {
         this.parameters = parameters;
     }
 
-    /** Returns a prelude that reads the lease holder and the number of the last batch with these expressions over {@code nokv.store}. */
-    static String prelude(String leader, String batch) {
-        return "SELECT " + leader + ", token, " + batch + ", pg_is_in_recovery(), " + PLANNING + ", " + DURABILITY
-                + " FROM nokv.store; ";
+    /** Returns a prelude that reads the lease holder and the number of the last batch with these expressions over {@code store}. */
+    static String prelude(String leader, String batch, String store) {
+        // The settings have a statement of their own, because they must apply when the next one is planned.
+        return "SELECT " + PLANNING + ", " + DURABILITY + "; SELECT " + leader + ", token, " + batch
+                + ", pg_is_in_recovery() FROM " + store + "; ";
     }
 
     String sql() {
@@ -122,6 +129,7 @@ final class Query {
     private static <T> Result<T> read(PreparedStatement statement, RowParser<T> parser) throws SQLException {
         String leader;
         Position position;
+        statement.getMoreResults();
         try (ResultSet store = statement.getResultSet()) {
             if (!store.next()) {
                 throw new SQLException("the table nokv.store is empty; finish restoring the schema nokv in PostgreSQL",

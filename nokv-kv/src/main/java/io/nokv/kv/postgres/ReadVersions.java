@@ -21,7 +21,8 @@ final class ReadVersions {
     /** On an idle store a read moves the versions up to the clock when they lag by this much. */
     private static final long MAX_LAG_MILLIS = 100;
     /** Matches nothing, and so does not wait, if the slot has committed a batch since. */
-    private static final String AWAIT_BATCH = "SELECT 1 FROM nokv.writers WHERE slot = ? AND batch = ? FOR SHARE";
+    private static final String AWAIT_BATCH = "SELECT 1 FROM nokv.writers WHERE slot = ? AND version >= ?"
+            + " AND batch = ? FOR SHARE";
 
     private final SharedLease lease;
     private final Scheduler scheduler;
@@ -122,10 +123,11 @@ final class ReadVersions {
 
     private List<Writer> advance(Timestamp version) {
         return lease.connections.call(connection -> {
-            Script script = new Script().begin().add(new Query("UPDATE nokv.writers SET version = greatest(version, ?)"
-                    + " WHERE slot = ? AND owner = ?", version.value(), (long) lease.slot(), lease.id())).commit();
+            Script script = new Script().begin().add(new Query(
+                    Writer.update("version = greatest(version, ?)", lease.slot()) + " AND owner = ?", version.value(),
+                    lease.id()));
             Supplier<List<Writer>> writers = lease.readWriters(script);
-            script.run(connection);
+            script.commit().run(connection);
             return writers.get();
         });
     }
@@ -136,7 +138,7 @@ final class ReadVersions {
         Script script = new Script();
         for (Writer writer : writers) {
             if (!writer.owner().isEmpty() && writer.version() < newest) {
-                script.add(Script.BEGIN).discard(new Query(AWAIT_BATCH, (long) writer.slot(), writer.batch()))
+                script.begin().discard(new Query(AWAIT_BATCH, (long) writer.slot(), writer.version(), writer.batch()))
                         .rollback();
             }
         }
@@ -156,7 +158,7 @@ final class ReadVersions {
         Map<Long, Timestamp> changed = new HashMap<>();
         for (Map.Entry<Long, Long> mark : found) {
             if (mark.getValue() > marks.last(mark.getKey()).value()) {
-                changed.put(mark.getKey(), new Timestamp(mark.getValue()));
+                changed.merge(mark.getKey(), new Timestamp(mark.getValue()), Timestamp::max);
             }
         }
         marks.learn(Timestamp.ZERO, changed);

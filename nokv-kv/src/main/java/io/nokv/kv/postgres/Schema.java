@@ -13,17 +13,17 @@ import java.util.Set;
 /** The tables, which the first server makes. */
 final class Schema {
     /**
-     * Formats 1 and 2 lack {@link #SHARED_TABLES}. The rows of format 1 are converted after this number is stored, which keeps earlier releases
-     * out.
+     * Formats 1 and 2 lack {@link #SHARED_TABLES}, and format 3 lacks {@link #VERSIONED_KEYS}. The rows of format 1 are converted after this number is
+     * stored, which keeps earlier releases out.
      */
-    private static final int FORMAT = 3;
-    /** Belongs to the update that takes the lease. Until then an earlier release can go on serving, and be restarted. */
-    static final String RAISE_FORMAT = "format = greatest(format, " + FORMAT + ")";
+    static final int FORMAT = 4;
+    /** The format of {@link #TABLES} with {@link #SHARED_TABLES}. A new store starts with it, and is then migrated like any other. */
+    private static final int SHARED_FORMAT = 3;
     /** An expression over {@code nokv.store}: the stored lifetime clock, or else the time of the last version. It is 0 for a new store. */
     static final String LAST_LIFETIME = "coalesce(nullif(lifetime, 0),"
             + " greatest(timestamps, (SELECT max(version) FROM nokv.writers)) >> " + Timestamp.LOGICAL_BITS + ")";
-    /** What a server is told when another one makes the same at the same time: unique violation, duplicate schema, table, object. */
-    private static final Set<String> MADE_MEANWHILE = Set.of("23505", "42P06", "42P07", "42710");
+    /** What a server is told when another one makes the same at the same time: unique violation, duplicate schema, table, object, changed key. */
+    private static final Set<String> MADE_MEANWHILE = Set.of("23505", "42P06", "42P07", "42710", "42P10");
     private static final int MOST_ATTEMPTS = 10;
 
     private static final List<String> TABLES = List.of(
@@ -47,7 +47,7 @@ final class Schema {
                     CREATE TABLE IF NOT EXISTS nokv.store (id integer PRIMARY KEY, format integer NOT NULL,
                     leader text NOT NULL, place text NOT NULL, token bigint NOT NULL, until timestamptz NOT NULL,
                     batch bigint NOT NULL, timestamps bigint NOT NULL, safe_point bigint NOT NULL, forgotten bigint NOT NULL)""",
-            "INSERT INTO nokv.store VALUES (1, " + FORMAT
+            "INSERT INTO nokv.store VALUES (1, " + SHARED_FORMAT
                     + ", '', '', 0, now(), 0, 0, 0, 0) ON CONFLICT (id) DO NOTHING");
 
     /** The tables of active servers. The rows of {@code writers} come last, and mark them as complete. */
@@ -65,7 +65,7 @@ final class Schema {
                     CREATE TABLE IF NOT EXISTS nokv.writers (slot bigint NOT NULL, owner text NOT NULL,
                     batch bigint NOT NULL, version bigint NOT NULL, logged bigint NOT NULL, PRIMARY KEY (slot ASC))""",
             "INSERT INTO nokv.writers SELECT slot, '', 0, 0, 0 FROM generate_series(0, " + (VersionStripes.SLOTS - 1)
-                    + ") AS s (slot) ON CONFLICT (slot) DO NOTHING");
+                    + ") AS s (slot) ON CONFLICT DO NOTHING");
 
     /** The state of large transactions; see {@link StagedRows}. Earlier releases ignore it. The last table marks it as complete. */
     private static final List<String> STAGING = List.of("""
@@ -80,9 +80,27 @@ final class Schema {
     private static final String LIFETIME = """
             ALTER TABLE nokv.store ADD COLUMN IF NOT EXISTS lifetime bigint NOT NULL DEFAULT 0""";
 
+    /**
+     * Puts a growing number into the primary key of every row that most commits write; see {@link StoreRow} and {@link HotRows}. It ends the leases of
+     * earlier releases. They cannot join again, because their insert into {@code servers} lacks the new column.
+     */
+    private static final List<String> VERSIONED_KEYS = List.of("UPDATE nokv.writers SET owner = ''",
+            "DELETE FROM nokv.servers",
+            "UPDATE nokv.store SET format = " + FORMAT + ", leader = '', token = token + 1",
+            "ALTER TABLE nokv.servers ADD COLUMN format integer NOT NULL",
+            "ALTER TABLE nokv.past ADD COLUMN base bigint",
+            "ALTER TABLE nokv.store ADD COLUMN revision bigint NOT NULL DEFAULT 0",
+            "ALTER TABLE nokv.store DROP CONSTRAINT store_pkey, ADD PRIMARY KEY (id ASC, revision ASC)",
+            "ALTER TABLE nokv.writers DROP CONSTRAINT writers_pkey, ADD PRIMARY KEY (slot ASC, version ASC)",
+            "ALTER TABLE nokv.marks DROP CONSTRAINT marks_pkey, ADD PRIMARY KEY (topic ASC, version ASC)");
+
     private Schema() {}
 
-    /** Makes what is missing. UNSUPPORTED_VERSION when a newer program made the tables. */
+    /**
+     * Creates what is missing, and migrates an earlier format.
+     *
+     * @throws NokvException UNSUPPORTED_VERSION when a newer program made the tables; LOCKED while an earlier release serves them
+     */
     static void prepare(Connection connection) throws SQLException {
         for (int attempt = 1;; attempt++) {
             try {
@@ -122,7 +140,7 @@ final class Schema {
                                 + ", but this release supports format " + FORMAT);
             }
             if (!hasRows(statement, "writers")) {
-                if (format == FORMAT && hasData) {
+                if (format >= SHARED_FORMAT && hasData) {
                     throw new NokvException(FailureCode.CORRUPTION, "cannot open the PostgreSQL store: "
                             + "the table nokv.rows has data but nokv.writers is empty or"
                             + " missing; finish restoring the schema nokv before starting a server");
@@ -137,6 +155,45 @@ final class Schema {
                     + " AND attname = 'lifetime'")) {
                 statement.execute(LIFETIME);
             }
+            if (format < FORMAT) {
+                migrate(statement);
+            }
+        }
+    }
+
+    /** Changes the format in one transaction. A store that an earlier release still serves is neither changed nor blocked. */
+    private static void migrate(Statement statement) throws SQLException {
+        requireUnused(statement, "");
+        statement.execute("BEGIN");
+        try {
+            // Servers that start together wait for this row, in a table that is not altered. Waiting in nokv.store would deadlock.
+            statement.execute(
+                    "INSERT INTO nokv.claims VALUES ('', 0, now()) ON CONFLICT (key) DO UPDATE SET used = now()");
+            statement.execute("SET LOCAL lock_timeout = '2s'");
+            if (requireUnused(statement, " FOR UPDATE") < FORMAT) {
+                create(statement, VERSIONED_KEYS);
+            }
+            statement.execute("COMMIT");
+        } catch (SQLException e) {
+            Script.rollBack(statement.getConnection(), e);
+            if (PostgresFailure.LOCK_TIMEOUT.equals(e.getSQLState())) {
+                throw new NokvException(FailureCode.LOCKED, "cannot migrate the PostgreSQL schema nokv to format "
+                        + FORMAT + " while another session, such as pg_dump, uses its tables", e);
+            }
+            throw e;
+        }
+    }
+
+    /** Returns the stored format. Throws LOCKED if a server of an earlier release has a lease. */
+    private static int requireUnused(Statement statement, String lock) throws SQLException {
+        try (ResultSet store = statement
+                .executeQuery("SELECT format, leader <> '' AND until >= now(), place FROM nokv.store" + lock)) {
+            store.next();
+            if (store.getInt(1) < FORMAT && store.getBoolean(2)) {
+                throw new NokvException(FailureCode.LOCKED, "the namespace is already served by " + store.getString(3)
+                        + ", with an earlier release; this server takes over when that release has stopped");
+            }
+            return store.getInt(1);
         }
     }
 

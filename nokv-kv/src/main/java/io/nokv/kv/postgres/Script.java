@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
  * isolation level is READ COMMITTED: a statement that has waited for a lock must see what the holder committed. Not thread-safe.
  */
 final class Script {
-    static final Query BEGIN = new Query("BEGIN ISOLATION LEVEL READ COMMITTED");
+    private static final Query BEGIN = new Query("BEGIN ISOLATION LEVEL READ COMMITTED");
     private static final Query SETTINGS = new Query("SELECT current_setting('transaction_isolation'), "
             + Query.PLANNING + ", " + Query.DURABILITY);
 
@@ -110,7 +110,7 @@ final class Script {
     }
 
     /** Keeps a connection from returning to the pool inside a transaction. */
-    private static void rollBack(Connection connection, SQLException cause) throws SQLException {
+    static void rollBack(Connection connection, SQLException cause) throws SQLException {
         if (!connection.isClosed() && !PostgresFailure.needsNewConnection(cause)) {
             try (Statement statement = connection.createStatement()) {
                 statement.execute("ROLLBACK");

@@ -24,14 +24,18 @@ import org.jspecify.annotations.Nullable;
  * share no row. Not thread-safe.
  */
 final class SharedCommits implements GroupCommit.Target {
-    /** Locks in key order, so batches cannot deadlock. A key without a row gets a placeholder; an existing row is locked and not written. */
-    private static final String LOCK_KEYS = "INSERT INTO nokv.rows (key, version, base, expires, value)"
+    /**
+     * Gives each key without a row a placeholder. PostgreSQL also locks the existing rows, in key order, so batches cannot deadlock. Other databases
+     * do not, so {@link #LOCK_KEYS} follows.
+     */
+    private static final String ADD_PLACEHOLDERS = "INSERT INTO nokv.rows (key, version, base, expires, value)"
             + " SELECT k.key, 0, 0, 0, NULL FROM unnest(?::bytea[]) AS k (key) ORDER BY k.key"
             + " ON CONFLICT (key) DO UPDATE SET version = excluded.version WHERE false";
-    private static final String GUARD = "UPDATE nokv.writers SET batch = ?, version = ?, logged = ? WHERE slot = ?";
+    private static final String LOCK_KEYS = "SELECT count(*) FROM (SELECT 1 FROM nokv.rows WHERE key = ANY (?)"
+            + " ORDER BY key FOR UPDATE) AS locked";
+    /** Appends, because an update would have to pass the replaced versions that PostgreSQL keeps. {@link Garbage} deletes the older marks. */
     private static final String MARK = "INSERT INTO nokv.marks (topic, version) SELECT m.topic, m.version"
-            + " FROM unnest(?::bigint[], ?::bigint[]) AS m (topic, version)"
-            + " ON CONFLICT (topic) DO UPDATE SET version = excluded.version";
+            + " FROM unnest(?::bigint[], ?::bigint[]) AS m (topic, version)";
 
     /** Validating a batch of this size can take longer than the usual idle timeout. Eviction still ends it. */
     private static final long LARGE_BYTES = 4 << 20;
@@ -121,16 +125,24 @@ final class SharedCommits implements GroupCommit.Target {
             mayLinger = false;
         }
 
+        /** Returns a script that begins the transaction, and fails unless it has locked all keys and then the writers. */
         private Script lock(List<Mutation> mutations) {
-            Set<byte[]> keys = new TreeSet<>(Bytes.ORDER);
-            mutations.forEach(mutation -> keys.add(mutation.key()));
-            return new Script()
+            Set<byte[]> distinct = new TreeSet<>(Bytes.ORDER);
+            mutations.forEach(mutation -> distinct.add(mutation.key()));
+            byte[][] keys = distinct.toArray(byte[][]::new);
+            Script script = new Script()
                     .beginInteractive(ActiveServers.transactionName(lease.id()),
                             group.bytes() > LARGE_BYTES ? LARGE_IDLE_MILLIS : lease.options().idleMillis())
-                    .add(new Query(LOCK_KEYS, (Object) keys.toArray(byte[][]::new)))
-                    .discard(runsAlone
-                            ? Writer.LOCK_ALL
-                            : new Query("SELECT 1 FROM nokv.writers WHERE slot = ? FOR UPDATE", (long) lease.slot()));
+                    .add(new Query(ADD_PLACEHOLDERS, (Object) keys));
+            var _ = script.query(new Query(LOCK_KEYS, (Object) keys), row -> {
+                if (row.getLong(1) != keys.length) {
+                    throw new SQLException("a row of nokv.rows was deleted before this commit could lock it",
+                            PostgresFailure.SERIALIZATION_FAILURE);
+                }
+                return true;
+            });
+            return script
+                    .discard(runsAlone ? Writer.LOCK_ALL : new Query(Writer.select("1", lease.slot()) + " FOR UPDATE"));
         }
 
         private Script write(CommitBatch batch, Writer before, byte[][] placeholders) {
@@ -138,7 +150,8 @@ final class SharedCommits implements GroupCommit.Target {
                     Math.max(before.logged(), batch.lastChange()));
             written = after;
             Script script = new Script()
-                    .discard(batch.toQuery(GUARD, after.batch(), after.version(), after.logged(), (long) after.slot()));
+                    .discard(batch.toQuery(Writer.update("batch = ?, version = ?, logged = ?", after.slot()),
+                            after.batch(), after.version(), after.logged()));
             if (placeholders.length > 0) {
                 script.add(new Query("DELETE FROM nokv.rows WHERE key = ANY (?) AND version = 0 AND staged IS NULL",
                         (Object) placeholders));
@@ -155,8 +168,8 @@ final class SharedCommits implements GroupCommit.Target {
         public boolean resolve(Connection connection) throws SQLException {
             endLingering(connection);
             Script script = new Script().begin();
-            List<Long> batch = script.query(new Query("UPDATE nokv.writers SET batch = batch WHERE slot = ?"
-                    + " AND owner = ? RETURNING batch", (long) lease.slot(), lease.id()), row -> row.getLong(1));
+            List<Long> batch = script.query(new Query(Writer.update("batch = batch", lease.slot())
+                    + " AND owner = ? RETURNING batch", lease.id()), row -> row.getLong(1));
             Supplier<List<Writer>> verified = lease.readWriters(script);
             script.commit().run(connection);
             var _ = verified.get();

@@ -43,8 +43,9 @@ final class SharedLease extends Lease {
         this.writers = known;
         this.lifetimes = new Lifetimes(() -> new Timestamp(known.newest()), clock(options, databaseClock),
                 joined.lifetimeMillis(), holdMillis);
-        this.prelude = Query.prelude("CASE WHEN EXISTS (SELECT 1 FROM nokv.writers WHERE slot = " + joined.slot()
-                + " AND owner = '" + id + "') THEN leader ELSE '' END", "(SELECT sum(batch) FROM nokv.writers)");
+        this.prelude = Query.prelude(
+                "CASE WHEN (" + Writer.select("owner", joined.slot()) + ") = '" + id + "' THEN leader ELSE '' END",
+                "(SELECT sum(batch) FROM " + Writer.USED + ")", StoreRow.RELATION);
     }
 
     /**
@@ -139,7 +140,8 @@ final class SharedLease extends Lease {
         requireNotEnded();
         List<Writer> seen = writers.get();
         List<Writer> found = script.query(Writer.ALL, Writer::parse);
-        List<String> leader = script.query(new Query("SELECT leader FROM nokv.store"), row -> row.getString(1));
+        List<String> leader = script.query(new Query("SELECT leader FROM " + StoreRow.RELATION),
+                row -> row.getString(1));
         return () -> {
             verify(seen, found);
             requireGroup(Writer.of(found, slot()).owner().equals(id) ? leader.getFirst() : "");
@@ -171,8 +173,8 @@ final class SharedLease extends Lease {
         long sent = ports.clock().bootNanos();
         String until = until(options.leaseMillis());
         long lifetimeMillis = lifetimes.now();
-        Script script = new Script().begin().add(new Query("UPDATE nokv.store SET until = greatest(until, " + until
-                + "), lifetime = ? WHERE leader = ?", lifetimeMillis, joined.group()))
+        Script script = new Script().begin().add(new Query(StoreRow.update("until = greatest(until, " + until
+                + "), lifetime = ?") + " AND leader = ?", lifetimeMillis, joined.group()))
                 .add(new Query("UPDATE nokv.servers SET until = " + until + ", lifetime = ? WHERE id = ?",
                         lifetimeMillis, id));
         Supplier<List<Writer>> verified = readWriters(script);

@@ -32,7 +32,7 @@ final class SharedSafePoint {
 
     /** Adopts the leader's proposal, and reports the result and the oldest version that this server needs. */
     void report() {
-        Timestamp adopted = local.advance(read("SELECT safe_point FROM nokv.store"));
+        Timestamp adopted = local.advance(read("SELECT safe_point FROM " + StoreRow.RELATION));
         // In this order: a transaction that is not among the holds yet reads at the settled version or later.
         Timestamp oldest = retained();
         for (SafePoint.Hold hold : local.holds()) {
@@ -58,16 +58,18 @@ final class SharedSafePoint {
         Timestamp needed = read("SELECT coalesce(min(oldest), 0) FROM nokv.servers");
         Timestamp proposal = Timestamp.min(needed, oldestSnapshot.get());
         Timestamp forgotten = retained();
-        var _ = lease.query(new Query("UPDATE nokv.store SET safe_point = greatest(safe_point, ?),"
-                + " forgotten = greatest(forgotten, ?) RETURNING 1", proposal.value(), forgotten.value()), _ -> true);
+        var _ = lease.query(new Query(StoreRow.update("safe_point = greatest(safe_point, ?),"
+                + " forgotten = greatest(forgotten, ?)") + " RETURNING 1", proposal.value(), forgotten.value()),
+                _ -> true);
         report();
         garbage.collect(read("SELECT coalesce(min(safe_point), 0) FROM nokv.servers"));
         garbage.forget(forgotten);
+        garbage.collectMarks();
     }
 
     /** Reads the version at and below which the change log may be deleted. */
     Timestamp forgotten() {
-        return read("SELECT forgotten FROM nokv.store");
+        return read("SELECT forgotten FROM " + StoreRow.RELATION);
     }
 
     private Timestamp read(String query) {

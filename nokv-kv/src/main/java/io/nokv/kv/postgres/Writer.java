@@ -14,11 +14,29 @@ import java.util.List;
  * @param logged the highest version that the slot has added to the change log
  */
 record Writer(int slot, String owner, long batch, long version, long logged) {
+    /** A relation with the rows up to the highest slot that was ever used. */
+    static final String USED = "generate_series(0, (SELECT slot FROM nokv.writers WHERE version > 0"
+            + " ORDER BY slot DESC LIMIT 1)) AS s (number) CROSS JOIN LATERAL (" + select("*", "s.number") + ") AS w";
     /** Omits the slots that were never used. */
-    static final Query ALL = new Query("SELECT slot, owner, batch, version, logged FROM nokv.writers"
-            + " WHERE owner <> '' OR version > 0");
-    /** Waits for all batches in flight, and keeps others from starting. */
-    static final Query LOCK_ALL = new Query("SELECT slot FROM nokv.writers ORDER BY slot FOR UPDATE");
+    static final Query ALL = new Query("SELECT slot, owner, batch, version, logged FROM " + USED
+            + " WHERE owner <> '' OR version > 0 ORDER BY slot");
+    /** Waits for all batches in flight, and keeps others from starting. Locks in the order of the slots. */
+    static final Query LOCK_ALL = new Query("SELECT slot FROM generate_series(0, " + (VersionStripes.SLOTS - 1)
+            + ") AS s (number) CROSS JOIN LATERAL (" + select("slot", "s.number") + " FOR UPDATE) AS w");
+
+    /**
+     * Returns a query for the row of one slot. It searches the primary key from the highest version, and so skips the replaced rows that
+     * PostgreSQL keeps for the snapshots of other sessions.
+     */
+    static String select(String columns, Object slot) {
+        return "SELECT " + columns + " FROM nokv.writers WHERE slot = " + slot + " ORDER BY version DESC LIMIT 1";
+    }
+
+    /** Returns an update of the row of one slot, up to a WHERE clause that the caller may extend. It also finds the result of a concurrent update. */
+    static String update(String assignments, int slot) {
+        return "UPDATE nokv.writers SET " + assignments + " WHERE slot = " + slot + " AND version >= ("
+                + select("version", slot) + ")";
+    }
 
     static Writer parse(ResultSet row) throws SQLException {
         return new Writer(row.getInt(1), row.getString(2), row.getLong(3), row.getLong(4), row.getLong(5));

@@ -11,7 +11,7 @@
  * <pre>
  * schema nokv
  * store      one row: format, the lease, the last exclusive batch, and the numbers that a successor continues from
- * rows       key, version, base, expires, value     the newest version of each key; value null: deleted
+ * rows       key, version, base, expires, value     the newest version of each key, or a marker ({@code HotRows}); value null: deleted
  * past       key, version, expires, value, replaced older versions, each read at versions from its own up to {@code replaced};
  *                                                   several versions of a counter may share a row ({@code PastRow})
  * leftovers  at, key                                keys whose row is garbage once the safe point has reached {@code at}
@@ -20,7 +20,7 @@
  *
  * servers    one row for each active server: its lease, its address and the oldest version that it needs
  * writers    one row for each slot of an active server: its last batch and highest version ({@code Writer})
- * marks      topic, version                         the last commit that announced each topic
+ * marks      topic, version                         the commits that announced each topic; all but the last are garbage
  * claims     key, next, used                        counters of file numbers
  * </pre>
  *

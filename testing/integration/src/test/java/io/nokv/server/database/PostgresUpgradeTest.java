@@ -38,7 +38,9 @@ import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.ZipEntry;
@@ -52,7 +54,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * A PostgreSQL store of release 0.2.0 opens whole. The fixtures are the output of {@code pg_dump --schema=nokv --inserts}, after that release was
- * stopped and after it was killed. The expected values are those that it reported.
+ * stopped and after it was killed. The expected values are those that it reported. The fixture {@code active} is the stopped store after an active
+ * server of release 0.3.0 had converted it and was killed.
  */
 @Tag(Tier.INTEGRATION)
 class PostgresUpgradeTest {
@@ -64,11 +67,15 @@ class PostgresUpgradeTest {
     @TempDir
     private Path directory;
 
+    private static int format(String dump) {
+        return dump.equals("active") ? 3 : 1;
+    }
+
     private static PostgresAddress restore(String dump) throws IOException, SQLException {
         InstalledPostgres postgres = InstalledPostgres.shared();
         PostgresAddress address = postgres.database();
         try (ZipInputStream in = new ZipInputStream(
-                PostgresUpgradeTest.class.getResourceAsStream("/formats/postgres-1.zip"))) {
+                PostgresUpgradeTest.class.getResourceAsStream("/formats/postgres-" + format(dump) + ".zip"))) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 if (entry.getName().equals(dump + ".sql")) {
                     postgres.execute(address.database(), new String(in.readAllBytes(), UTF_8));
@@ -98,18 +105,37 @@ class PostgresUpgradeTest {
     }
 
     @Test
-    void aRunningServerOfTheLastReleaseKeepsItsFormat() throws Exception {
-        PostgresAddress address = restore("killed");
+    void aMigrationGivesWayToADumpAndThenRejectsEarlierServers() throws Exception {
+        InstalledPostgres postgres = InstalledPostgres.shared();
+        PostgresAddress address = restore("active");
+        try (Connection dump = postgres.connect(address.database()); Statement statement = dump.createStatement()) {
+            statement.execute("BEGIN; LOCK nokv.past IN ACCESS SHARE MODE");
+            NokvException failure = assertThrows(NokvException.class, () -> open(address));
+            assertEquals(FailureCode.LOCKED, failure.code());
+            assertTrue(failure.getMessage().contains("pg_dump"), failure::getMessage);
+            assertEquals(3, postgres.count(address.database(), "SELECT format FROM nokv.store"));
+        }
+        open(address).close();
+        // Release 0.3.0 joins with this statement, possibly after it has checked the format.
+        assertEquals("23502", assertThrows(SQLException.class, () -> postgres.execute(address.database(),
+                "INSERT INTO nokv.servers VALUES ('old', 9, '', '', now(), 0, 0, 0)")).getSQLState());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"killed", "active"})
+    void aRunningServerOfTheLastReleaseKeepsItsFormat(String dump) throws Exception {
+        PostgresAddress address = restore(dump);
         InstalledPostgres.shared().execute(address.database(), "UPDATE nokv.store SET until = 'infinity'");
         for (boolean active : List.of(false, true)) {
             assertEquals(FailureCode.LOCKED, assertThrows(NokvException.class, () -> open(address, active)).code());
         }
-        assertEquals(1, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
+        assertEquals(format(dump),
+                InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
     }
 
     /** The store is converted by one kind of server, and then changed by the other. */
     @ParameterizedTest
-    @CsvSource({"stopped, false", "killed, true", "stopped, true", "killed, false"})
+    @CsvSource({"stopped, false", "killed, true", "stopped, true", "killed, false", "active, true", "active, false"})
     void aStoreOfTheLastReleaseOpensWhole(String dump, boolean active) throws Exception {
         if (dump.equals("stopped") == active) {
             Tier.requireAll();
@@ -120,7 +146,7 @@ class PostgresUpgradeTest {
             assertRecentHistory(database.namespace());
         }
         // Release 0.2.0 accepts only format 1, so it cannot misread the converted rows.
-        assertEquals(3, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
+        assertEquals(4, InstalledPostgres.shared().count(address.database(), "SELECT format FROM nokv.store"));
         try (Database database = open(address, !active)) {
             assertWhole(database);
             assertChangeable(database);
