@@ -1,8 +1,12 @@
 """The settings of the tests. PythonClientTest starts a cluster with users and TLS, installs the package, and runs them."""
 
 import os
+import pathlib
 import sys
+import tempfile
 import unittest
+
+import fsspec
 
 import nokv
 
@@ -29,3 +33,20 @@ class Case(unittest.TestCase):
             call(*arguments, **options)
         self.assertEqual(reason, raised.exception.reason)
         return raised.exception
+
+
+class FileSystemCase(Case):
+    """A test with a file system and a local directory, which holds the blob store."""
+
+    def setUp(self):
+        super().setUp()
+        directory = tempfile.TemporaryDirectory()
+        self.addCleanup(directory.cleanup)
+        self.local = pathlib.Path(directory.name)
+        self.store = nokv.FsspecBlobStore(str(self.local / "blobs"))
+        self.options = {**OPTIONS, "blobs": str(self.local / "blobs"), "locations": {"file": {}, "bucket": {}}}
+        self.fs = self.filesystem()
+        self.root = "/default" + self.top
+
+    def filesystem(self, **options):
+        return fsspec.filesystem("nokv", servers=SERVERS, **{**self.options, **options})

@@ -1,15 +1,13 @@
 import multiprocessing
 import os
-import pathlib
 import pickle
-import tempfile
 
 import fsspec
 import pandas
 
 import nokv
 from nokv import Content, Extent
-from support import CLIENT, OPTIONS, SERVERS, Case, control
+from support import CLIENT, OPTIONS, SERVERS, FileSystemCase, control
 
 
 def read_in_worker(filesystem, path):
@@ -18,17 +16,7 @@ def read_in_worker(filesystem, path):
         return filesystem.cat_file(path), watch.poll(120).kind
 
 
-class FileSystemTest(Case):
-    def setUp(self):
-        super().setUp()
-        directory = tempfile.TemporaryDirectory()
-        self.addCleanup(directory.cleanup)
-        self.local = pathlib.Path(directory.name)
-        self.store = nokv.FsspecBlobStore(str(self.local / "blobs"))
-        self.options = {**OPTIONS, "blobs": str(self.local / "blobs"), "locations": {"file": {}}}
-        self.fs = fsspec.filesystem("nokv", servers=SERVERS, **self.options)
-        self.root = "/default" + self.top
-
+class FileSystemTest(FileSystemCase):
     def test_files_are_written_atomically(self):
         fs, path, data = self.fs, self.root + "/d/large", os.urandom(20_000)
         with fs.open(path, "wb", block_size=6_000) as file:
@@ -83,7 +71,7 @@ class FileSystemTest(Case):
         CLIENT.set_attributes(self.top + "/unknown", size=4)
         self.assertEqual(b"\0bc\0", self.fs.cat_file(self.root + "/sparse"))
         self.assertReason("IO_ERROR", self.fs.cat_file, self.root + "/blob")
-        self.assertReason("IO_ERROR", self.fs.cat_file, self.root + "/location")
+        self.assertReason("CONTENT_CHANGED", self.fs.cat_file, self.root + "/location")
         self.assertReason("UNSUPPORTED", self.fs.cat_file, self.root + "/unknown")
         for name in ("/sparse", "/location"):
             self.assertReason("UNSUPPORTED", nokv.ContentReader(CLIENT).read, CLIENT.stat(self.top + name, content=True))

@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
-import urllib.parse
-from typing import Any, Mapping, Protocol
+from typing import Any, Iterator, Mapping, Protocol
 
 import fsspec.core
 from fsspec.implementations.local import LocalFileSystem
 
+from nokv._locations import LocationReader
 from nokv.client import Client
-from nokv.errors import IsADirectory, NokvError
-from nokv.model import Content, Entry
-
-_OBJECT_STORES = ("s3", "s3a", "gs", "gcs", "abfs", "az")
+from nokv.errors import MISSING_FILE_ERRORS, IsADirectory, NokvError
+from nokv.model import Entry
 
 
 class BlobStore(Protocol):
@@ -86,11 +85,14 @@ class ContentReader:
                  locations: Mapping[str, Mapping[str, Any]] | None = None) -> None:
         self._client = client
         self._blobs = blobs
-        self._locations: Mapping[str, Mapping[str, Any]] = (
-            {scheme: {} for scheme in _OBJECT_STORES} if locations is None else locations)
+        self._locations = LocationReader(locations)
 
     def read(self, entry: Entry, start: int = 0, end: int | None = None) -> bytes:
-        """Returns a range of a file as of `entry.read_version`. The entry must have been read with `content=True`."""
+        """Returns a range of a file as of `entry.read_version`.
+
+        Read the entry with `content=True`, and with `xattrs=True` so that its `user.etag` is verified too. Bytes that cannot be read
+        are an IO_ERROR, and a location whose object has changed is CONTENT_CHANGED.
+        """
         if start < 0:
             raise ValueError(f"offset {start} is negative")
         if entry.is_directory:
@@ -104,30 +106,31 @@ class ContentReader:
         if content.kind == "inline":
             return content.data[start:end].ljust(end - start, b"\0")
         if content.kind == "location":
-            return _whole(self._read_location(content, start, end), end - start, content.location)
+            with _reading(entry, content.location):
+                return _whole(self._locations.read(entry, content, start, end), end - start, content.location)
         if content.kind != "extents":
             raise NokvError("UNSUPPORTED", f"cannot read {entry.name!r}: NoKV has no reference to its {entry.size} bytes")
         data = bytearray(end - start)
-        for extent in self._client.extents(entry, start, end):
+        with _reading(entry, "its extents"):
+            extents = list(self._client.extents(entry, start, end))
+        for extent in extents:
             if self._blobs is None:
                 raise NokvError("UNSUPPORTED", f"cannot read {entry.name!r}: its bytes are in blobs; set the option blobs")
-            part = self._blobs.read(extent.blob, extent.blob_offset, extent.blob_offset + extent.length)
+            with _reading(entry, f"blob {extent.blob} of the store in the option blobs"):
+                part = self._blobs.read(extent.blob, extent.blob_offset, extent.blob_offset + extent.length)
             data[extent.offset - start:extent.offset - start + extent.length] = _whole(part, extent.length, "blob " + extent.blob)
         return bytes(data)
 
-    def _read_location(self, content: Content, start: int, end: int) -> bytes:
-        scheme, separator, rest = content.location.partition(":")
-        if not separator or not rest.startswith("/"):
-            raise NokvError("UNSUPPORTED", f"cannot read location {content.location!r}: it is not a URL")
-        if scheme not in self._locations:
-            raise NokvError("UNSUPPORTED", f"cannot read {content.location}: scheme {scheme!r} is not in the option locations")
-        # The class is chosen directly, so that "::" in a stored location cannot chain further file systems.
-        kind = fsspec.get_filesystem_class(scheme)
-        filesystem = kind(**{**kind._get_kwargs_from_urls(content.location), **self._locations[scheme]})
-        path = content.location
-        if scheme == "file":
-            path = urllib.parse.unquote(urllib.parse.urlsplit(path).path, errors="surrogateescape")
-        return bytes(filesystem.cat_file(path, start=start, end=end))
+
+@contextlib.contextmanager
+def _reading(entry: Entry, source: str) -> Iterator[None]:
+    """Reports a failure as IO_ERROR. Callers such as zarr would take a FileNotFoundError or a KeyError for a missing file."""
+    try:
+        yield
+    except Exception as error:
+        if isinstance(error, NokvError) and not isinstance(error, MISSING_FILE_ERRORS):
+            raise
+        raise NokvError("IO_ERROR", f"cannot read {entry.name!r} from {source}: {type(error).__name__}: {error}") from error
 
 
 def _whole(data: bytes, length: int, source: str) -> bytes:

@@ -70,7 +70,7 @@ class Client:
 
     def with_mount(self, mount: str) -> Client:
         """Returns a client of another mount that shares the connection."""
-        other = object.__new__(Client)
+        other = object.__new__(type(self))
         other.mount, other._connection = mount, self._connection
         return other
 

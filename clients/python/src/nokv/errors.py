@@ -5,10 +5,10 @@ from __future__ import annotations
 import errno
 from typing import Any
 
+# fsspec's mapper reports these as a missing key.
+MISSING_FILE_ERRORS = (FileNotFoundError, IsADirectoryError, NotADirectoryError)
+
 _ERRNO = {
-    "NOT_FOUND": errno.ENOENT,
-    "MOUNT_NOT_FOUND": errno.ENOENT,
-    "SNAPSHOT_NOT_FOUND": errno.ENOENT,
     "ALREADY_EXISTS": errno.EEXIST,
     "NOT_A_DIRECTORY": errno.ENOTDIR,
     "IS_A_DIRECTORY": errno.EISDIR,
@@ -30,7 +30,7 @@ class NokvError(OSError):
     """A rejected or failed call. `reason` is one of the server's stable reasons, such as "QUOTA_EXCEEDED"."""
 
     def __init__(self, reason: str, message: str) -> None:
-        super().__init__(_ERRNO.get(reason, errno.EIO), message)
+        super().__init__(errno.ENOENT if isinstance(self, FileNotFoundError) else _ERRNO.get(reason, errno.EIO), message)
         self.reason = reason
         self.message = message
 

@@ -2,21 +2,50 @@
 
 from __future__ import annotations
 
+import contextlib
 import datetime
+import functools
 import os
-import time
-from typing import Any, Mapping
+import re
+import shutil
+from glob import has_magic
+from typing import Any, Callable, Iterator, Mapping
 
+from fsspec.callbacks import NoOpCallback
+from fsspec.compression import compr
+from fsspec.core import get_compression
+from fsspec.implementations.local import LocalFileSystem
 from fsspec.spec import AbstractBufferedFile, AbstractFileSystem
 
+from nokv import _patterns
+from nokv._mapping import Mapper
+from nokv._writing import CompressedFile, FileTransaction, WrittenFile
 from nokv.blobs import BlobStore, ContentReader, FsspecBlobStore
 from nokv.client import Client
-from nokv.errors import AlreadyExists, ConditionFailed, IsADirectory, NokvError, NotADirectory, NotFound
-from nokv.model import MAX_INLINE_BYTES, Content, Entry, Extent, following
-from nokv.steps import absent
+from nokv.errors import MISSING_FILE_ERRORS, IsADirectory, NokvError, NotADirectory, NotFound
+from nokv.model import Content, Entry, following
 
 _SCHEME = "nokv://"
-_RENEW_SECONDS = 600
+_REMOTE_URL = re.compile(r"(?!file:|local:)[A-Za-z][A-Za-z0-9+.-]+://")
+
+
+class _MountClient(Client):
+    """A client that does not report a missing mount as FileNotFoundError, which callers would take for a missing file."""
+
+    @staticmethod
+    def _checked(call: Callable[..., Any], *arguments: Any) -> Any:
+        try:
+            return call(*arguments)
+        except NotFound as error:
+            if error.reason == "NOT_FOUND":
+                raise
+            raise NokvError(error.reason, error.message) from None
+
+    def _call(self, *arguments: Any) -> Any:
+        return self._checked(super()._call, *arguments)
+
+    def _change(self, *arguments: Any) -> Any:
+        return self._checked(super()._change, *arguments)
 
 
 class NokvFileSystem(AbstractFileSystem):
@@ -35,7 +64,7 @@ class NokvFileSystem(AbstractFileSystem):
         super().__init__()
         for name in ("use_listings_cache", "listings_expiry_time", "max_paths", "skip_instance_cache"):
             options.pop(name, None)  # fsspec's own options; nothing is cached here.
-        self._client = Client(servers, **options)
+        self._client = _MountClient(servers, **options)
         self._blobs = FsspecBlobStore(blobs, **(blob_options or {})) if isinstance(blobs, str) else blobs
         self._locations = locations
 
@@ -67,7 +96,7 @@ class NokvFileSystem(AbstractFileSystem):
             return client, "/" + rest, int(snapshot)
         versions = {found.version for found in client.snapshots() if snapshot and found.label == snapshot}
         if not versions:
-            raise NotFound("SNAPSHOT_NOT_FOUND", f"mount {mount} has no snapshot {snapshot!r}")
+            raise NokvError("SNAPSHOT_NOT_FOUND", f"mount {mount} has no snapshot {snapshot!r}")
         if len(versions) > 1:
             raise NokvError("INVALID_ARGUMENT", f"several snapshots are labelled {snapshot!r}; use one of {sorted(versions)}")
         return client, "/" + rest, versions.pop()
@@ -81,7 +110,10 @@ class NokvFileSystem(AbstractFileSystem):
     def _stat(self, path: str, content: bool = False) -> tuple[Client, Entry]:
         client, inner, version = self._split(path)
         try:
-            return client, client.stat(following(inner), version=version, content=content)
+            entry = client.stat(following(inner), version=version, content=content)
+            if entry.content is not None and entry.content.kind == "location" and entry.content.checksum:
+                entry = client.stat(following(inner), version=entry.read_version, content=True, xattrs=True)
+            return client, entry
         except NotADirectory as error:
             raise NotFound("NOT_FOUND", error.message) from None
 
@@ -100,13 +132,17 @@ class NokvFileSystem(AbstractFileSystem):
             return "directory"
         try:
             return self._stat(path)[1].type
-        except NotFound as error:
-            if error.reason != "NOT_FOUND":
-                raise
+        except NotFound:
             return None
 
     def exists(self, path: str, **_: Any) -> bool:
         return self._type(path) is not None
+
+    def lexists(self, path: str, **_: Any) -> bool:
+        if self._strip_protocol(path) == "/":
+            return True
+        client, inner, version = self._split(path)
+        return client.exists(inner, version=version)
 
     def isdir(self, path: str) -> bool:
         return self._type(path) == "directory"
@@ -123,27 +159,81 @@ class NokvFileSystem(AbstractFileSystem):
             listed = [self.info(path)]
         return listed if detail else [details["name"] for details in listed]
 
+    def walk(self, path: str, maxdepth: int | None = None, topdown: bool = True, on_error: Any = "omit", detail: bool = False,
+             **_: Any) -> Iterator[tuple[str, Any, Any]]:
+        """Walks a tree at one version. A directory that cannot be read is an error, unless a function in `on_error` accepts it."""
+        name = self._strip_protocol(path)
+        try:
+            client, top = self._stat(path)
+        except NotFound as error:
+            if on_error == "raise":
+                raise
+            if callable(on_error):
+                on_error(error)
+            return
+        if not top.is_directory:
+            yield (name, {}, {"": self._details(name, top)}) if detail else (name, [], [""])
+            return
+        inner = self._split(path)[1]
+        pending: list[tuple[str, int, tuple[str, Any, Any] | None]] = [("", 1, None)]
+        while pending:
+            below, depth, listed = pending.pop()
+            if listed is not None:
+                yield listed
+                continue
+            directories: dict[str, Any] = {}
+            files: dict[str, Any] = {}
+            try:
+                for entry in client.listdir(inner + below, version=top.read_version):
+                    details = self._details(f"{name}{below}/{entry.name}", entry)
+                    (directories if entry.is_directory else files)[entry.name] = details
+            except OSError as error:
+                if not callable(on_error):
+                    raise
+                on_error(error)
+                continue
+            listed = (name + below, directories, files) if detail else (name + below, list(directories), list(files))
+            if topdown:
+                yield listed
+            else:
+                pending.append((below, depth, listed))
+            if maxdepth is None or depth < maxdepth:
+                pending += [(f"{below}/{child}", depth + 1, None) for child in reversed(listed[1])]
+
     def find(self, path: str, maxdepth: int | None = None, withdirs: bool = False, detail: bool = False, **_: Any) -> Any:
         """Lists a tree at one version. Unlike fsspec's default, it fails instead of skipping a directory that it cannot read."""
-        name = self._strip_protocol(path)
-        client, inner, version = self._split(path)
-        try:
-            top = client.stat(following(inner), version=version)
-        except (NotFound, NotADirectory) as error:
-            if error.reason == "MOUNT_NOT_FOUND":
-                raise
-            return {} if detail else []
-        found = {name: self._details(name, top)} if withdirs or not top.is_directory else {}
-        directories = [("", 1)] if top.is_directory else []
-        while directories:
-            below, depth = directories.pop()
-            for entry in client.listdir(inner + below, version=top.read_version):
-                relative = f"{below}/{entry.name}"
-                if withdirs or not entry.is_directory:
-                    found[name + relative] = self._details(name + relative, entry)
-                if entry.is_directory and (maxdepth is None or depth < maxdepth):
-                    directories.append((relative, depth + 1))
+        found: dict[str, Any] = {}
+        for name, directories, files in self.walk(path, maxdepth, detail=True):
+            if withdirs and not found:
+                found[name] = self.info(name)
+            found.update((details["name"], details) for details in [*files.values(), *(directories.values() if withdirs else ())])
         return dict(sorted(found.items())) if detail else sorted(found)
+
+    def glob(self, path: str, maxdepth: int | None = None, detail: bool = False, **options: Any) -> Any:
+        """Returns the entries that match a pattern. A name that exists matches only itself."""
+        if maxdepth is not None:
+            options["maxdepth"] = maxdepth
+        top, pattern = _patterns.split(self, self._strip_protocol(path))
+        if not has_magic(top):
+            return super().glob(path, detail=detail, **options)
+        if pattern:
+            matches = _patterns.Subtree(self, top).glob(pattern + "/" * path.endswith("/"), detail=True, **options)
+            found = {details["name"]: details for details in matches.values()}
+        else:
+            found = {top: self.info(top)} if self.exists(top) else {}
+        return found if detail else list(found)
+
+    def expand_path(self, path: Any, recursive: bool = False, maxdepth: int | None = None, **_: Any) -> list[str]:
+        """Returns the paths that a list or pattern names. Unlike fsspec's default, it does not drop a name that is missing."""
+        found: set[str] = set()
+        for one in path if isinstance(path, (list, tuple, set)) else [path]:
+            matched = _patterns.is_pattern(self, one)
+            depth = maxdepth - 1 if matched and maxdepth is not None else maxdepth
+            for name in self.glob(self._strip_protocol(one), maxdepth) if matched else [self._strip_protocol(one)]:
+                found.update(self.find(name, depth, withdirs=True) if recursive and depth != 0 else (), [name])
+        if not found:
+            raise NotFound("NOT_FOUND", f"nothing matches {path}")
+        return sorted(found)
 
     def modified(self, path: str) -> datetime.datetime:
         return datetime.datetime.fromtimestamp(self.info(path)["mtime"], datetime.timezone.utc)
@@ -156,6 +246,39 @@ class NokvFileSystem(AbstractFileSystem):
         start, end, _step = slice(start, end).indices(entry.size)
         return ContentReader(client, self._blobs, self._locations).read(entry, start, end)
 
+    def cat(self, path: Any, recursive: bool = False, on_error: str = "raise", **options: Any) -> Any:
+        """Reads files. `on_error` applies only to missing files, because callers take the others for missing too."""
+        found = super().cat(path, recursive, "raise" if on_error == "raise" else "return", **options)
+        if not isinstance(found, dict):
+            return found
+        _raise_failures(list(found.values()))
+        return {name: data for name, data in found.items() if on_error == "return" or not isinstance(data, Exception)}
+
+    def cat_ranges(self, *arguments: Any, **options: Any) -> list[Any]:
+        return _raise_failures(super().cat_ranges(*arguments, **options))
+
+    def get_mapper(self, root: str = "", check: bool = False, create: bool = False, missing_exceptions: Any = None) -> Mapper:
+        return Mapper(root, self, check=check, create=create, missing_exceptions=missing_exceptions)
+
+    @property
+    def transaction(self) -> FileTransaction:
+        current: FileTransaction = self._transaction or FileTransaction(self)
+        self._transaction: FileTransaction | None = current
+        return current
+
+    def start_transaction(self) -> FileTransaction:
+        self._transaction = None
+        self.transaction.start()
+        return self.transaction
+
+    def open(self, path: str, mode: str = "rb", block_size: int | None = None, cache_options: Any = None,
+             compression: str | None = None, **options: Any) -> Any:
+        if "b" not in mode or "r" in mode:
+            return super().open(path, mode, block_size, cache_options, compression, **options)
+        codec = get_compression(self._strip_protocol(path), compression)
+        file = super().open(path, mode, block_size, cache_options, **options)
+        return file if codec is None else CompressedFile(file, compr[codec])
+
     def _open(self, path: str, mode: str = "rb", block_size: int | None = None, autocommit: bool = True,
               cache_options: Any = None, **options: Any) -> AbstractBufferedFile:
         if mode == "rb":
@@ -166,7 +289,7 @@ class NokvFileSystem(AbstractFileSystem):
                              options.get("cache_type", "readahead"), cache_options)
         if mode not in ("wb", "xb"):
             raise NotImplementedError(f"mode {mode!r} is not supported; use r, w or x")
-        return _WrittenFile(self, path, *self._writable(path), self._blobs, mode == "xb", block_size, autocommit)
+        return WrittenFile(self, path, *self._writable(path), self._blobs, mode == "xb", block_size, autocommit)
 
     def mkdir(self, path: str, create_parents: bool = True, **_: Any) -> None:
         client, inner = self._writable(path)
@@ -188,7 +311,7 @@ class NokvFileSystem(AbstractFileSystem):
         if isinstance(paths, (list, tuple)):
             return [path for one in paths for path in self._expand(one)]
         path = self._strip_protocol(paths)
-        matches: list[str] = self.glob(path) if _is_pattern(path) else [path]
+        matches: list[str] = self.glob(path) if _patterns.is_pattern(self, path) else [path]
         if not matches:
             raise NotFound("NOT_FOUND", f"nothing matches {path}")
         return matches
@@ -202,7 +325,10 @@ class NokvFileSystem(AbstractFileSystem):
         if maxdepth is not None:
             raise NotImplementedError("rm does not support maxdepth")
         for one in sorted(set(self._expand(path)), reverse=True):
-            _remove(*self._writable(one), recursive)
+            self._remove(one, recursive)
+
+    def _remove(self, path: str, recursive: bool) -> None:
+        _remove(*self._writable(path), recursive)
 
     def mv(self, path1: Any, path2: Any, recursive: bool = False, maxdepth: int | None = None, **_: Any) -> None:
         """Renames each entry atomically, with everything below it. It never copies, so it fails between mounts."""
@@ -211,7 +337,7 @@ class NokvFileSystem(AbstractFileSystem):
         sources = self._expand(path1)
         if isinstance(path2, (list, tuple)):
             targets = list(path2)
-        elif isinstance(path1, (list, tuple)) or _is_pattern(str(path1)) or str(path2).endswith("/") or (
+        elif isinstance(path1, (list, tuple)) or _patterns.is_pattern(self, path1) or str(path2).endswith("/") or (
                 self._strip_protocol(path2) != sources[0] and self.isdir(path2)):
             targets = [f"{self._strip_protocol(path2)}/{source.rpartition('/')[2]}" for source in sources]
         else:
@@ -223,6 +349,63 @@ class NokvFileSystem(AbstractFileSystem):
             if client.mount != other.mount:
                 raise NokvError("CROSS_MOUNT", f"cannot move {source} to mount {other.mount}; copy it and then remove it")
             client.rename(old, new, parents=True)
+
+    def copy(self, path1: Any, path2: Any, recursive: bool = False, maxdepth: int | None = None, on_error: str | None = None,
+             **options: Any) -> None:
+        """Copies files. Unlike fsspec's default, a recursive copy skips a missing file only with `on_error="ignore"`."""
+        copies = _patterns.literal_copies(self, path1, self, path2, recursive, maxdepth)
+        if copies is None:
+            super().copy(path1, path2, recursive=recursive, maxdepth=maxdepth, on_error=on_error or "raise", **options)
+        for source, target in copies or ():
+            with contextlib.suppress(*([] if on_error in (None, "raise") else [FileNotFoundError])):
+                self.cp_file(source, target)
+
+    def get(self, rpath: Any, lpath: Any, recursive: bool = False, callback: Any = None, **options: Any) -> None:
+        _require_local(lpath)
+        self._transfer(self, rpath, LocalFileSystem(), lpath, recursive, callback, options, super().get, self.get_file)
+
+    def put(self, lpath: Any, rpath: Any, recursive: bool = False, callback: Any = None, **options: Any) -> None:
+        _require_local(lpath)
+        self._transfer(LocalFileSystem(), lpath, self, rpath, recursive, callback, options, super().put, self.put_file)
+
+    @staticmethod
+    def _transfer(origin: AbstractFileSystem, source: Any, destination: AbstractFileSystem, target: Any, recursive: bool,
+                  callback: Any, options: dict[str, Any], inherited: Callable[..., None], one: Callable[..., None]) -> None:
+        callback = callback or NoOpCallback()
+        copies = _patterns.literal_copies(origin, source, destination, target, recursive, options.get("maxdepth"))
+        if copies is None:
+            inherited(source, target, recursive=recursive, callback=callback, **options)
+            return
+        options.pop("maxdepth", None)
+        callback.set_size(len(copies))
+        for names in callback.wrap(copies):
+            one(*names, **options)
+
+    def put_file(self, lpath: Any, rpath: str, *arguments: Any, **options: Any) -> None:
+        if os.path.isdir(lpath):
+            os.scandir(lpath).close()  # fsspec lists a local directory that it cannot read as empty.
+        super().put_file(lpath, rpath, *arguments, **options)
+
+    def get_file(self, rpath: str, lpath: Any = None, callback: Any = None, outfile: Any = None, **options: Any) -> None:
+        """Downloads a file. A regular local file is replaced only when the download is complete."""
+        download = functools.partial(super().get_file, rpath, callback=callback or NoOpCallback(), outfile=outfile, **options)
+        _require_local(lpath)
+        if outfile is not None or not isinstance(lpath, (str, os.PathLike)) or self.isdir(rpath) or (
+                os.path.exists(lpath) and not os.path.isfile(lpath)):
+            download(lpath)
+            return
+        target = os.path.realpath(lpath)
+        os.makedirs(os.path.dirname(target), exist_ok=True)
+        partial = os.path.join(os.path.dirname(target), f".nokv-{os.urandom(8).hex()}.tmp")
+        try:
+            with open(partial, "xb") as file:
+                if os.path.exists(target):
+                    shutil.copymode(target, partial)
+                download(file)
+            os.replace(partial, target)
+        finally:
+            with contextlib.suppress(FileNotFoundError):
+                os.unlink(partial)
 
     def cp_file(self, path1: str, path2: str, **_: Any) -> None:
         """Copies the references of a file. Only between mounts are the bytes of blobs copied."""
@@ -245,8 +428,18 @@ class NokvFileSystem(AbstractFileSystem):
                     file.write(reader.read(entry, start, start + file.blocksize))
 
 
-def _is_pattern(path: str) -> bool:
-    return any(mark in path for mark in "*?[")
+def _raise_failures(results: list[Any]) -> list[Any]:
+    """Raises the first exception among the results that does not stand for a missing file."""
+    for result in results:
+        if isinstance(result, Exception) and not isinstance(result, MISSING_FILE_ERRORS):
+            raise result
+    return results
+
+
+def _require_local(paths: Any) -> None:
+    for path in paths if isinstance(paths, (list, tuple)) else [paths]:
+        if isinstance(path, str) and _REMOTE_URL.match(path):
+            raise ValueError(f"expected a local path, but {path} is a URL")
 
 
 def _remove(client: Client, path: str, recursive: bool) -> None:
@@ -284,69 +477,3 @@ class _ReadFile(AbstractBufferedFile):
 
     def _fetch_range(self, start: int, end: int) -> bytes:
         return self._reader.read(self._entry, start, end)
-
-
-class _WrittenFile(AbstractBufferedFile):
-    """A file that is uploaded block by block. It appears, or replaces the old content, atomically when it is closed."""
-
-    def __init__(self, filesystem: NokvFileSystem, path: str, client: Client, inner: str, blobs: BlobStore | None,
-                 exclusive: bool, block_size: int | None, autocommit: bool) -> None:
-        self._client = client
-        self._inner = inner
-        self._blobs = blobs
-        self._exclusive = exclusive
-        self._extents: list[Extent] = []
-        self._inline = b""
-        self._renewed = time.monotonic()
-        self._discarded = False
-        self._pid = os.getpid()
-        super().__init__(filesystem, path, "wb", block_size, autocommit)
-
-    def _upload_chunk(self, final: bool = False) -> bool:
-        # The finalizer in a forked child must not commit the beginning of its parent's file.
-        if self._discarded or os.getpid() != self._pid:
-            return True
-        data = self.buffer.getvalue()
-        try:
-            if final and not self._extents and len(data) <= MAX_INLINE_BYTES:
-                self._inline = data
-            elif data:
-                self._upload(data)
-        except BaseException:
-            self._discarded = True  # The leases release what was uploaded.
-            raise
-        if final and self.autocommit:
-            self.commit()
-        return True
-
-    def _upload(self, data: bytes) -> None:
-        if self._blobs is None:
-            raise NokvError("UNSUPPORTED", f"cannot write more than {MAX_INLINE_BYTES} bytes to {self.path}; set the option blobs")
-        if time.monotonic() - self._renewed > _RENEW_SECONDS:
-            self._client.renew_uploads(extent.blob for extent in self._extents)
-            self._renewed = time.monotonic()
-        blob = self._client.begin_uploads()[0]
-        self._blobs.write(blob, data)
-        self._extents.append(Extent(self._extents[-1].offset + self._extents[-1].length if self._extents else 0, len(data), blob))
-
-    def commit(self) -> None:
-        if self._discarded:
-            raise NokvError("IO_ERROR", f"cannot commit {self.path}: its upload has failed or was discarded")
-        self._discarded = True  # A failed commit must not be repeated by the finalizer.
-        content = Content.of_extents(self._extents) if self._extents else Content.inline(self._inline)
-        try:
-            self._client.put(self._inner, content, parents=True, when=[absent()] if self._exclusive else [])
-        except ConditionFailed:
-            self.discard()
-            raise AlreadyExists("ALREADY_EXISTS", f"cannot create {self.path}: it exists") from None
-
-    def discard(self) -> None:
-        self._discarded = True
-        self._client.abort_uploads(extent.blob for extent in self._extents)
-
-    def __exit__(self, kind: object, *_: object) -> None:
-        try:
-            if kind is not None:
-                self.discard()
-        finally:
-            self.close()

@@ -60,6 +60,18 @@ class PythonClientTest {
     @Test
     void theInstalledPackagePassesItsTests() throws Exception {
         requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
+        runTests(PYTHON);
+    }
+
+    /** Debian has the oldest supported fsspec, and no s3fs. */
+    @Test
+    @Tag(Tier.SLOW)
+    void theTestsPassWithARecentFsspecAndS3fs() throws Exception {
+        requireModules("pip setuptools wheel");
+        runTests(Programs.installed("fsspec/bin/python").toString());
+    }
+
+    private void runTests(String python) throws Exception {
         Path password = Files.writeString(directory.resolve("password"), "secret");
         Path descriptor = Files.write(directory.resolve("descriptor"),
                 FsmetaProto.getDescriptor().toProto().toByteArray());
@@ -71,7 +83,7 @@ class PythonClientTest {
                 NamespaceUnderTest open = NamespaceUnderTest.open(TestStore.KV::open);
                 Served served = new Served(open.namespace())) {
             open.namespace().registerMount("default");
-            ProcessBuilder tests = new ProcessBuilder(PYTHON, "-B", "-m", "unittest", "discover", "--verbose",
+            ProcessBuilder tests = new ProcessBuilder(python, "-B", "-m", "unittest", "discover", "--verbose",
                     "--start-directory", PACKAGE.resolve("tests").toString()).directory(directory.toFile())
                     .redirectErrorStream(true);
             tests.environment().putAll(Map.of("PYTHONPATH", installation.get().toString(), "NOKV_SERVERS",

@@ -1,0 +1,203 @@
+"""The files that the fsspec file system writes. A file is committed only if its writer has completed it."""
+
+from __future__ import annotations
+
+import io
+import os
+import sys
+import time
+import warnings
+from typing import Any, Callable
+
+from fsspec.spec import AbstractBufferedFile, AbstractFileSystem
+from fsspec.transaction import Transaction
+
+from nokv.blobs import BlobStore
+from nokv.client import Client
+from nokv.errors import AlreadyExists, ConditionFailed, NokvError
+from nokv.model import MAX_INLINE_BYTES, Content, Extent
+from nokv.steps import absent
+
+_RENEW_SECONDS = 600
+
+
+def _exceptions_being_handled() -> list[BaseException]:
+    found: list[BaseException] = []
+    error = sys.exc_info()[1]
+    while error is not None and not any(error is known for known in found):
+        found.append(error)
+        error = error.__context__
+    return found
+
+
+class WrittenFile(AbstractBufferedFile):
+    """A file that is uploaded block by block. It appears, or replaces the old content, atomically when it is closed.
+
+    Text wrappers and `fsspec.open` call `close` even if their block has raised an exception. So `close` itself checks whether an
+    exception that was raised after the file was opened is being handled.
+    """
+
+    closed: bool
+
+    def __init__(self, filesystem: AbstractFileSystem, path: str, client: Client, inner: str, blobs: BlobStore | None,
+                 exclusive: bool, block_size: int | None, autocommit: bool) -> None:
+        self._client = client
+        self._inner = inner
+        self._blobs = blobs
+        self._exclusive = exclusive
+        self._extents: list[Extent] = []
+        self._inline = b""
+        self._renewed = time.monotonic()
+        self._ended = False  # Committed or discarded.
+        self._upload_failed = False
+        self._earlier_exceptions = _exceptions_being_handled()
+        self._pid = os.getpid()
+        super().__init__(filesystem, path, "wb", block_size, autocommit)
+
+    def _is_inactive(self) -> bool:
+        # A forked child must neither commit nor discard its parent's file.
+        return self._ended or os.getpid() != self._pid
+
+    def _upload_chunk(self, final: bool = False) -> bool:
+        if self._is_inactive() or self._upload_failed:
+            return True
+        data = self.buffer.getvalue()
+        self._upload_failed = True
+        if final and not self._extents and len(data) <= MAX_INLINE_BYTES:
+            self._inline = data
+        elif data:
+            self._upload(data)
+        self._upload_failed = False
+        if final and self.autocommit:
+            self.commit()
+        return True
+
+    def _upload(self, data: bytes) -> None:
+        if self._blobs is None:
+            raise NokvError("UNSUPPORTED", f"cannot write more than {MAX_INLINE_BYTES} bytes to {self.path}; set the option blobs")
+        if time.monotonic() - self._renewed > _RENEW_SECONDS:
+            self._client.renew_uploads(extent.blob for extent in self._extents)
+            self._renewed = time.monotonic()
+        blob = self._client.begin_uploads()[0]
+        self._blobs.write(blob, data)
+        self._extents.append(Extent(self._extents[-1].offset + self._extents[-1].length if self._extents else 0, len(data), blob))
+
+    def require_complete(self) -> None:
+        if self._ended or self._upload_failed:
+            raise NokvError("IO_ERROR", f"cannot commit {self.path}: its upload has failed or was discarded")
+        if not self.forced:
+            raise NokvError("IO_ERROR", f"cannot commit {self.path}: it is still open; close it first")
+
+    def commit(self) -> None:
+        self.require_complete()
+        self._ended = True
+        content = Content.of_extents(self._extents) if self._extents else Content.inline(self._inline)
+        try:
+            self._client.put(self._inner, content, parents=True, when=[absent()] if self._exclusive else [])
+        except ConditionFailed:
+            self.discard()
+            raise AlreadyExists("ALREADY_EXISTS", f"cannot create {self.path}: it exists") from None
+
+    def discard(self) -> None:
+        self._ended = True
+        try:
+            if os.getpid() == self._pid:
+                self._client.abort_uploads(extent.blob for extent in self._extents)
+        except NokvError:
+            pass  # The leases release the blobs, and the caller needs the error that led here.
+
+    def close(self) -> None:
+        """Commits the file, or raises an exception. Only a file that was discarded before is closed silently."""
+        if self.closed:
+            return
+        try:
+            if not self._is_inactive():
+                self._require_success()
+            super().close()
+        except BaseException:
+            self.discard()
+            self.closed = True
+            raise
+        finally:
+            self._earlier_exceptions = []
+
+    def _require_success(self) -> None:
+        error = sys.exc_info()[1]
+        if error is not None and not any(error is earlier for earlier in self._earlier_exceptions):
+            message = f"{self.path} was not written, because it was closed while {type(error).__name__} was being handled"
+            if isinstance(error, (StopIteration, StopAsyncIteration)):
+                raise NokvError("IO_ERROR", message)  # These would end the caller's loop silently.
+            if sys.version_info >= (3, 11):
+                error.add_note(message)
+            # This changes nothing in a with or finally block. In an except block, it reports that the file was not written.
+            raise error
+        if self._upload_failed:
+            self.require_complete()
+
+    def __exit__(self, kind: object, *_: object) -> None:
+        if kind is not None:
+            self.discard()
+        self.close()
+
+    def _dealloc_warn(self, _source: object) -> None:
+        """Abandons the file. The wrappers of the module io call this method from their finalizers, before `close`."""
+        if not self.closed and not self._is_inactive():
+            self._ended = True  # The leases release the blobs; a finalizer must not wait for the server.
+            warnings.warn(f"{self.path} was not written, because it was never closed", RuntimeWarning)
+
+    def __del__(self) -> None:
+        # The file stays open, because a compressor's finalizer may still write to it.
+        self._dealloc_warn(self)
+
+
+class CompressedFile(io.BufferedIOBase):
+    """A compressor that also closes its file, which those of fsspec leave to the finalizer."""
+
+    def __init__(self, file: WrittenFile, compress: Callable[..., Any]) -> None:
+        self._file = file
+        self._stream = compress(file, mode="w")
+
+    @property
+    def closed(self) -> bool:
+        return bool(self._file.closed)
+
+    def writable(self) -> bool:
+        return True
+
+    def write(self, data: Any) -> int:
+        return int(self._stream.write(data))
+
+    def tell(self) -> int:
+        return int(self._stream.tell())
+
+    def close(self) -> None:
+        try:
+            self._stream.close()
+        finally:
+            self._file.close()
+
+    def _dealloc_warn(self, source: object) -> None:
+        self._file._dealloc_warn(source)
+
+    def __del__(self) -> None:
+        self._dealloc_warn(self)
+
+
+class FileTransaction(Transaction):
+    """A transaction that commits no file unless all are complete, and that ends even if a commit fails."""
+
+    def complete(self, commit: bool = True) -> None:
+        pending = list(self.files)
+        self.files.clear()
+        self.fs._intrans = False
+        self.fs._transaction = None
+        try:
+            if commit:
+                for file in pending:
+                    file.require_complete()
+                pending.reverse()
+                while pending:
+                    pending.pop().commit()
+        finally:
+            for file in pending:
+                file.discard()
