@@ -6,6 +6,7 @@ import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.server.cli.Main;
 import io.nokv.server.config.MemoryPlan;
+import io.nokv.testing.Tier;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -46,6 +47,21 @@ public final class ServerProcess implements AutoCloseable {
                 "--grpc-port", "0", "--http-port", "0"));
     }
 
+    /** Starts a server as {@link #within} does, with a limit on its file descriptors. Does not wait until it is ready. */
+    static ServerProcess limited(long memoryBytes, int descriptors, Path config, Path log) throws IOException {
+        List<String> options = new ArrayList<>(MemoryPlan.of(memoryBytes).jvmOptions());
+        options.addAll(List.of("-XX:+UseParallelGC", "-XX:+UseCompactObjectHeaders",
+                "-Dio.netty.leakDetection.level=disabled", "-XX:TieredStopAtLevel=" + Tier.size(1, 4)));
+        return run(List.of("sh", "-c", "ulimit -n " + descriptors + " && MALLOC_ARENA_MAX=2 exec \"$@\"", "sh"),
+                System.getProperty("java.class.path"), options, Main.class,
+                ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()), log, "server", "--memory",
+                Long.toString(memoryBytes), "--config", config.toString());
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
     /** The most memory that the process has had, as Linux counts it. */
     long peakBytes() throws IOException {
         String line = Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
@@ -65,7 +81,13 @@ public final class ServerProcess implements AutoCloseable {
 
     private static ServerProcess run(String classPath, List<String> options, Class<?> main,
             ProcessBuilder.Redirect input, Path log, String... arguments) throws IOException {
-        List<String> command = new ArrayList<>();
+        return run(List.of(), classPath, options, main, input, log, arguments);
+    }
+
+    /** @param wrapper the command that starts Java, or empty */
+    private static ServerProcess run(List<String> wrapper, String classPath, List<String> options, Class<?> main,
+            ProcessBuilder.Redirect input, Path log, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(wrapper);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
         command.addAll(List.of("-XX:+ExitOnOutOfMemoryError", "-Djava.util.logging.config.file=",
