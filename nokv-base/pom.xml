@@ -35,7 +35,8 @@
     </profile>
   </profiles>
   <dependencies>
-    <!-- For LoopThreads only. Modules that have event loops bring Netty themselves. -->
+    <!-- For LoopThreads and ClientListener only. Modules that have event loops bring Netty themselves. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId><optional>true</optional></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><optional>true</optional></dependency>
   </dependencies>
 </project>

@@ -69,7 +69,7 @@ final class Background {
     /** @param freeBytes what the device has left; whoever cannot tell answers Long.MAX_VALUE */
     Background(Ports ports, LongSupplier freeBytes, EngineOptions options, Shared shared, Recovery.Opened opened,
             SnapshotRegistry snapshots, Counters counters, Events events, ObsoleteTables obsolete,
-            ObsoleteValues obsoleteValues) {
+            ObsoleteValues obsoleteValues, Runnable onShortageChange) {
         EngineOptions.Levels levels = options.levels();
         this.scheduler = ports.scheduler();
         this.shared = shared;
@@ -79,7 +79,7 @@ final class Background {
         this.picker = new LevelPicker(levels.compactAt(), Math.max(1, levels.slowBytes() / 2), levels.baseBytes(),
                 levels.ratio());
         this.progress = new Progress(scheduler);
-        this.space = new SpaceGuard(scheduler, freeBytes, 2 * options.log().bufferBytes(), progress);
+        this.space = new SpaceGuard(scheduler, freeBytes, 2 * options.log().bufferBytes(), progress, onShortageChange);
         WriteThrottle throttle = new WriteThrottle(levels);
         WritePace pace = new WritePace(options.compactions(), levels);
         this.installer = new Installer(scheduler, shared, opened, picker, throttle, pace, obsolete::add,

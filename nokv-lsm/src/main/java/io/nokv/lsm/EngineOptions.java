@@ -277,6 +277,12 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
                 levels, compactions, values, thermos);
     }
 
+    /** Returns options with which at most {@code count} table files, and as many value files, are kept open. */
+    public EngineOptions withMaxOpenFiles(int count) {
+        return withTables(
+                new Tables(tables.shape, tables.tableBytes, tables.compression, tables.lowestCompression, count));
+    }
+
     public EngineOptions withTables(Tables changed) {
         return new EngineOptions(memtable, memtableBytes, blockCacheBytes, rowCacheBytes, compactionFilter, listener,
                 log, changed,

@@ -58,13 +58,15 @@ final class LsmEngine implements Engine {
     private final WriteAheadLog log;
     private final Shared shared;
     private final Background background;
+    private final DescriptorRetryVfs descriptors;
 
-    private LsmEngine(String directory, EngineOptions options, Ports ports, AutoCloseable directoryLock) {
+    private LsmEngine(String directory, EngineOptions options, Ports given, AutoCloseable directoryLock) {
+        this.descriptors = new DescriptorRetryVfs(given.vfs(), given.scheduler());
+        this.ports = new Ports(given.clock(), given.entropy(), given.scheduler(), descriptors);
         this.options = options;
         this.tails = options.tables().shape().tails();
         this.directoryLock = directoryLock;
         this.directory = directory;
-        this.ports = ports;
         this.snapshots = new SnapshotRegistry(ports.clock());
         this.events = new Events(options.listener(), ports.clock());
         this.thermos = new Thermos(options.thermos(), tails, options.tables().shape().prefixes(), ports.clock());
@@ -75,8 +77,10 @@ final class LsmEngine implements Engine {
         this.values = opened.values();
         this.log = opened.log();
         this.shared = new Shared(log, options, opened.state(), log.lastSequence(), opened.valueMemory());
+        WriteAvailability availability = new WriteAvailability(this::shortage, events);
         this.background = new Background(ports, () -> freeBytes(ports.vfs()), options, shared, opened, snapshots,
-                counters, events, obsolete, obsoleteValues);
+                counters, events, obsolete, obsoleteValues, availability::update);
+        descriptors.startRetrying(availability::update);
         events.opened(opened.state().version().asAdded().size(), opened.replayedEntries());
         if (log.failure() == null && log.currentSegment() - opened.mark().firstSegment() >= MOST_REPLAYED_SEGMENTS) {
             shared.letGoOfLog();
@@ -141,6 +145,9 @@ final class LsmEngine implements Engine {
     }
 
     private long append(WriteBatch batch) {
+        if (descriptors.shortage() instanceof NokvException shortage && !batch.isLocal() && !batch.freesLog()) {
+            throw shortage;
+        }
         long number = counters.batches.add(1);
         thermos.wrote(batch, number);
         if (thermos.limitsWrites()) {
@@ -512,7 +519,12 @@ final class LsmEngine implements Engine {
     }
 
     private Throwable failure() {
-        return log.failure() == null ? background.spaceShortage() : log.failure();
+        return log.failure() == null ? shortage() : log.failure();
+    }
+
+    /** Returns why writes are rejected for the time being, or null. */
+    private NokvException shortage() {
+        return descriptors.shortage() instanceof NokvException shortage ? shortage : background.spaceShortage();
     }
 
     @Override
@@ -611,6 +623,7 @@ final class LsmEngine implements Engine {
         if (!shared.close()) {
             return;
         }
+        descriptors.stopRetrying();
         try {
             background.close();
         } finally {

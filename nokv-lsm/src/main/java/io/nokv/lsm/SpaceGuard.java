@@ -33,12 +33,15 @@ final class SpaceGuard {
     private final long reservedBytes;
     private final SpaceShortage shortage;
     private final Progress progress;
+    /** Runs when a shortage may have started or ended. */
+    private final Runnable onChange;
     /** What running jobs may still write. */
     private final AtomicLong promisedBytes = new AtomicLong();
     private final AtomicLong bytesSinceLook = new AtomicLong(Long.MAX_VALUE / 2);
 
     /** @param freeBytes what the device has left; whoever cannot tell answers Long.MAX_VALUE */
-    SpaceGuard(Scheduler scheduler, LongSupplier freeBytes, long reservedBytes, Progress progress) {
+    SpaceGuard(Scheduler scheduler, LongSupplier freeBytes, long reservedBytes, Progress progress, Runnable onChange) {
+        this.onChange = onChange;
         this.freeBytes = freeBytes;
         this.reservedBytes = reservedBytes;
         this.shortage = new SpaceShortage(scheduler);
@@ -91,12 +94,14 @@ final class SpaceGuard {
             goesOn(Work.WRITES);
         } catch (NokvException full) {
             shortage.met(Work.WRITES, full, this::lookForWrites);
+            onChange.run();
         }
     }
 
     /** {@code work} found no space; {@code again} is run after a pause. */
     void met(Work work, NoSpace found, Runnable again) {
         shortage.met(work, found.full, again);
+        onChange.run();
     }
 
     /** Whether {@code work} is between two tries. */
@@ -108,6 +113,7 @@ final class SpaceGuard {
     void goesOn(Work work) {
         if (shortage.over(work)) {
             progress.signal();
+            onChange.run();
         }
     }
 

@@ -43,6 +43,8 @@ class EventsTest {
             case EngineEvent.LogHeld h -> h.by() + " keeps segment " + h.segment();
             case EngineEvent.TableDeleted _ -> "deleted a table";
             case EngineEvent.Failed f -> "failed: " + f.cause().getMessage();
+            case EngineEvent.WritesSuspended _ -> "suspended";
+            case EngineEvent.WritesResumed _ -> "resumed";
             case EngineEvent.Closed _ -> "closed";
         };
     }

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * A directory tree of files. Thread-safe. Every method throws {@link io.nokv.base.error.NokvException} with one of
- * IO_ERROR, NO_SPACE, FILE_NOT_FOUND, FILE_EXISTS, LOCKED, and the path in the message.
+ * IO_ERROR, NO_SPACE, FILE_NOT_FOUND, FILE_EXISTS, LOCKED, and the path in the message; or {@link NoDescriptorException}.
  */
 public interface Vfs {
     /** How a file is opened. */

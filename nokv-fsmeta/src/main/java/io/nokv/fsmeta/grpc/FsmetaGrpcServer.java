@@ -14,10 +14,10 @@ import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.system.ClientListener;
 import io.nokv.base.system.LoopThreads;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
@@ -153,7 +153,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
         NettyServerBuilder builder = NettyServerBuilder
                 .forAddress(new InetSocketAddress(options.host(), options.port()), credentials)
                 .bossEventLoopGroup(acceptor)
-                .workerEventLoopGroup(workers).channelType(NioServerSocketChannel.class).directExecutor()
+                .workerEventLoopGroup(workers).channelType(ClientListener.class).directExecutor()
                 .flowControlWindow(RequestMemory.WINDOW_BYTES).maxInboundMessageSize(options.maxRequestBytes())
                 .maxInboundMetadataSize(options.maxMetadataBytes())
                 .maxConcurrentCallsPerConnection(options.maxCallsPerConnection())

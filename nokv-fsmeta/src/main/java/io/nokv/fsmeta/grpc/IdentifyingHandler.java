@@ -4,6 +4,8 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.nokv.base.system.ClientListener;
+import io.nokv.base.system.DescriptorBudget;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
@@ -40,6 +42,11 @@ final class IdentifyingHandler<Q, R> implements ServerCallHandler<Q, R> {
 
     @Override
     public ServerCall.Listener<Q> startCall(ServerCall<Q, R> call, Metadata headers) {
+        if (ClientListener.isSurplus(call.getAttributes().get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR),
+                call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))) {
+            return refuse(call,
+                    new NamespaceException(Reason.OVERLOADED, DescriptorBudget.ofProcess().tooManyConnections()));
+        }
         Caller caller = caller(call, headers);
         String user;
         try {

@@ -45,6 +45,12 @@ public sealed interface EngineEvent {
     /** The engine takes no writes any more. */
     record Failed(Throwable cause) implements EngineEvent {}
 
+    /** The engine rejects writes until a shortage of disk space or of file descriptors has passed. */
+    record WritesSuspended(Throwable cause) implements EngineEvent {}
+
+    /** The shortage has passed. */
+    record WritesResumed() implements EngineEvent {}
+
     /** All files are closed. */
     record Closed() implements EngineEvent {}
 }

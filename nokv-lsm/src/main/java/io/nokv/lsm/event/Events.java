@@ -229,6 +229,14 @@ public final class Events {
         }
     }
 
+    public void writesSuspended(Throwable cause) {
+        tell(new EngineEvent.WritesSuspended(cause));
+    }
+
+    public void writesResumed() {
+        tell(new EngineEvent.WritesResumed());
+    }
+
     public void closed() {
         tell(new EngineEvent.Closed());
     }

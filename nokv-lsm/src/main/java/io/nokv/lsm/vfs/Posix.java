@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.vfs.NoDescriptorException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -41,6 +42,8 @@ final class Posix {
     private static final int EINTR = 4;
     private static final int EEXIST = 17;
     private static final int EACCES = 13;
+    private static final int ENFILE = 23;
+    private static final int EMFILE = 24;
     private static final int ENOSPC = 28;
     private static final int ENOTEMPTY;
     private static final int EDQUOT;
@@ -187,6 +190,9 @@ final class Posix {
     }
 
     static NokvException failure(String what, String path, int errno) {
+        if (errno == EMFILE || errno == ENFILE) {
+            return new NoDescriptorException(path, what);
+        }
         FailureCode code;
         String text;
         if (errno == ENOENT) {

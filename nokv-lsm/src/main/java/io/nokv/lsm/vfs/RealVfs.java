@@ -2,14 +2,19 @@ package io.nokv.lsm.vfs;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.system.DescriptorBudget;
 import io.nokv.base.system.WaitFree;
+import io.nokv.base.vfs.ForwardingFile;
+import io.nokv.base.vfs.NoDescriptorException;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsFile;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -56,6 +61,10 @@ public final class RealVfs implements Vfs {
         } catch (NoSuchFileException e) {
             throw new NokvException(FailureCode.FILE_NOT_FOUND, path + ": " + what + ": no such file", e);
         } catch (IOException e) {
+            if (e instanceof FileSystemException failed
+                    && String.valueOf(failed.getReason()).startsWith("Too many open files")) {
+                throw new NoDescriptorException(path, what);
+            }
             throw new NokvException(FailureCode.IO_ERROR, path + ": " + what + ": " + e.getMessage(), e);
         }
     }
@@ -73,6 +82,31 @@ public final class RealVfs implements Vfs {
         };
         int fd = Posix.open(resolve(path).toString(), path, flags);
         return new RealFile(path, fd, mode != Mode.READ);
+    }
+
+    /** Opens a temporary file, or fails with OVERLOADED if temporary files have used up their share of the process's descriptors. */
+    @Override
+    public VfsFile openUnlinked(String path, Mode mode) {
+        DescriptorBudget budget = DescriptorBudget.ofProcess();
+        if (!budget.temporaryFiles().tryAcquire()) {
+            throw new NokvException(FailureCode.OVERLOADED, budget.tooManyTemporaryFiles());
+        }
+        try {
+            return new ForwardingFile(Vfs.super.openUnlinked(path, mode)) {
+                private final AtomicBoolean closed = new AtomicBoolean();
+
+                @Override
+                public void close() {
+                    if (closed.compareAndSet(false, true)) {
+                        budget.temporaryFiles().release();
+                        file.close();
+                    }
+                }
+            };
+        } catch (RuntimeException | Error e) {
+            budget.temporaryFiles().release();
+            throw e;
+        }
     }
 
     @Override

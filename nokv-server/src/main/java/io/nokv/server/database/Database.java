@@ -399,8 +399,11 @@ public final class Database implements ServedDatabase, AutoCloseable {
         return Fsck.check(transactions, transactions.latest(), findings);
     }
 
-    /** Returns why the PostgreSQL store cannot serve requests now. Returns null when it can, and for other stores. Does not block. */
+    /** Returns why the store cannot serve all requests now, or null if it can. Does not block. */
     public String reasonNotReady() {
+        if (hasFiles()) {
+            return engine.hasFailed() && engine.stats().failure() instanceof String why ? "cannot write: " + why : null;
+        }
         return postgres == null ? null : postgres.reasonNotReady();
     }
 

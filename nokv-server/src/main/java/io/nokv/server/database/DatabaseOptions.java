@@ -1,5 +1,6 @@
 package io.nokv.server.database;
 
+import io.nokv.base.system.DescriptorBudget;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.kv.KvOptions;
 import io.nokv.lsm.EngineOptions;
@@ -36,7 +37,8 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
     public static DatabaseOptions of(NokvConfig config) {
         EngineOptions engine = EngineOptions.defaults().withMemtableBytes(config.engine().memtableBytes())
                 .withBlockCacheBytes(fitting(config.engine().blockCacheBytes()))
-                .withRowCacheBytes(config.engine().rowCacheBytes()).withPrefix(Family.WRITE, DIRECTORIES);
+                .withRowCacheBytes(config.engine().rowCacheBytes()).withPrefix(Family.WRITE, DIRECTORIES)
+                .withMaxOpenFiles(DescriptorBudget.ofProcess().cachedFiles());
         return new DatabaseOptions(engine, KvOptions.defaults().withRetentionMillis(config.retentionMillis()),
                 config.trashMillis(), config.mount(), config.jdbc().tempFileBytes());
     }

@@ -14,6 +14,7 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.nokv.base.system.DescriptorBudget;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
 import java.io.IOException;
@@ -40,7 +41,8 @@ public final class OperatorEndpoint implements AutoCloseable {
     /** Of the JDK's server, which reads them once: seconds for a request and for an answer, headers, connections. */
     private static final Map<String, String> LIMITS = Map.of("sun.net.httpserver.maxReqTime", "10",
             "sun.net.httpserver.maxRspTime", "30", "sun.net.httpserver.maxReqHeaders", "50",
-            "sun.net.httpserver.maxReqHeaderSize", "16384", "jdk.httpserver.maxConnections", "256");
+            "sun.net.httpserver.maxReqHeaderSize", "16384", "jdk.httpserver.maxConnections",
+            String.valueOf(DescriptorBudget.ofProcess().maxOperatorConnections()));
 
     /** Says whether the process should get traffic. */
     public interface Readiness {

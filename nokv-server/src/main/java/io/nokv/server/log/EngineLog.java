@@ -38,6 +38,8 @@ public final class EngineLog implements EngineListener {
                             : Amounts.count(e.replayedEntries(), "entry", "entries") + " recovered from the log"),
                     null);
             case EngineEvent.Failed e -> say(Level.ERROR, "the store no longer accepts writes", e.cause());
+            case EngineEvent.WritesSuspended e -> say(Level.WARNING, e.cause().getMessage(), null);
+            case EngineEvent.WritesResumed _ -> say(Level.INFO, "the store accepts writes again", null);
             case EngineEvent.SlowSync e -> sometimes(
                     "a log sync took " + Amounts.time(e.nanos()) + ": the disk is slow, and every commit waits for it",
                     "sync");

@@ -23,6 +23,8 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.ReferenceCountUtil;
+import io.nokv.base.system.ClientListener;
+import io.nokv.base.system.DescriptorBudget;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
@@ -326,6 +328,11 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
                 number(headers, "X-Nokv-Timeout-Millis"), number(headers, "X-Nokv-Max-Rows"));
         if (path.equals(CANCEL_PATH)) {
             serve(ctx, keepAlive, bytes, false, answered -> endpoint.desk().cancel(context, bytes, answered));
+            return;
+        }
+        if (ClientListener.isSurplus(ctx.channel().localAddress(), ctx.channel().remoteAddress())) {
+            refuse(ctx, bytes, false,
+                    Failures.of("53300", "TOO_MANY_CONNECTIONS", DescriptorBudget.ofProcess().tooManyConnections()));
             return;
         }
         if (!endpoint.admit(ctx.channel())) {

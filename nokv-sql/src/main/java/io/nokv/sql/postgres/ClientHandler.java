@@ -8,6 +8,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.nokv.base.system.ClientListener;
+import io.nokv.base.system.DescriptorBudget;
 import io.nokv.fsmeta.api.Caller;
 import io.nokv.fsmeta.api.CommonName;
 import io.nokv.sql.api.Backend;
@@ -220,6 +222,10 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
                 if (endpoint.options().tls() != null && ctx.pipeline().get(SslHandler.class) == null) {
                     throw new SqlFailure("28000", "TLS_REQUIRED",
                             "this server accepts only TLS connections; use sslmode=verify-full", null);
+                }
+                if (ClientListener.isSurplus(serverAddress, clientAddress)) {
+                    throw new SqlFailure("53300", "TOO_MANY_CONNECTIONS",
+                            DescriptorBudget.ofProcess().tooManyConnections(), null);
                 }
                 endpoint.checkLoginsAccepted();
                 decoder.expectLetters();
