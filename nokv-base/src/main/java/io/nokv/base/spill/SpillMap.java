@@ -2,6 +2,7 @@ package io.nokv.base.spill;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.Invariant;
+import io.nokv.base.memory.Reservation;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.base.vfs.VfsIo;
 import java.nio.ByteBuffer;
@@ -20,7 +21,13 @@ public final class SpillMap implements AutoCloseable {
     static final int PAGE_BYTES = 8 << 10;
     private static final int MAX_KEY_BYTES = 0xFFFF;
 
+    /** The cache shrinks to this size while the memory budget is under pressure. */
+    private static final int MIN_CACHE_BYTES = 4 * PAGE_BYTES;
+    /** The estimated size of a page that is not cached, without its lower bound. */
+    private static final int INDEX_BYTES_PER_PAGE = 128;
+
     private final SpillSpace space;
+    private final Reservation memory;
     private final long cacheBytes;
     /** By lower bound. Only the first page can be empty. */
     private final TreeMap<byte[], SpillPage> pages = new TreeMap<>(Bytes.ORDER);
@@ -29,17 +36,20 @@ public final class SpillMap implements AutoCloseable {
     /** The page of the latest key. Keys often arrive in order. */
     private @Nullable SpillPage recent;
     private long cachedBytes;
+    private long indexBytes;
     private @Nullable VfsFile file;
     private long fileBytes;
 
     public SpillMap(SpillSpace space, long cacheBytes) {
         this.space = space;
         this.cacheBytes = cacheBytes;
+        this.memory = space.newReservation();
         add(new SpillPage(Bytes.EMPTY));
     }
 
     private void add(SpillPage page) {
         pages.put(page.lowerBound, page);
+        indexBytes += INDEX_BYTES_PER_PAGE + page.lowerBound.length;
         cache(page);
     }
 
@@ -63,6 +73,9 @@ public final class SpillMap implements AutoCloseable {
         while (cachedBytes > cacheBytes && !clock.isEmpty()) {
             evictOne();
         }
+        if (cachedBytes + indexBytes > memory.bytes()) {
+            reserve();
+        }
         if (!page.cached) {
             byte[] content = new byte[Math.max(page.bytes, PAGE_BYTES)];
             if (page.bytes > 0) {
@@ -73,6 +86,21 @@ public final class SpillMap implements AutoCloseable {
         }
         page.referenced = true;
         return page;
+    }
+
+    /** Reserves the memory of the cache and the index. If memory is short, it shrinks the cache first. */
+    private void reserve() {
+        if (memory.pool().isUnderPressure() || !memory.tryResize(cachedBytes + indexBytes)) {
+            shrink();
+        }
+    }
+
+    /** Reduces the cache to a few pages. */
+    public void shrink() {
+        while (cachedBytes > MIN_CACHE_BYTES) {
+            evictOne();
+        }
+        memory.resize(cachedBytes + indexBytes);
     }
 
     private void evictOne() {
@@ -134,6 +162,7 @@ public final class SpillMap implements AutoCloseable {
         }
         if (page.count == 0 && page.lowerBound.length > 0) {
             pages.remove(page.lowerBound);
+            indexBytes -= INDEX_BYTES_PER_PAGE + page.lowerBound.length;
             recent = null;
         }
     }
@@ -197,6 +226,7 @@ public final class SpillMap implements AutoCloseable {
         pages.clear();
         recent = null;
         clock.clear();
+        memory.close();
         space.release(fileBytes);
         fileBytes = 0;
         VfsFile open = file;

@@ -1,5 +1,6 @@
 package io.nokv.base.spill;
 
+import io.nokv.base.memory.Reservation;
 import io.nokv.base.vfs.VfsFile;
 
 /** A source of temporary files, with a limit on their size. */
@@ -11,4 +12,7 @@ public interface SpillSpace {
     void take(long bytes);
 
     void release(long bytes);
+
+    /** Returns an empty reservation for the part of a file's data that stays in memory. */
+    Reservation newReservation();
 }

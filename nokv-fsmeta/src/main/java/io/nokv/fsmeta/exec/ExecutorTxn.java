@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.Reservation;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -29,6 +30,13 @@ import java.util.List;
 final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     private record Mark(ChangeSet.Mark changes, int locks, int paths) {}
 
+    private static final int MARK_BYTES = 200;
+    /** A lock has an entry in the transaction and one in the lock table. */
+    private static final int LOCK_BYTES = 250;
+    private static final long ALLOWANCE_BYTES = 4L << 10;
+
+    /** The memory of the marks and the row locks. */
+    private final Reservation memory;
     private final TxnRunner runner;
     private final Txn txn;
     private final ChangeSet changes;
@@ -59,6 +67,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         this.txn = txn;
         this.rowLocks = rowLocks;
         this.changes = changeSets.begin(txn);
+        this.memory = new Reservation(changes.memoryPool(), ALLOWANCE_BYTES);
         changes.usage.setInteractive();
     }
 
@@ -114,6 +123,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
     @Override
     public int mark() {
         return call(() -> {
+            reserve(1, 0);
             marks.add(new Mark(changes.mark(), locks == null ? 0 : locks.count(), changes.paths().mark()));
             return marks.size() - 1;
         });
@@ -128,6 +138,11 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             }
             return null;
         });
+    }
+
+    private void reserve(int moreMarks, int moreLocks) {
+        memory.resize((long) MARK_BYTES * (marks.size() + moreMarks)
+                + (long) LOCK_BYTES * ((locks == null ? 0 : locks.count()) + moreLocks));
     }
 
     private void undo(int mark) {
@@ -169,6 +184,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
             if (locks == null) {
                 locks = rowLocks.begin(txn);
             }
+            reserve(0, Math.min(request.wanted(), request.inodes().size()));
             return locks.acquire(sources.mounts().number(txn, request.mount()), request);
         });
     }
@@ -269,6 +285,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         if (!isClosed()) {
             super.close();
             txn.close();
+            memory.close();
             if (locks != null) {
                 locks.releaseAll(commitVersion);
             }

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.grpc;
 
+import io.nokv.base.memory.MemoryPool;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -13,6 +14,7 @@ import java.util.List;
  */
 final class AnswerMemory {
     private final long maxBytes;
+    private final MemoryPool pool;
 
     // Guarded by this, as everything in connections and charges.
     private long bytes;
@@ -20,8 +22,9 @@ final class AnswerMemory {
     private final Deque<Connection> crowded = new ArrayDeque<>();
     private final Connection others = new Connection();
 
-    AnswerMemory(long maxBytes) {
+    AnswerMemory(long maxBytes, MemoryPool pool) {
         this.maxBytes = maxBytes;
+        this.pool = pool;
     }
 
     /** What the answers of one connection have. */
@@ -58,6 +61,16 @@ final class AnswerMemory {
             call.run();
         }
 
+        /** Takes the memory if there is room now. */
+        boolean tryStart() {
+            synchronized (AnswerMemory.this) {
+                if (fits()) {
+                    take();
+                }
+                return held;
+            }
+        }
+
         /** The answer is known, and with it what it has. */
         void settle(long actual) {
             resize(actual, true);
@@ -72,6 +85,7 @@ final class AnswerMemory {
             List<Runnable> ready = new ArrayList<>();
             synchronized (AnswerMemory.this) {
                 if (held) {
+                    pool.overdraw(actual - size);
                     bytes += actual - size;
                     connection.bytes += actual - size;
                     size = actual;
@@ -85,11 +99,13 @@ final class AnswerMemory {
         }
 
         private boolean fits() {
-            return connection.bytes + size <= maxBytes - bytes;
+            // One response is always allowed, because only its release starts the calls that wait.
+            return connection.bytes + size <= maxBytes - bytes && (bytes == 0 || pool.hasRoomFor(size));
         }
 
         private void take() {
             held = true;
+            pool.overdraw(size);
             bytes += size;
             connection.bytes += size;
         }

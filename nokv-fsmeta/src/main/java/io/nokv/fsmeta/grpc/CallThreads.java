@@ -37,22 +37,31 @@ record CallThreads(PacedExecutor threads, ExecutorService longThreads, RequestMe
     }
 
     /**
-     * As {@link #start(Runnable)}, for a task that works for long without a wait.
+     * As {@link #start(Runnable)}, and releases the request's memory afterwards.
      *
+     * @param takesLong whether the task works for long without a wait
      * @param size of its request, which {@link RequestMemory#admit} has let in
      */
-    boolean startLong(int size, Runnable task) {
+    boolean start(boolean takesLong, int size, Runnable task) {
+        Runnable releasing = size == 0 ? task : () -> {
+            try {
+                task.run();
+            } finally {
+                requests.release(size);
+            }
+        };
+        boolean started = takesLong ? startLong(releasing) : start(releasing);
+        if (!started) {
+            requests.release(size);
+        }
+        return started;
+    }
+
+    private boolean startLong(Runnable task) {
         try {
-            longThreads.execute(() -> {
-                try {
-                    task.run();
-                } finally {
-                    requests.release(size);
-                }
-            });
+            longThreads.execute(task);
             return true;
         } catch (RejectedExecutionException _) {
-            requests.release(size);
             return false;
         }
     }

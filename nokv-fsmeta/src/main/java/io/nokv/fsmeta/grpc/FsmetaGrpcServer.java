@@ -17,6 +17,7 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.system.ClientListener;
 import io.nokv.base.system.LoopThreads;
 import io.nokv.base.system.SystemClock;
@@ -130,21 +131,24 @@ public final class FsmetaGrpcServer implements AutoCloseable {
     public static FsmetaGrpcServer start(Function<String, Namespace> namespaces,
             Function<String, ? extends Admission> admissions, Authenticator authenticator, GrpcServerOptions options,
             ServerCredentials credentials, SlowCalls slow) {
-        return start(namespaces, admissions, authenticator, options, credentials, slow, () -> true);
+        return start(namespaces, admissions, authenticator, options, credentials, slow, () -> true,
+                ServerMemory.unlimited());
     }
 
     /**
      * Starts a server whose health service follows a readiness check.
      *
      * @param isReady runs on the event loops, so it must not block
+     * @param memory the budget to which large requests and responses are charged
      */
     public static FsmetaGrpcServer start(Function<String, Namespace> namespaces,
             Function<String, ? extends Admission> admissions, Authenticator authenticator, GrpcServerOptions options,
-            ServerCredentials credentials, SlowCalls slow, BooleanSupplier isReady) {
+            ServerCredentials credentials, SlowCalls slow, BooleanSupplier isReady, ServerMemory memory) {
         RpcMetrics metrics = new RpcMetrics(new SystemClock());
         StreamRegistry streams = new StreamRegistry();
         HealthReporter health = new HealthReporter(isReady);
-        RequestMemory requests = new RequestMemory(options.maxLargeRequestsBytes());
+        RequestMemory requests = new RequestMemory(options.maxLargeRequestsBytes(), memory.requests());
+        AnswerMemory answers = new AnswerMemory(options.maxAnswersBytes(), memory.responses());
         CallThreads threads = CallThreads.start(requests);
         EventLoopGroup acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("nokv-grpc-accept", true),
                 NioIoHandler.newFactory());
@@ -165,7 +169,8 @@ public final class FsmetaGrpcServer implements AutoCloseable {
                 .maxConnectionIdle(options.maxConnectionIdleMillis(), TimeUnit.MILLISECONDS)
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS).addTransportFilter(counting(metrics))
                 .addStreamTracerFactory(requests)
-                .addService(service(namespaces, admissions, authenticator, options, metrics, streams, threads, slow))
+                .addService(service(namespaces, admissions, authenticator, options, metrics, streams, threads, answers,
+                        slow))
                 .addService(health.service())
                 .addService(ProtoReflectionServiceV1.newInstance()).addService(earlierReflection());
         if (options.maxConnectionAgeMillis() > 0) {
@@ -195,9 +200,9 @@ public final class FsmetaGrpcServer implements AutoCloseable {
     /** Takes each call to the handler of its user. */
     private static ServerServiceDefinition service(Function<String, Namespace> namespaces,
             Function<String, ? extends Admission> admissions, Authenticator authenticator, GrpcServerOptions options,
-            RpcMetrics metrics, StreamRegistry streams, CallThreads threads, SlowCalls slow) {
+            RpcMetrics metrics, StreamRegistry streams, CallThreads threads, AnswerMemory answers, SlowCalls slow) {
         Failures failures = new Failures(new SystemEntropy());
-        AnswerMemory answers = new AnswerMemory(options.maxAnswersBytes());
+
         Map<String, ServerServiceDefinition> users = new ConcurrentHashMap<>();
         ServerServiceDefinition.Builder service = ServerServiceDefinition
                 .builder(FSMetadataGrpc.getServiceDescriptor());

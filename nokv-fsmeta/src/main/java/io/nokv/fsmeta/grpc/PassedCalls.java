@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.grpc;
 
 import io.grpc.ServerServiceDefinition;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.fsmeta.api.Namespace;
@@ -16,18 +17,19 @@ public final class PassedCalls implements AutoCloseable {
     private final CallThreads threads;
     private final ServerServiceDefinition service;
 
-    private PassedCalls(Namespace namespace, GrpcServerOptions options) {
+    private PassedCalls(Namespace namespace, GrpcServerOptions options, ServerMemory memory) {
         // Nodes of earlier releases declare no limit, and receive as much as the Java client.
         GrpcServerOptions forNodes = options.toBuilder().maxResponseBytes(GrpcServerOptions.MAX_RESPONSE_BYTES).build();
-        threads = CallThreads.start(new RequestMemory(options.maxLargeRequestsBytes()));
+        threads = CallThreads.start(new RequestMemory(options.maxLargeRequestsBytes(), memory.requests()));
         service = FsmetaGrpcServer.service(namespace, forNodes, new RpcMetrics(new SystemClock()), streams, threads,
-                new Failures(new SystemEntropy()), new AnswerMemory(options.maxAnswersBytes()), SlowCalls.NONE,
+                new Failures(new SystemEntropy()), new AnswerMemory(options.maxAnswersBytes(), memory.responses()),
+                SlowCalls.NONE,
                 Admission.ALL);
     }
 
     /** Calls of {@code namespace}; of the options the limits count. */
-    public static PassedCalls of(Namespace namespace, GrpcServerOptions options) {
-        return new PassedCalls(namespace, options);
+    public static PassedCalls of(Namespace namespace, GrpcServerOptions options, ServerMemory memory) {
+        return new PassedCalls(namespace, options, memory);
     }
 
     public ServerServiceDefinition service() {

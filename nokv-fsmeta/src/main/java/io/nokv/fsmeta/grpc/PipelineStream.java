@@ -39,6 +39,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
     /** Reads of one message that the event loop answers itself, so that other connections get their turn. */
     private static final int READS_IN_PLACE = 256;
     private static final int TOO_MANY = 4;
+    private static final int MAX_UNCHARGED_REPLY_BYTES = 8 << 10;
     private static final int REPLIES_PER_MESSAGE = 256;
     private static final int BYTES_PER_MESSAGE = 256 << 10;
     /** An upper bound of what a message has around its only response: tags, lengths, the call's id and the horizon. */
@@ -164,8 +165,8 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
 
     private void startAlone(Calls.Bound<?, ?> bound, PipelineCall one) {
         boolean takesLong = bound.takesLong(one);
-        int size = takesLong ? one.getSerializedSize() : 0;
-        if (takesLong && !server.threads().requests().admit(size)) {
+        int size = RequestMemory.countedBytes(one, takesLong);
+        if (!server.threads().requests().admit(size)) {
             server.metrics().leaveRequest();
             reply(error(one, Reason.OVERLOADED, RequestMemory.CROWDED));
             return;
@@ -183,7 +184,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
             send();
         };
         Runnable start = () -> {
-            if (!(takesLong ? server.threads().startLong(size, task) : server.threads().start(task))) {
+            if (!server.threads().start(takesLong, size, task)) {
                 notStarted(one);
                 if (charge != null) {
                     charge.release();
@@ -218,7 +219,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
     /** False when the answer needs a wait, which the event loop does not do. */
     private boolean answerHere(Calls.Bound<?, ?> bound, PipelineCall one) {
         try {
-            reply(bound.answer(one, responseLimit));
+            reply(bound, one, bound.answer(one, responseLimit));
         } catch (WaitFree.WouldWait _) {
             return false;
         }
@@ -229,7 +230,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
     private void answer(Calls.Bound<?, ?> bound, PipelineCall one) {
         try {
             if (!ended.get()) {
-                reply(bound.answer(one, responseLimit));
+                reply(bound, one, bound.answer(one, responseLimit));
             }
         } finally {
             server.metrics().leaveRequest();
@@ -280,6 +281,7 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
     @Override
     public void onComplete() {
         end();
+        dropReplies();
     }
 
     private void end() {
@@ -311,6 +313,25 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
     }
 
     // ---- out --------------------------------------------------------------------------------------------------
+
+    /** Queues the reply to a call that was not expected to have a large one. A read fails if its reply finds no memory. */
+    private void reply(Calls.Bound<?, ?> bound, PipelineCall one, PipelineReply reply) {
+        if (reply.getSerializedSize() <= MAX_UNCHARGED_REPLY_BYTES
+                || (bound.rpc().kind() != Rpc.Kind.POINT_READ && bound.rpc().kind() != Rpc.Kind.READ)) {
+            reply(reply);
+            return;
+        }
+        AnswerMemory.Charge charge = server.answers().charge(call.getAttributes().get(FsmetaGrpcServer.CONNECTION),
+                reply.getSerializedSize());
+        if (!charge.tryStart()) {
+            reply(error(one, Reason.OVERLOADED, "the server has too many large responses that clients have not read"));
+            return;
+        }
+        largeReplies.add(new LargeReply(reply, charge));
+        if (ended.get()) {
+            dropReplies();
+        }
+    }
 
     private void reply(PipelineReply reply) {
         replies.add(reply);

@@ -1,9 +1,11 @@
 package io.nokv.fsmeta.grpc;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.nokv.base.memory.MemoryPool;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -18,14 +20,31 @@ final class RequestMemory extends ServerStreamTracer.Factory {
 
     private static final Context.Key<Arrival> ARRIVAL = Context.key("nokv-arrival");
 
+    private static final int SMALL_BYTES = 2 << 10;
+    private static final long OBJECT_BYTES_PER_WIRE_BYTE = 7;
+    private static final long MAX_OBJECT_BYTES = 3L << 20;
+
     private final long maxBytes;
+    private final MemoryPool pool;
     private final AtomicLong arriving = new AtomicLong();
     private final AtomicLong admitted = new AtomicLong();
     private final AtomicLong calls = new AtomicLong();
 
     /** @param maxBytes of either */
-    RequestMemory(long maxBytes) {
+    RequestMemory(long maxBytes, MemoryPool pool) {
         this.maxBytes = maxBytes;
+        this.pool = pool;
+    }
+
+    /** Returns the size to {@link #admit} for a request. Small requests that end soon are limited only by their number. */
+    static int countedBytes(MessageLite request, boolean takesLong) {
+        int size = request.getSerializedSize();
+        return takesLong || size > SMALL_BYTES ? size : 0;
+    }
+
+    /** Estimates a decoded request. Its objects are many times larger than their encoding, but their number is limited. */
+    private static long heapBytes(int size) {
+        return size + Math.min(OBJECT_BYTES_PER_WIRE_BYTE * size, MAX_OBJECT_BYTES);
     }
 
     /** Whether a call of any kind has begun and is not answered to the end. */
@@ -35,14 +54,18 @@ final class RequestMemory extends ServerStreamTracer.Factory {
 
     /** Whether there is room for a call of this size; if so {@link #release} must follow. */
     boolean admit(int size) {
-        if (admitted.addAndGet(size) <= maxBytes) {
+        if (size == 0) {
             return true;
         }
-        release(size);
+        if (admitted.addAndGet(size) <= maxBytes && (size <= SMALL_BYTES || pool.tryReserve(heapBytes(size)))) {
+            return true;
+        }
+        admitted.addAndGet(-size);
         return false;
     }
 
     void release(int size) {
+        pool.release(size <= SMALL_BYTES ? 0 : heapBytes(size));
         admitted.addAndGet(-size);
     }
 

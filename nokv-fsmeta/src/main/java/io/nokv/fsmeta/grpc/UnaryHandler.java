@@ -93,8 +93,8 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                 return;
             }
             boolean takesLong = bound.takesLong(request);
-            int size = takesLong ? ((MessageLite) request).getSerializedSize() : 0;
-            if (takesLong && !threads.requests().admit(size)) {
+            int size = RequestMemory.countedBytes((MessageLite) request, takesLong);
+            if (!threads.requests().admit(size)) {
                 metrics.leaveRequest();
                 refuse(Reason.OVERLOADED, RequestMemory.CROWDED);
                 return;
@@ -109,7 +109,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         }
 
         private void start(boolean takesLong, int size) {
-            if (!(takesLong ? threads.startLong(size, this) : threads.start(this))) {
+            if (!threads.start(takesLong, size, this)) {
                 metrics.leaveRequest();
                 refuse(Reason.CLOSED, CallThreads.CLOSING);
             }

@@ -2,6 +2,8 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.Reservation;
 import io.nokv.control.time.Timestamp;
 import io.nokv.control.time.Topics;
 import io.nokv.fsmeta.txn.CommitOutcome;
@@ -32,7 +34,14 @@ final class KvTxn extends BufferedTxn implements Spillable {
     /** Measuring the batches of a commit visits all writes, so it is repeated only after this much growth. */
     private static final long MEASURE_BYTES = 1 << 20;
 
+    /** A transaction of a few writes needs no reservation, so it succeeds even if others have filled the budget. */
+    private static final long ALLOWANCE_BYTES = 16L << 10;
+    /** While the budget is under pressure, a transaction spills at this size. Its temporary files need about as much memory. */
+    private static final long MIN_SPILL_BYTES = 96L << 10;
+
     private final TransactionalStore kv;
+    /** Null until the writes exceed the allowance. */
+    private @Nullable Reservation memory;
     private SafePoint.Hold hold;
     private Annotation annotation;
     private Consumer<Timestamp> ordered;
@@ -115,15 +124,47 @@ final class KvTxn extends BufferedTxn implements Spillable {
 
     @Override
     public boolean isFull() {
-        return buffer.isFull(kv.staging().options().bufferedWrites());
+        return buffer.isFull(kv.staging().options().bufferedWrites())
+                || (memory != null && memory.bytes() > MIN_SPILL_BYTES && isUnderPressure());
+    }
+
+    private boolean isUnderPressure() {
+        return memory != null && memory.pool().isUnderPressure();
+    }
+
+    @Override
+    public void reserveMemory(MemoryPool pool, long moreBytes) {
+        long bytes = buffer.heapBytes() + WriteBuffer.COMMIT_COPIES * moreBytes;
+        if (memory == null && bytes > ALLOWANCE_BYTES) {
+            memory = new Reservation(pool, ALLOWANCE_BYTES);
+        }
+        if (memory != null) {
+            memory.resize(bytes);
+        }
+    }
+
+    @Override
+    public void rollbackTo(int mark) {
+        super.rollbackTo(mark);
+        if (memory != null) {
+            memory.resize(Math.min(memory.bytes(), buffer.heapBytes()));
+        }
     }
 
     @Override
     public void spill(int oldestMark) {
         requireOpen();
         Staging staging = kv.staging();
+        boolean wasUnderPressure = isUnderPressure();
+        if (memory != null) {
+            // The cache of the files takes the place of the buffer.
+            memory.close();
+        }
         buffer.spill(oldestMark, () -> new SpilledChanges(new TransactionSpace(staging.ports(), staging.spilledBytes()),
                 (long) staging.options().bufferedWrites() * CACHE_BYTES_PER_WRITE));
+        if (wasUnderPressure) {
+            buffer.shrinkCache();
+        }
     }
 
     @Override
@@ -220,6 +261,9 @@ final class KvTxn extends BufferedTxn implements Spillable {
         if (large != null) {
             large.close();
             large = null;
+        }
+        if (memory != null) {
+            memory.close();
         }
         hold.close();
         super.close();

@@ -121,6 +121,16 @@ final class SpilledChanges implements AutoCloseable {
         return removed;
     }
 
+    void shrink() {
+        requireIntact();
+        try {
+            changes.shrink();
+            undo.shrink();
+        } catch (NokvException e) {
+            throw failed(e);
+        }
+    }
+
     private static byte[] undoKey(int write) {
         return new ByteWriter(Integer.BYTES).u32(write).finish();
     }

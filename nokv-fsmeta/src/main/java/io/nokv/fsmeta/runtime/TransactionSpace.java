@@ -2,6 +2,7 @@ package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.Reservation;
 import io.nokv.base.port.Ports;
 import io.nokv.base.spill.SpillSpace;
 import io.nokv.base.vfs.VfsFile;
@@ -50,6 +51,11 @@ final class TransactionSpace implements SpillSpace {
                     + " MiB of heap that an in-memory database can use to buffer them; use a database on disk, or split the transaction");
         }
         used += bytes;
+    }
+
+    @Override
+    public Reservation newReservation() {
+        return new Reservation(ports.memory().transactions(), 0);
     }
 
     @Override

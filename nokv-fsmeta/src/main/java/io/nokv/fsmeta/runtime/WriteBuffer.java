@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class WriteBuffer {
     static final int MAX_KEY_BYTES = 4 << 10;
     static final int MAX_VALUE_BYTES = 1 << 20;
+    /** A commit holds each key and value in the buffer and in its batch. */
+    static final int COMMIT_COPIES = 2;
     private static final int USUAL_WRITE_BYTES = 160;
+    /** The estimated size of a write without its key and value: the tree node, the change, the undo record, and its share of events and totals. */
+    private static final int WRITE_OVERHEAD_BYTES = 200;
 
     /**
      * What is to be done to one key.
@@ -102,7 +106,7 @@ final class WriteBuffer {
     private int spilledWrites;
     /** The number of keys, in memory or spilled. */
     private int size;
-    /** The bytes written since the last spill, including those that were overwritten or rolled back. */
+    /** The bytes written since the last spill, including those that were overwritten. */
     private long writtenBytes;
     /** The size of the keys and values of the changes in memory. */
     private long bytes;
@@ -248,6 +252,18 @@ final class WriteBuffer {
         bytes = 0;
     }
 
+    /** Returns the estimated size of the writes in memory, while they are committed. */
+    long heapBytes() {
+        return (long) WRITE_OVERHEAD_BYTES * Math.max(undo.size(), changes.size()) + COMMIT_COPIES * writtenBytes;
+    }
+
+    /** Reduces the memory of the spilled writes to a minimum. */
+    void shrinkCache() {
+        if (spilled != null) {
+            spilled.shrink();
+        }
+    }
+
     boolean isSpilled() {
         return spilled != null;
     }
@@ -307,6 +323,8 @@ final class WriteBuffer {
         while (!undo.isEmpty() && mark() > mark) {
             changeCount++;
             Undo last = undo.removeLast();
+            byte[] undone = changes.get(last.key).value;
+            writtenBytes -= last.key.length + (undone == null ? 0 : undone.length);
             if (last.before == null) {
                 bytes -= bytesOf(last.key, changes.remove(last.key));
                 size--;

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.txn;
 
 import io.nokv.base.codec.CounterRecord;
+import io.nokv.base.memory.MemoryPool;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +97,13 @@ public interface Txn extends View, AutoCloseable {
 
     /** Invalidates all marks, so that the memory for rolling back can be freed. */
     default void releaseMarks() {}
+
+    /**
+     * Reserves the memory of the buffered writes, and of {@code moreBytes} that the commit adds to them, until the transaction ends.
+     *
+     * @throws io.nokv.base.memory.MemoryExhausted if the pool has no room
+     */
+    default void reserveMemory(MemoryPool pool, long moreBytes) {}
 
     /** Returns null if all writes must stay in memory. */
     default @Nullable Spillable spillable() {

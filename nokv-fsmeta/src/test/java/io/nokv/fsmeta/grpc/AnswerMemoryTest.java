@@ -2,6 +2,7 @@ package io.nokv.fsmeta.grpc;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.fsmeta.grpc.AnswerMemory.Charge;
 import io.nokv.fsmeta.grpc.AnswerMemory.Connection;
 import java.util.ArrayList;
@@ -9,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AnswerMemoryTest {
-    private final AnswerMemory memory = new AnswerMemory(100);
+    private final AnswerMemory memory = new AnswerMemory(100, ServerMemory.unlimited().responses());
     private final List<String> started = new ArrayList<>();
 
     private Charge start(String name, Connection connection, long size) {

@@ -10,6 +10,7 @@ import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.fsmeta.api.Authenticator;
 import io.nokv.proto.fsmeta.v1.FSMetadataGrpc;
 import java.time.Duration;
@@ -26,7 +27,7 @@ class HealthReporterTest {
         RecordingNamespace namespace = new RecordingNamespace();
         FsmetaGrpcServer server = FsmetaGrpcServer.start(_ -> namespace, _ -> Admission.ALL, Authenticator.NONE,
                 GrpcServerOptions.defaults().toBuilder().port(0).build(), InsecureServerCredentials.create(),
-                SlowCalls.NONE, ready::get);
+                SlowCalls.NONE, ready::get, ServerMemory.unlimited());
         ManagedChannel channel = Grpc
                 .newChannelBuilderForAddress("127.0.0.1", server.port(), InsecureChannelCredentials.create()).build();
         try {

@@ -7,6 +7,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.fsmeta.api.Reason;
@@ -33,11 +34,12 @@ class LateCallsTest {
     private final RecordingNamespace namespace = new RecordingNamespace();
     private final Calls calls = new Calls(namespace, GrpcServerOptions.defaults(), metrics, failures,
             SlowCalls.NONE, Admission.ALL);
-    private final CallThreads gone = new CallThreads(new PacedExecutor(closed()), closed(), new RequestMemory(1_000));
+    private final CallThreads gone = new CallThreads(new PacedExecutor(closed()), closed(),
+            new RequestMemory(1_000, ServerMemory.unlimited().requests()));
     private final Watches watches = new Watches(namespace, metrics, metrics.recorder(Rpc.WATCH_SUBTREE), failures,
             streams,
             gone, 10, Admission.ALL);
-    private final AnswerMemory answers = new AnswerMemory(1_000);
+    private final AnswerMemory answers = new AnswerMemory(1_000, ServerMemory.unlimited().responses());
 
     private static ExecutorService closed() {
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();

@@ -8,6 +8,8 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.Reservation;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Entropy;
 import io.nokv.base.port.Ports;
 import io.nokv.base.spill.SpillSpace;
@@ -129,6 +131,11 @@ class SpilledBufferTest {
     @Test
     void aFailedSpillLeavesOnlyARollbackOfEverything() {
         SpillSpace full = new SpillSpace() {
+            @Override
+            public Reservation newReservation() {
+                return new Reservation(ServerMemory.unlimited().transactions(), 0);
+            }
+
             @Override
             public VfsFile create() {
                 throw new AssertionError("there is no space for a file");

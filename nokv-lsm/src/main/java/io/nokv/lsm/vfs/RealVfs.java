@@ -2,6 +2,7 @@ package io.nokv.lsm.vfs;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.spill.SharedTemporaryFiles;
 import io.nokv.base.system.DescriptorBudget;
 import io.nokv.base.system.WaitFree;
 import io.nokv.base.vfs.ForwardingFile;
@@ -15,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -23,8 +25,12 @@ import java.util.stream.Stream;
  * and reading what the page cache does not have, end with WouldWait on a {@link WaitFree} thread. Thread-safe.
  */
 public final class RealVfs implements Vfs {
+    private static final AtomicLong TEMPORARY_FILES = new AtomicLong();
+
     private final Path root;
     private final Consumer<Path> syncer;
+    private final SharedTemporaryFiles temporary = new SharedTemporaryFiles(
+            () -> Vfs.super.createTemporary("shared-" + TEMPORARY_FILES.incrementAndGet()));
 
     /** @param root an absolute or working-directory-relative directory; created on demand, durably, by {@link #makeDirectories} */
     public RealVfs(Path root) {
@@ -214,6 +220,11 @@ public final class RealVfs implements Vfs {
             file.close();
             throw e;
         }
+    }
+
+    @Override
+    public VfsFile createTemporary(String name) {
+        return temporary.create(name);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.nokv.server.cluster;
 import io.grpc.InsecureChannelCredentials;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
@@ -137,7 +138,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         this.tls = config.tls().isOn() ? ServerTls.open(config.tls(), this::hosts) : null;
         this.nodes = new Nodes(tls == null ? InsecureChannelCredentials.create() : tls.toNodes());
         this.ports = new Ports(clock, new SystemEntropy(), scheduler,
-                config.cluster().isGateway() ? new DisklessFiles() : new RealVfs(this.directory));
+                config.cluster().isGateway() ? new DisklessFiles() : new RealVfs(this.directory),
+                ServerMemory.ofProcess());
         opened.register(scheduler);
         if (tls != null) {
             opened.register(tls);
@@ -251,7 +253,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         AccessControl access = new AccessControl(whole.namespace(), !Exposure.needsUsers(config));
         passedCalls = PassedCalls.of(ForwardedCalls.served(namespace.executor(), access),
                 GrpcServerOptions.defaults().toBuilder()
-                        .maxRequestBytes(GrpcServerOptions.MOST_REQUEST_BYTES).build());
+                        .maxRequestBytes(GrpcServerOptions.MOST_REQUEST_BYTES).build(),
+                ports.memory());
         opened.register(passedCalls);
         listenForNodes();
         clients = ClientServers.start(whole,

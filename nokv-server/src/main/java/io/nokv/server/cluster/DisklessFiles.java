@@ -1,6 +1,7 @@
 package io.nokv.server.cluster;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.spill.SharedTemporaryFiles;
 import io.nokv.base.vfs.ForwardingVfs;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.lsm.vfs.MemVfs;
@@ -12,6 +13,9 @@ import java.util.function.Supplier;
 /** The files of a server without a data directory. Its temporary files are in {@code java.io.tmpdir}, and all others in memory. Thread-safe. */
 final class DisklessFiles extends ForwardingVfs {
     private final RealVfs disk = new RealVfs(Path.of(System.getProperty("java.io.tmpdir")));
+    /** Other users share the directory, so the name is unpredictable and must be new. */
+    private final SharedTemporaryFiles temporary = new SharedTemporaryFiles(
+            () -> onDisk(() -> disk.openUnlinked("nokv-" + UUID.randomUUID(), Mode.CREATE_NEW)));
 
     DisklessFiles() {
         super(new MemVfs());
@@ -19,8 +23,7 @@ final class DisklessFiles extends ForwardingVfs {
 
     @Override
     public VfsFile createTemporary(String name) {
-        // Other users share the directory, so the name is unpredictable and must be new.
-        return onDisk(() -> disk.openUnlinked("nokv-" + name + "-" + UUID.randomUUID(), Mode.CREATE_NEW));
+        return temporary.create(name);
     }
 
     @Override

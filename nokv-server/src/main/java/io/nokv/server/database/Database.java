@@ -2,6 +2,7 @@ package io.nokv.server.database;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
@@ -50,8 +51,8 @@ import java.util.function.Supplier;
 
 /** Store, transactions, namespace and SQL of one database, open. Thread-safe. */
 public final class Database implements ServedDatabase, AutoCloseable {
-    /** A quarter of the heap for what statements sort, group and join. */
-    private static final int STATEMENTS_SHARE = 4;
+    /** Without a disk, temporary files may take a quarter of the heap. */
+    private static final int TEMPORARY_FILES_SHARE = 4;
 
     private final String shown;
     private final Closer opened = new Closer();
@@ -76,7 +77,7 @@ public final class Database implements ServedDatabase, AutoCloseable {
         ThreadScheduler scheduler = new ThreadScheduler(Runtime.getRuntime().availableProcessors(),
                 ThreadPriority::lower);
         opened.register(scheduler);
-        this.ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, vfs);
+        this.ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, vfs, ServerMemory.ofProcess());
     }
 
     /**
@@ -256,7 +257,7 @@ public final class Database implements ServedDatabase, AutoCloseable {
     public static Database inSharedPostgres(PostgresStore store, Path directory, DatabaseOptions options,
             PeerOptions peers, Consumer<String> whenLost) {
         return inPostgres(store, directory, database -> {
-            ActiveNamespace active = new ActiveNamespace(peers);
+            ActiveNamespace active = new ActiveNamespace(peers, database.ports.memory());
             database.opened.register(active);
             SharedPostgresKv kv = store.join(active.address(), options, database.ports, whenLost);
             database.postgres = kv;
@@ -352,9 +353,8 @@ public final class Database implements ServedDatabase, AutoCloseable {
 
     /** As a server has it. @param topology null when this process has the database alone */
     public static NokvSqlEngine openSql(LocalNamespace namespace, Ports ports, long tempFileBytes, Topology topology) {
-        long share = Runtime.getRuntime().maxMemory() / STATEMENTS_SHARE;
-        // Without a disk, temporary files are on the heap.
-        return NokvSqlEngine.open(namespace, ports, share,
+        long share = Runtime.getRuntime().maxMemory() / TEMPORARY_FILES_SHARE;
+        return NokvSqlEngine.open(namespace, ports, ports.memory().operators().limitBytes(),
                 ports.vfs() instanceof MemVfs ? Math.min(share, tempFileBytes) : tempFileBytes, topology);
     }
 

@@ -2,6 +2,7 @@ package io.nokv.server.peer;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Ports;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -23,9 +24,9 @@ public final class ActiveNamespace implements AutoCloseable {
      *
      * @throws NokvException IO_ERROR if the address cannot be used
      */
-    public ActiveNamespace(PeerOptions options) {
+    public ActiveNamespace(PeerOptions options, ServerMemory memory) {
         this.options = options;
-        this.port = new PeerPort(options);
+        this.port = new PeerPort(options, memory);
     }
 
     /** Returns the HOST:PORT with which this server joins. */

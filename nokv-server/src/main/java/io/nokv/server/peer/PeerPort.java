@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.netty.NettyServerBuilder;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceCall;
@@ -31,11 +32,11 @@ final class PeerPort implements AutoCloseable {
     private volatile @Nullable Served served;
 
     /** @throws NokvException IO_ERROR if the address cannot be used */
-    PeerPort(PeerOptions options) {
+    PeerPort(PeerOptions options, ServerMemory memory) {
         this.options = options;
         Namespace namespace = (Namespace) Proxy.newProxyInstance(Namespace.class.getClassLoader(),
                 new Class<?>[]{Namespace.class}, (_, method, arguments) -> serve(method, arguments));
-        this.calls = PassedCalls.of(namespace, GrpcServerOptions.defaults());
+        this.calls = PassedCalls.of(namespace, GrpcServerOptions.defaults(), memory);
         InetSocketAddress address = options.address();
         try {
             this.server = NettyServerBuilder

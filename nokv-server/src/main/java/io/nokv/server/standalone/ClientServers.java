@@ -110,7 +110,7 @@ public final class ClientServers {
                 .maxCallsPerConnection(config.grpc().maxCallsPerConnection()).build();
         grpc = FsmetaGrpcServer.start(access::as, quotas::of, logins, grpcOptions,
                 tls == null ? InsecureServerCredentials.create() : tls.grpc(), slow.calls(),
-                () -> readiness.reasonNotReady() == null);
+                () -> readiness.reasonNotReady() == null, database.ports().memory());
 
         EndpointOptions defaults = EndpointOptions.defaults();
         EndpointOptions jdbcOptions = defaults.withAddress(new InetSocketAddress(host, config.jdbc().port()))
@@ -206,9 +206,10 @@ public final class ClientServers {
 
     /** What they count. */
     public List<StatsGroup> statsGroups() {
+        StatsGroup memory = new StatsGroup("nokv_memory", () -> MemoryGauges.of(database.ports().memory()));
         return !areListening()
-                ? List.of()
-                : List.of(new StatsGroup("nokv_grpc", () -> GrpcGauges.of(grpc.metrics())),
+                ? List.of(memory)
+                : List.of(memory, new StatsGroup("nokv_grpc", () -> GrpcGauges.of(grpc.metrics())),
                         new StatsGroup("nokv_jdbc", () -> new SqlGauges(jdbc.connectionCount(), jdbc.inFlight())),
                         new StatsGroup("nokv_postgres",
                                 () -> new SqlGauges(postgres.connectionCount(), postgres.inFlight())));

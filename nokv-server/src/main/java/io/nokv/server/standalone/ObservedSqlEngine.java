@@ -1,5 +1,6 @@
 package io.nokv.server.standalone;
 
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.grpc.Admission;
@@ -60,6 +61,11 @@ final class ObservedSqlEngine implements SqlEngine {
             slot.close();
             throw e;
         }
+    }
+
+    @Override
+    public ServerMemory serverMemory() {
+        return engine.serverMemory();
     }
 
     @Override

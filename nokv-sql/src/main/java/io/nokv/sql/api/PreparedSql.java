@@ -1,5 +1,6 @@
 package io.nokv.sql.api;
 
+import io.nokv.base.memory.SharedReservation;
 import java.util.List;
 
 /** A planned statement. Immutable; any session of the same engine with the same mount may execute it. */
@@ -36,6 +37,11 @@ public interface PreparedSql {
     /** Whether it is COMMIT, whose transaction may have been committed when no answer comes. */
     default boolean isCommit() {
         return false;
+    }
+
+    /** Returns the memory of the plan, which sessions share. Returns null if the statement's size follows from its text. */
+    default SharedReservation memory() {
+        return null;
     }
 
     /** One per '?', in order. */

@@ -1,5 +1,6 @@
 package io.nokv.sql.api;
 
+import io.nokv.base.memory.ServerMemory;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
@@ -10,6 +11,11 @@ public interface SqlEngine extends AutoCloseable {
 
     /** Plans a few typical statements so that the first user does not pay for class loading. */
     void warmUp();
+
+    /** Returns the memory budget to which the protocols charge their sessions, requests and responses. */
+    default ServerMemory serverMemory() {
+        return ServerMemory.unlimited();
+    }
 
     @Override
     void close();

@@ -1,6 +1,7 @@
 package io.nokv.sql.array;
 
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.limit.RowMemory;
 
 /** The size limit of one array or JSON value. */
 public final class CompositeLimit {
@@ -14,6 +15,13 @@ public final class CompositeLimit {
             throw SqlState.LIMIT_EXCEEDED
                     .failure("an array or JSON value exceeds the limit of " + (MAX_BYTES >> 20) + " MiB of memory");
         }
+        RowMemory.building(bytes);
         return bytes;
+    }
+
+    /** Like {@link #check}, for the text of a JSON value. Its builder is copied when it grows and when it is finished. */
+    public static void checkText(StringBuilder text) {
+        check(text.length());
+        RowMemory.building((long) text.capacity() + text.length());
     }
 }

@@ -1,11 +1,12 @@
 package io.nokv.sql.avatica;
 
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.FairMutex;
 import io.nokv.base.port.Scheduler;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlSession;
-import io.nokv.sql.limit.SharedLimit;
+import io.nokv.sql.limit.SessionMemory;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -25,8 +26,9 @@ final class ClientConnection {
     final SqlSession session;
     final OpenOptions options;
     final FairMutex turns;
-    final SharedLimit keptFrames;
+    final MemoryPool keptFrames;
     final ReplayCache replay;
+    final SessionMemory memory;
     /** The number of open sockets on which NoKV's driver has named this connection. */
     final AtomicInteger sockets = new AtomicInteger();
 
@@ -52,7 +54,7 @@ final class ClientConnection {
     private volatile boolean closed;
 
     ClientConnection(String id, String principal, SqlSession session, OpenOptions options, MetaOptions limits,
-            Clock clock, Scheduler scheduler, SharedLimit keptFrames, boolean transactionLost) {
+            Clock clock, Scheduler scheduler, MemoryPool keptFrames, MemoryPool sessions, boolean transactionLost) {
         this.id = id;
         this.principal = principal;
         this.session = session;
@@ -62,7 +64,8 @@ final class ClientConnection {
         this.scheduler = scheduler;
         this.keptFrames = keptFrames;
         turns = new FairMutex(scheduler);
-        replay = new ReplayCache(scheduler);
+        replay = new ReplayCache(scheduler, keptFrames);
+        memory = new SessionMemory(sessions);
         lastStatementId = (int) ((clock.wallNanos() * 0x9E3779B97F4A7C15L) >>> 35);
         begun = limits.begun().contains(id);
         this.transactionLost = transactionLost || begun;
@@ -139,7 +142,8 @@ final class ClientConnection {
                     "this connection has reached its limit of " + statements.size()
                             + " open statements; close some of them");
         }
-        OpenStatement s = new OpenStatement(id);
+        OpenStatement s = new OpenStatement(id, memory.newCharge());
+        s.memory.setStatement("", null, 0);
         statements.put(id, s);
         return s;
     }
@@ -152,6 +156,7 @@ final class ClientConnection {
     void closeStatement(int id) {
         OpenStatement s = statements.remove(id);
         if (s != null) {
+            s.memory.close();
             s.closeCursor();
         }
     }
@@ -226,6 +231,8 @@ final class ClientConnection {
                 closeStatement(id);
             }
         } finally {
+            memory.close();
+            replay.close();
             session.close();
         }
     }

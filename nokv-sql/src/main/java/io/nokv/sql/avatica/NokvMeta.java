@@ -1,5 +1,7 @@
 package io.nokv.sql.avatica;
 
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.system.WaitFree;
@@ -10,6 +12,7 @@ import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.catalog.ServerSettings;
+import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.limit.SharedLimit;
 import io.nokv.sql.type.Dialect;
 import java.sql.Connection;
@@ -41,11 +44,15 @@ import org.apache.calcite.avatica.remote.TypedValue;
  * {@link #PRIMARY_KEYS}, {@link #INDEX_INFO}, {@link #FUNCTIONS} answers them, which our driver uses.
  */
 public final class NokvMeta extends MetadataCalls implements AutoCloseable {
+    /** The description of a result column, as objects and encoded. */
+    private static final long COLUMN_BYTES = 250;
+
     private final SqlEngine engine;
     private final MetaOptions options;
     private final Scheduler scheduler;
     private final Connections connections;
-    private final SharedLimit keptFrames;
+    private final MemoryPool keptFrames;
+    private final MemoryPool sessionPool;
 
     /** With sessions of its own only. */
     public NokvMeta(SqlEngine engine, MetaOptions options, Clock clock, Scheduler scheduler) {
@@ -61,7 +68,9 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         this.engine = engine;
         this.options = options;
         this.scheduler = scheduler;
-        this.keptFrames = new SharedLimit(options.keptFrameBytes());
+        ServerMemory memory = engine.serverMemory();
+        this.keptFrames = memory.responses().limitedTo(options.keptFrameBytes());
+        this.sessionPool = memory.sessions();
         connections = new Connections(options, sessions, scheduler, clock);
     }
 
@@ -208,7 +217,8 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 session.execute(session.prepare("SELECT 1"), List.of(), 0, 0, 0).close();
             }
             added = connections.add(new ClientConnection(ch.id, context.principal(), session,
-                    open, options, connections.clock(), scheduler, keptFrames, connections.comesBack(ch.id)));
+                    open, options, connections.clock(), scheduler, keptFrames, sessionPool,
+                    connections.comesBack(ch.id)));
             if (!added) {
                 throw Failures.of("08001", "CONNECTION_ID_IN_USE", "this connection id is in use");
             }
@@ -334,7 +344,12 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
         return on(ch.id, c -> {
             TypedStatement plans = TypedStatement.prepare(c.session, sql);
             OpenStatement s = c.create(c.nextStatementId());
-            adopt(c, s, plans.inferred(), maxRowCount);
+            try {
+                adopt(c, s, plans.inferred(), maxRowCount);
+            } catch (RuntimeException e) {
+                c.closeStatement(s.id);
+                throw e;
+            }
             s.plans = plans;
             return new StatementHandle(c.id, s.id, s.signature);
         });
@@ -343,6 +358,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     private static void adopt(ClientConnection c, OpenStatement s, PreparedSql prepared, long maxRowCount) {
         s.closeCursor();
         if (s.prepared != prepared) {
+            s.memory.setStatement(prepared.sql(), prepared, COLUMN_BYTES * prepared.columns().size());
             s.prepared = prepared;
             s.signature = WireTypes.signature(prepared, c.session.builtInCatalog().schema());
         }
@@ -499,11 +515,13 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
     @Override
     public ExecuteBatchResult prepareAndExecuteBatch(StatementHandle h, List<String> commands) {
         return on(h.connectionId, c -> {
-            OpenStatement s = new OpenStatement(h.id);
-            return Batches.run(c, () -> commands.stream().mapToLong(command -> {
-                adopt(c, s, Batches.change(c.session.prepare(command)), 0);
-                return Batches.update(c, s, s.prepared, List.of(List.of()))[0];
-            }).toArray());
+            try (SessionMemory.Charge memory = c.memory.newCharge()) {
+                OpenStatement s = new OpenStatement(h.id, memory);
+                return Batches.run(c, () -> commands.stream().mapToLong(command -> {
+                    adopt(c, s, Batches.change(c.session.prepare(command)), 0);
+                    return Batches.update(c, s, s.prepared, List.of(List.of()))[0];
+                }).toArray());
+            }
         });
     }
 

@@ -1,11 +1,13 @@
 package io.nokv.sql.avatica;
 
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.limit.SessionMemory;
 import org.apache.calcite.avatica.Meta;
 
 /** A statement of a connection: perhaps prepared, perhaps with an open result. Used under the connection's turn. */
 final class OpenStatement {
     final int id;
+    final SessionMemory.Charge memory;
     /** Null until prepared. */
     TypedStatement plans;
     /** The plan of the last execution. */
@@ -17,7 +19,8 @@ final class OpenStatement {
     /** The result that is not read to its end, or null. */
     RowCursor cursor;
 
-    OpenStatement(int id) {
+    OpenStatement(int id, SessionMemory.Charge memory) {
+        this.memory = memory;
         this.id = id;
     }
 

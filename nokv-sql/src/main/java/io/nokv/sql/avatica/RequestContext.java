@@ -1,5 +1,6 @@
 package io.nokv.sql.avatica;
 
+import io.nokv.base.memory.Reservation;
 import java.util.Objects;
 
 /**
@@ -9,8 +10,10 @@ import java.util.Objects;
  * @param mount default mount when the connection opens without naming one; empty when the request names none
  * @param timeoutMillis limit for a statement executed by this request; 0 for none
  * @param maxRows rows after which a query executed by this request ends; 0 for all
+ * @param responseMemory receives the size of the rows in the response, and is released by the transport; null if the response is not encoded
  */
-public record RequestContext(String principal, String mount, long timeoutMillis, long maxRows) {
+public record RequestContext(String principal, String mount, long timeoutMillis, long maxRows,
+        Reservation responseMemory) {
     /** No principal, no limits: what a plain call of the Java API means. */
     public static final RequestContext NONE = new RequestContext("", "", 0, 0);
 
@@ -19,6 +22,11 @@ public record RequestContext(String principal, String mount, long timeoutMillis,
     public RequestContext {
         Objects.requireNonNull(principal, "principal");
         Objects.requireNonNull(mount, "mount");
+    }
+
+    /** Creates the context of a call within this process. */
+    public RequestContext(String principal, String mount, long timeoutMillis, long maxRows) {
+        this(principal, mount, timeoutMillis, maxRows, null);
     }
 
     /** Runs {@code call} with this context and returns its result; its exceptions pass. */

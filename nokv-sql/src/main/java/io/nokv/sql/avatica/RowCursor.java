@@ -1,7 +1,9 @@
 package io.nokv.sql.avatica;
 
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.Reservation;
 import io.nokv.sql.api.SqlResult;
-import io.nokv.sql.limit.SharedLimit;
+import io.nokv.sql.expr.Values;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,9 +21,14 @@ final class RowCursor implements AutoCloseable {
     static final int MAX_FRAME_ROWS = 5_000;
     /** A frame ends with the row that reaches this estimate of its size. */
     static final int MAX_FRAME_BYTES = 1 << 20;
+    /** The heap that a value takes besides its bytes. */
+    private static final long CELL_BYTES = 24;
+
+    /** The rows, and the copies that encoding makes of them. */
+    private static final int ENCODING_COPIES = 5;
 
     private final SqlResult result;
-    private final SharedLimit kept;
+    private final MemoryPool kept;
     private Object[] ahead;
     private boolean ended;
     private long position;
@@ -29,7 +36,7 @@ final class RowCursor implements AutoCloseable {
     private Meta.Frame last;
     private long lastBytes;
 
-    RowCursor(SqlResult result, SharedLimit kept) {
+    RowCursor(SqlResult result, MemoryPool kept) {
         this.result = result;
         this.kept = kept;
     }
@@ -55,11 +62,19 @@ final class RowCursor implements AutoCloseable {
         int limit = clamp(wantedRows);
         List<Object> rows = new ArrayList<>(Math.min(limit, 256));
         long bytes = 0;
+        Reservation memory = RequestContext.current().responseMemory();
         Object[] row = ahead != null ? ahead : advance();
         ahead = null;
         while (row != null) {
+            long more = weight(row);
+            if (memory != null && !memory.tryResize(ENCODING_COPIES * (bytes + more))) {
+                if (!rows.isEmpty()) {
+                    break;
+                }
+                memory.resize(ENCODING_COPIES * more);
+            }
             rows.add(Arrays.asList(row));
-            bytes += weight(row);
+            bytes += more;
             row = advance();
             if (rows.size() >= limit || bytes >= MAX_FRAME_BYTES) {
                 break;
@@ -72,15 +87,17 @@ final class RowCursor implements AutoCloseable {
         position += rows.size();
         Meta.Frame frame = new Meta.Frame(offset, ended, rows);
         forgetLast();
-        if (kept.take(bytes)) {
+        long heapBytes = bytes + (rows.isEmpty() ? 0 : CELL_BYTES * rows.size() * ((List<?>) rows.getFirst()).size());
+        // The first frame of a complete result is not fetched again.
+        if (!(ended && offset == 0) && kept.tryReserve(heapBytes)) {
             last = frame;
-            lastBytes = bytes;
+            lastBytes = heapBytes;
         }
         return frame;
     }
 
     private void forgetLast() {
-        kept.giveBack(lastBytes);
+        kept.release(lastBytes);
         lastBytes = 0;
         last = null;
     }
@@ -102,7 +119,7 @@ final class RowCursor implements AutoCloseable {
         for (Object value : row) {
             sum += switch (value) {
                 case null -> 4;
-                case String s -> 8L + s.length();
+                case String s -> Math.max(8L + s.length(), Values.weightIfLarge(s));
                 case byte[] b -> 8L + b.length;
                 case BigDecimal d -> 8L + d.precision();
                 default -> 12;

@@ -1,5 +1,7 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
@@ -17,7 +19,6 @@ import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlErrors;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.FragmentRunner;
-import io.nokv.sql.exec.SharedMemory;
 import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.plan.PlannedStatement;
@@ -51,7 +52,7 @@ public final class NokvSqlEngine implements SqlEngine {
     private final Topology topology;
     private final SqlCatalog catalog = Catalog.forMetaData();
     private final PlanCache plans;
-    private final SharedMemory memory;
+    private final MemoryPool memory;
     private final int longScan;
     private final ScratchSpace scratch;
     /** Clients take turns with the warm-up: two threads that initialize Calcite's classes gain nothing and may deadlock. */
@@ -68,10 +69,11 @@ public final class NokvSqlEngine implements SqlEngine {
                 : topology;
         this.longScan = longScan;
         this.scratch = new ScratchSpace(ports, tempFileBytes);
-        this.memory = new SharedMemory(memoryBytes);
+        this.memory = ports.memory().operators().limitedTo(memoryBytes);
         this.namespace = namespace;
         this.ports = ports;
-        this.plans = new PlanCache(dialect -> new SqlPlanner(new SqlGrammar(dialect), ports.clock(), plain));
+        this.plans = new PlanCache(dialect -> new SqlPlanner(new SqlGrammar(dialect), ports.clock(), plain),
+                ports.memory());
     }
 
     /** The first engine of a process loads Calcite's classes; {@link #warmUp} brings that forward. */
@@ -136,6 +138,11 @@ public final class NokvSqlEngine implements SqlEngine {
             @Override
             public void warmUp() {
                 all.warmUp();
+            }
+
+            @Override
+            public ServerMemory serverMemory() {
+                return all.serverMemory();
             }
 
             @Override
@@ -214,6 +221,11 @@ public final class NokvSqlEngine implements SqlEngine {
         }
     }
 
+    @Override
+    public ServerMemory serverMemory() {
+        return ports.memory();
+    }
+
     Ports ports() {
         return ports;
     }
@@ -223,7 +235,7 @@ public final class NokvSqlEngine implements SqlEngine {
         return scratch;
     }
 
-    SharedMemory memory() {
+    MemoryPool memory() {
         return memory;
     }
 
@@ -249,5 +261,6 @@ public final class NokvSqlEngine implements SqlEngine {
     @Override
     public void close() {
         closed = true;
+        plans.clear();
     }
 }

@@ -2,9 +2,14 @@ package io.nokv.sql.engine;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.RemovalCause;
+import io.nokv.base.memory.ServerMemory;
+import io.nokv.base.memory.SharedReservation;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.catalog.TempDefinitions;
 import io.nokv.sql.catalog.ViewDefinition;
+import io.nokv.sql.plan.PlannedStatement;
+import io.nokv.sql.plan.PlanningMemory;
 import io.nokv.sql.plan.SqlPlanner;
 import io.nokv.sql.relation.StatementRelations;
 import io.nokv.sql.type.Dialect;
@@ -21,21 +26,23 @@ final class PlanCache {
     private static final int PLAN_BYTES = 8192;
 
     private static final int COLUMN_BYTES = 16;
+    /** The cache may take this part of the sessions' memory. */
+    private static final int SESSIONS_SHARE = 4;
 
     private record Key(String sql, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary) {}
 
     private final Function<Dialect, SqlPlanner> newPlanner;
     private final Map<Dialect, SqlPlanner> planners = new ConcurrentHashMap<>();
-    private final Cache<Key, Prepared> plans = Caffeine.newBuilder().executor(Runnable::run)
-            .maximumWeight(MAX_WEIGHT_BYTES)
-            .weigher((Key key, Prepared plan) -> PLAN_BYTES + 4 * key.sql.length()
-                    + plan.views().values().stream().mapToInt(view -> 4 * view.query().length()).sum()
-                    + key.temporary.tables().values().stream().mapToInt(table -> COLUMN_BYTES * table.columns().size())
-                            .sum())
-            .build();
+    private final ServerMemory memory;
+    private final Cache<Key, Prepared> plans;
 
-    PlanCache(Function<Dialect, SqlPlanner> newPlanner) {
+    PlanCache(Function<Dialect, SqlPlanner> newPlanner, ServerMemory memory) {
         this.newPlanner = newPlanner;
+        this.memory = memory;
+        this.plans = Caffeine.newBuilder().executor(Runnable::run)
+                .maximumWeight(Math.min(MAX_WEIGHT_BYTES, memory.sessions().limitBytes() / SESSIONS_SHARE))
+                .weigher((Key _, Prepared plan) -> Math.clamp(plan.memory().bytes(), 0, Integer.MAX_VALUE))
+                .removalListener((Key _, Prepared plan, RemovalCause _) -> plan.memory().release()).build();
         planner(Dialect.NOKV);
     }
 
@@ -46,7 +53,9 @@ final class PlanCache {
     /** Parses the statement unless it has a cached plan. */
     void checkSyntax(String sql, BooleanSupplier cancelled) {
         if (plans.getIfPresent(new Key(sql, List.of(), Dialect.NOKV, TempDefinitions.NONE)) == null) {
-            planner(Dialect.NOKV).checkSyntax(sql, cancelled);
+            try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
+                planner(Dialect.NOKV).checkSyntax(sql, cancelled, planning);
+            }
         }
     }
 
@@ -57,11 +66,28 @@ final class PlanCache {
         Prepared plan = plans.getIfPresent(key);
         if (plan == null || !plan.hasCurrentViews(stored)) {
             StatementRelations relations = new StatementRelations(temporary, stored);
-            plan = new Prepared(planner(dialect).plan(sql, declared, relations, cancelled), declared, dialect,
-                    temporary,
-                    relations.usedViews(), relations.versionParameters());
-            plans.put(key, plan);
+            try (PlanningMemory planning = new PlanningMemory(memory.rows())) {
+                PlannedStatement planned = planner(dialect).plan(sql, declared, relations, cancelled, planning);
+                plan = new Prepared(planned, declared, dialect, temporary, relations.usedViews(),
+                        relations.versionParameters(), new SharedReservation(memory.sessions(),
+                                planning.planBytes() + weight(key, relations.usedViews())));
+            }
+            if (plan.memory().tryRetain()) {
+                plans.put(key, plan);
+            }
         }
         return plan;
+    }
+
+    private static long weight(Key key, Map<String, ViewDefinition> views) {
+        return PLAN_BYTES + 4L * key.sql.length()
+                + views.values().stream().mapToLong(view -> 4L * view.query().length()).sum()
+                + key.temporary.tables().values().stream().mapToInt(table -> COLUMN_BYTES * table.columns().size())
+                        .sum();
+    }
+
+    /** Drops all plans, and so releases their memory. */
+    void clear() {
+        plans.invalidateAll();
     }
 }

@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.memory.SharedReservation;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.catalog.TempDefinitions;
@@ -20,9 +21,10 @@ import java.util.stream.IntStream;
  * @param temporary the session's temporary relations when it was planned
  * @param views the stored views that it uses
  * @param versions the indexes of the parameters that are versions
+ * @param memory the size of the plan, which is reserved while the cache or a session keeps it
  */
 record Prepared(PlannedStatement plan, List<Column.Type> declared, Dialect dialect, TempDefinitions temporary,
-        Map<String, ViewDefinition> views, BitSet versions) implements PreparedSql {
+        Map<String, ViewDefinition> views, BitSet versions, SharedReservation memory) implements PreparedSql {
     @Override
     public List<Column.Type> parameters() {
         return plan.parameters();

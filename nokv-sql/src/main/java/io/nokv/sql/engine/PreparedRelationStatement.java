@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.memory.SharedReservation;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.parse.RelationStatement;
@@ -13,6 +14,11 @@ import org.jspecify.annotations.Nullable;
  */
 record PreparedRelationStatement(String sql, RelationStatement statement, @Nullable Prepared query,
         boolean isSessionLocal) implements PreparedSql {
+    @Override
+    public @Nullable SharedReservation memory() {
+        return query == null ? null : query.memory();
+    }
+
     @Override
     public Kind kind() {
         return Kind.CHANGE;

@@ -1,5 +1,6 @@
 package io.nokv.sql.engine;
 
+import io.nokv.base.memory.Reservation;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
@@ -12,7 +13,12 @@ import java.util.function.Consumer;
 
 /** Rows of a running query. */
 final class QueryResult implements SqlResult {
+    /** The estimated size of the scan buffers of a result that waits for its client. */
+    private static final long PAUSED_BYTES = 48L << 10;
+
     private final Execution execution;
+    /** Null until the result first waits for its client. */
+    private Reservation paused;
     private final NamespaceView ownView;
     private final Consumer<QueryResult> whenClosed;
     private final long statementId;
@@ -80,6 +86,12 @@ final class QueryResult implements SqlResult {
     @Override
     public void pause() {
         execution.pause();
+        if (!closed) {
+            execution.rowMemory().shrink();
+            if (paused == null) {
+                paused = execution.reserveWhilePaused(PAUSED_BYTES);
+            }
+        }
     }
 
     /** Reads the rest into memory before the transaction that it reads through changes or ends. */
@@ -114,7 +126,11 @@ final class QueryResult implements SqlResult {
         }
         closed = true;
         buffered = null;
-        try (NamespaceView _ = ownView; Execution _ = execution; MemoryBudget _ = kept; Cursor last = cursor) {
+        try (NamespaceView _ = ownView;
+                Execution _ = execution;
+                MemoryBudget _ = kept;
+                Reservation _ = paused;
+                Cursor last = cursor) {
             cursor = last == null ? null : Cursor.empty();
         } finally {
             whenClosed.accept(this);

@@ -116,7 +116,8 @@ final class Session implements SqlSession {
             control(plan.control());
             return new UpdateResult(0);
         }
-        Object[] bound = ParameterValues.bind(parameters, plan.parameters(), context.options().zone());
+        Object[] bound = ParameterValues.bind(parameters, plan.parameters(), context.options().zone(),
+                engine.serverMemory().rows());
         if (plan.returning() != null && plan.change().table() != null) {
             bound = Arrays.copyOf(bound, bound.length + plan.change().table().keyColumns());
         }

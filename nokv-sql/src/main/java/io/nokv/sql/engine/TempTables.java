@@ -1,12 +1,15 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.Reservation;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.SessionRandom;
 import io.nokv.sql.exec.Workspace;
+import io.nokv.sql.expr.Values;
 import io.nokv.sql.scratch.RowLog;
 import io.nokv.sql.scratch.ScratchSpace;
 import io.nokv.sql.temp.TempRows;
@@ -23,10 +26,12 @@ import java.util.stream.Stream;
 /** The temporary tables and views of one session, with their transaction state and their storage. Used by one thread at a time. */
 final class TempTables implements AutoCloseable {
     private static final int MAX_RELATIONS = 256;
+    private static final int VIEW_COLUMN_BYTES = 120;
 
     private final ScratchSpace scratch;
     private final SessionRandom random;
-    private final MemoryBudget memory;
+    private final Reservation memory;
+    private final Reservation viewMemory;
     private final Supplier<Stream<TempSchema>> beingRead;
     private final Set<TempStorage> storages = new HashSet<>();
     private final TreeMap<Integer, TempSchema> savepoints = new TreeMap<>();
@@ -37,7 +42,8 @@ final class TempTables implements AutoCloseable {
     TempTables(NokvSqlEngine engine, Supplier<Stream<TempSchema>> beingRead) {
         this.scratch = engine.scratch();
         this.random = new SessionRandom(engine.ports().entropy());
-        this.memory = new MemoryBudget(MemoryBudget.DEFAULT_BYTES, engine.memory());
+        this.memory = new Reservation(engine.serverMemory().sessions(), 0);
+        this.viewMemory = new Reservation(engine.serverMemory().sessions(), 0);
         this.beingRead = beingRead;
         this.workspace = new Workspace(scratch, committed, random);
     }
@@ -57,7 +63,19 @@ final class TempTables implements AutoCloseable {
                     .failure("a session can have at most " + MAX_RELATIONS
                             + " temporary tables and views; drop some of them");
         }
+        long viewBytes = viewBytes(schema);
+        if (viewBytes > viewMemory.bytes()) {
+            viewMemory.resize(viewBytes);
+        }
         workspace = new Workspace(scratch, schema, random);
+    }
+
+    private static long viewBytes(TempSchema schema) {
+        long bytes = 0;
+        for (ViewDefinition view : schema.definitions().views().values()) {
+            bytes += Values.weight(view.query()) + (long) VIEW_COLUMN_BYTES * view.columns().size();
+        }
+        return bytes;
     }
 
     /** Creates an empty table. Its storage is released unless {@link #set} installs it. */
@@ -68,15 +86,13 @@ final class TempTables implements AutoCloseable {
     }
 
     private void charge(long bytes) {
-        if (bytes <= 0) {
-            memory.release(-bytes);
-            memory.shrink();
-        } else if (!memory.tryCharge(bytes)) {
+        if (bytes > 0 && memory.bytes() + bytes > MemoryBudget.DEFAULT_BYTES) {
             throw SqlState.OUT_OF_MEMORY
                     .failure("the unique keys of temporary tables need more than the session's limit of "
-                            + (memory.used() >> 20) + " MiB of memory; create the tables without PRIMARY"
+                            + (MemoryBudget.DEFAULT_BYTES >> 20) + " MiB of memory; create the tables without PRIMARY"
                             + " KEY and UNIQUE");
         }
+        memory.add(bytes);
     }
 
     /** Copies the rows into new storage, which builds the unique indexes of {@code table}. */
@@ -125,6 +141,7 @@ final class TempTables implements AutoCloseable {
     void rollback() {
         set(committed);
         savepoints.clear();
+        viewMemory.resize(viewBytes(committed));
         releaseUnused();
     }
 
@@ -147,5 +164,6 @@ final class TempTables implements AutoCloseable {
         storages.forEach(TempStorage::close);
         storages.clear();
         memory.close();
+        viewMemory.close();
     }
 }

@@ -2,6 +2,7 @@ package io.nokv.sql.error;
 
 import io.nokv.base.error.NodeIsolated;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.MemoryExhausted;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -74,6 +75,10 @@ public final class SqlErrors {
             switch (t) {
                 case SqlFailure known -> {
                     return known;
+                }
+                case RuntimeException e when e instanceof MemoryExhausted
+                        || e.getCause() instanceof MemoryExhausted -> {
+                    return SqlState.OUT_OF_MEMORY.failure(e.getMessage(), e);
                 }
                 case RuntimeException e when e instanceof NodeIsolated || e.getCause() instanceof NodeIsolated -> {
                     // Drivers respond to this state by trying their next host.

@@ -1,5 +1,8 @@
 package io.nokv.sql.exec;
 
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.Reservation;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Scheduler;
@@ -15,6 +18,7 @@ import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.ObjectNames;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.limit.RowMemory;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,7 +52,7 @@ public final class Execution implements Frame, AutoCloseable {
      * @param backend the client's connection; null unless it uses PostgreSQL's protocol
      */
     public record Terms(String mount, String user, ZoneId zone, boolean ofPostgres, long timeoutNanos,
-            SharedMemory memory,
+            MemoryPool memory,
             Supplier<SqlFailure> effectsRefused, int longScan, Supplier<Topology> topology,
             Map<String, String> settings,
             BooleanSupplier administers, Backend backend, ObjectNames objectNames, Workspace workspace) {}
@@ -64,6 +68,8 @@ public final class Execution implements Frame, AutoCloseable {
     private final boolean hasSubQueries;
     private final Map<Integer, List<Object[]>> workTables = new TreeMap<>();
     private final MemoryBudget budget;
+    private final ServerMemory serverMemory;
+    private final RowMemory rowMemory;
     private long nowMillis;
     private long deadlineNanos;
     /** When the time limit stopped running; meaningless while it runs. */
@@ -101,6 +107,8 @@ public final class Execution implements Frame, AutoCloseable {
         this.memos = new SubQueryMemo[outerSlots.count()];
         this.hasSubQueries = outerSlots.ofSubQueries();
         this.budget = new MemoryBudget(MemoryBudget.DEFAULT_BYTES, terms.memory());
+        this.serverMemory = ports.memory();
+        this.rowMemory = new RowMemory(serverMemory.rows());
         this.nowMillis = ports.clock().wallMillis();
         this.deadlineNanos = terms.timeoutNanos() == 0 ? 0 : clock.monotonicNanos() + terms.timeoutNanos();
         this.whole = null;
@@ -117,6 +125,8 @@ public final class Execution implements Frame, AutoCloseable {
         this.memos = new SubQueryMemo[0];
         this.hasSubQueries = false;
         this.budget = new MemoryBudget(MemoryBudget.DEFAULT_BYTES, terms.memory());
+        this.serverMemory = whole.serverMemory;
+        this.rowMemory = new RowMemory(serverMemory.rows());
         this.nowMillis = whole.nowMillis;
         this.deadlineNanos = whole.deadlineNanos;
         this.whole = whole;
@@ -225,6 +235,13 @@ public final class Execution implements Frame, AutoCloseable {
         }
     }
 
+    /** Reserves the parameters and {@code bufferBytes} of an execution that outlasts its request. The caller closes the reservation. */
+    public Reservation reserveWhilePaused(long bufferBytes) {
+        Reservation reservation = new Reservation(serverMemory.sessions(), 0);
+        reservation.resize(bufferBytes + MemoryBudget.weight(parameters));
+        return reservation;
+    }
+
     /** It runs again. */
     public void goOn() {
         if (paused) {
@@ -320,6 +337,11 @@ public final class Execution implements Frame, AutoCloseable {
         return budget;
     }
 
+    @Override
+    public RowMemory rowMemory() {
+        return rowMemory;
+    }
+
     void setOuter(int slot, Object[] row) {
         outerRows[slot] = row;
     }
@@ -395,7 +417,9 @@ public final class Execution implements Frame, AutoCloseable {
     @Override
     public Object once(Expr constant) {
         if (!states.containsKey(constant)) {
-            states.put(constant, constant.eval(null, this));
+            Object value = constant.eval(null, this);
+            rowMemory.newSlot().set(Values.weightIfLarge(value));
+            states.put(constant, value);
         }
         return states.get(constant);
     }
@@ -508,6 +532,7 @@ public final class Execution implements Frame, AutoCloseable {
             view.close();
         }
         budget.close();
+        rowMemory.close();
         for (SubQueryMemo memo : memos) {
             if (memo != null) {
                 memo.close();

@@ -3,6 +3,7 @@ package io.nokv.sql.exec;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
@@ -46,10 +47,10 @@ public final class FragmentRunner implements RegionScans.Program {
 
     private final Function<StatementFragments.Text, StatementFragments> planner;
     private final Ports ports;
-    private final SharedMemory memory;
+    private final MemoryPool memory;
 
     public FragmentRunner(Function<StatementFragments.Text, StatementFragments> planner, Ports ports,
-            SharedMemory memory) {
+            MemoryPool memory) {
         this.planner = planner;
         this.ports = ports;
         this.memory = memory;

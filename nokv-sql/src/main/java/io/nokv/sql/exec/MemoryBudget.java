@@ -1,5 +1,6 @@
 package io.nokv.sql.exec;
 
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Values;
@@ -18,13 +19,13 @@ public final class MemoryBudget implements AutoCloseable {
     private static final long LARGEST_STEP = 1L << 20;
 
     private final long limitBytes;
-    private final SharedMemory shared;
+    private final MemoryPool shared;
     private final List<Runnable> forgettable = new ArrayList<>(0);
     private long usedBytes;
     private long rememberedBytes;
     private long takenBytes;
 
-    public MemoryBudget(long limitBytes, SharedMemory shared) {
+    public MemoryBudget(long limitBytes, MemoryPool shared) {
         this.limitBytes = limitBytes;
         this.shared = shared;
     }
@@ -89,7 +90,7 @@ public final class MemoryBudget implements AutoCloseable {
         }
         if (usedBytes + rememberedBytes > takenBytes && !take()) {
             throw SqlState.OUT_OF_MEMORY.failure("running statements exceed their shared memory limit of "
-                    + (shared.limit() >> 20) + " MiB for sorting, grouping or joining (this one needs "
+                    + (shared.limitBytes() >> 20) + " MiB for sorting, grouping or joining (this one needs "
                     + (usedBytes + rememberedBytes >> 10)
                     + " KiB); try again when fewer statements are running, or increase the heap size");
         }
@@ -102,7 +103,7 @@ public final class MemoryBudget implements AutoCloseable {
             return false;
         }
         long step = Math.max(wanted - takenBytes, Math.clamp(takenBytes, FIRST_STEP, LARGEST_STEP));
-        if (!shared.take(step)) {
+        if (!shared.tryReserve(step)) {
             return false;
         }
         takenBytes += step;
@@ -112,14 +113,14 @@ public final class MemoryBudget implements AutoCloseable {
     /** Returns to the other statements the memory that is no longer charged. */
     public void shrink() {
         long spare = Math.max(0, takenBytes - usedBytes - rememberedBytes);
-        shared.giveBack(spare);
+        shared.release(spare);
         takenBytes -= spare;
     }
 
     /** Gives everything back. Idempotent. */
     @Override
     public void close() {
-        shared.giveBack(takenBytes);
+        shared.release(takenBytes);
         takenBytes = 0;
     }
 

@@ -3,6 +3,9 @@ package io.nokv.sql.exec;
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.Expr;
+import io.nokv.sql.expr.InputField;
+import io.nokv.sql.expr.Values;
+import io.nokv.sql.limit.RowMemory;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Arrays;
@@ -96,6 +99,8 @@ public final class RowOperators {
     public static Operator project(Operator input, List<Expr> expressions, List<EntryColumn> columns) {
         Expr[] each = expressions.toArray(Expr[]::new);
         return new Projection(input, columns, x -> new OverEach(input.open(x)) {
+            private final RowMemory.Slot slot = x.rowMemory().newSlot();
+
             @Override
             Operator over(Operator part) {
                 return project(part, expressions, columns);
@@ -119,13 +124,33 @@ public final class RowOperators {
             }
 
             private Object[] projected(Object[] row) {
+                slot.set(0);
                 Object[] out = new Object[each.length];
                 for (int i = 0; i < out.length; i++) {
-                    out[i] = each[i].eval(row, x);
+                    out[i] = evaluate(each[i], row, x, slot);
                 }
                 return out;
             }
+
+            @Override
+            public void close() {
+                slot.set(0);
+                super.close();
+            }
         });
+    }
+
+    /** Computes a field of a row, and charges it to the row's slot. */
+    private static Object evaluate(Expr expression, Object[] row, Execution x, RowMemory.Slot slot) {
+        if (expression instanceof InputField field) {
+            return row[field.position()];
+        }
+        Object value = expression.eval(row, x);
+        long bytes = Values.weightIfLarge(value);
+        if (bytes > 0) {
+            slot.add(bytes);
+        }
+        return value;
     }
 
     /** As {@link #project}, for plain fields. */
@@ -224,6 +249,7 @@ public final class RowOperators {
     public static Operator values(List<List<Expr>> rows, Operator shared) {
         return x -> new Cursor() {
             private final Object[] seen = shared == null ? null : first(shared, x);
+            private final RowMemory.Slot slot = x.rowMemory().newSlot();
             private int at;
 
             @Override
@@ -232,16 +258,18 @@ public final class RowOperators {
                 if (at == rows.size()) {
                     return null;
                 }
+                slot.set(0);
                 List<Expr> row = rows.get(at++);
                 Object[] values = new Object[row.size()];
                 for (int i = 0; i < values.length; i++) {
-                    values[i] = row.get(i).eval(seen, x);
+                    values[i] = evaluate(row.get(i), seen, x, slot);
                 }
                 return values;
             }
 
             @Override
             public void close() {
+                slot.set(0);
                 at = rows.size();
             }
         };

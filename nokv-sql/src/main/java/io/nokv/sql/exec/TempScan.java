@@ -2,6 +2,7 @@ package io.nokv.sql.exec;
 
 import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.expr.Expr;
+import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.scratch.RowLog;
 import io.nokv.sql.temp.TempRows;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ public final class TempScan implements Operator {
         TempRows rows = x.terms().workspace().temporary().rows(relation.table().name());
         if (key != null) {
             Object[] values = key.values.stream().map(value -> value.eval(null, x)).toArray();
-            RowLog.Reader reader = x.stateOf(this, () -> rows.reader(wanted));
+            RowLog.Reader reader = x.stateOf(this, () -> rows.reader(wanted, x.rowMemory().newSlot()));
             int number = Arrays.asList(values).contains(null) ? -1 : rows.find(key.index, values, reader);
             return number < 0 ? Cursor.empty() : Cursor.of(List.<Object[]>of(read(reader, number)));
         }
@@ -54,6 +55,7 @@ public final class TempScan implements Operator {
     private final class Scan implements Cursor {
         private final Execution x;
         private final TempRows rows;
+        private final RowMemory.Slot slot;
         private final RowLog.Reader reader;
         private int next;
         private int end;
@@ -62,7 +64,8 @@ public final class TempScan implements Operator {
         Scan(Execution x, TempRows rows, int from, int end) {
             this.x = x;
             this.rows = rows;
-            this.reader = rows.reader(wanted);
+            this.slot = x.rowMemory().newSlot();
+            this.reader = rows.reader(wanted, slot);
             this.next = rows.nextNumber(from);
             this.end = end;
         }
@@ -98,6 +101,7 @@ public final class TempScan implements Operator {
         @Override
         public void close() {
             next = -1;
+            slot.set(0);
         }
     }
 

@@ -23,6 +23,8 @@ import org.apache.calcite.util.Sarg;
 /** Compiles expressions of the planner into closures. Used by one thread, at planning time. */
 public final class ExprCompiler {
     private final IntUnaryOperator positionOf;
+    /** Whether the operands of the call that is being compiled must be charged. */
+    private boolean chargesOperands;
 
     /** @param positionOf where in a row the i-th input field is */
     public ExprCompiler(IntUnaryOperator positionOf) {
@@ -37,10 +39,7 @@ public final class ExprCompiler {
     /** 0A000 when something in it is not supported, by name. */
     public Expr compile(RexNode node) {
         return switch (node) {
-            case RexInputRef ref -> {
-                int position = positionOf.applyAsInt(ref.getIndex());
-                yield (row, _) -> row[position];
-            }
+            case RexInputRef ref -> new InputField(positionOf.applyAsInt(ref.getIndex()));
             case RexLiteral literal -> {
                 Object value = value(literal);
                 yield (_, _) -> value;
@@ -57,7 +56,7 @@ public final class ExprCompiler {
             case RexFieldAccess _ ->
                 throw SqlState.NOT_SUPPORTED
                         .failure("this form of correlated subquery is not supported; rewrite it as a join");
-            case RexCall call -> call(call);
+            case RexCall call -> charged(call);
             default -> throw SqlState.NOT_SUPPORTED.failure("expression is not supported: " + node.getKind().sql);
         };
     }
@@ -95,6 +94,18 @@ public final class ExprCompiler {
             case SYMBOL -> literal.getValue();
             default -> throw SqlState.NOT_SUPPORTED.failure("literal of type " + type + " is not supported");
         };
+    }
+
+    private Expr charged(RexCall call) {
+        boolean isChargedOperand = chargesOperands;
+        chargesOperands = OperandMemory.accumulates(call);
+        try {
+            Expr compiled = OperandMemory.building(call, call(call));
+            compiled = chargesOperands ? OperandMemory.releasing(compiled) : compiled;
+            return isChargedOperand && OperandMemory.computesLargeValue(call) ? OperandMemory.held(compiled) : compiled;
+        } finally {
+            chargesOperands = isChargedOperand;
+        }
     }
 
     private Expr call(RexCall call) {

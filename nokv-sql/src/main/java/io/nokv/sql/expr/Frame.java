@@ -1,5 +1,6 @@
 package io.nokv.sql.expr;
 
+import io.nokv.sql.limit.RowMemory;
 import java.time.ZoneId;
 
 /** What an expression may ask of the running statement besides its row. One thread at a time. */
@@ -12,6 +13,9 @@ public interface Frame {
 
     /** Value of the i-th '?', from 0. */
     Object parameter(int index);
+
+    /** Returns the memory to which large values are charged. */
+    RowMemory rowMemory();
 
     /** The current row of the outer query that has this slot. */
     Object[] outer(int slot);

@@ -1,8 +1,10 @@
 package io.nokv.sql.expr;
 
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.type.Datum;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -48,6 +50,18 @@ public final class ParameterValues {
             }
         }
         return bound;
+    }
+
+    /** Like {@link #bind(List, List, ZoneId)}, and charges arrays and JSON values to {@code pool} while it parses them. */
+    public static Object[] bind(List<Object> values, List<Column.Type> types, ZoneId zone, MemoryPool pool) {
+        for (Object value : values) {
+            if (Values.weightIfLarge(value) > 0) {
+                try (RowMemory memory = new RowMemory(pool)) {
+                    return memory.build(() -> bind(values, types, zone));
+                }
+            }
+        }
+        return bind(values, types, zone);
     }
 
     private static Object convert(Object value, Column.Type type, ZoneId zone) {

@@ -10,6 +10,9 @@ public final class Values {
     private static final BigDecimal MIN_LONG = BigDecimal.valueOf(Long.MIN_VALUE);
     private static final BigDecimal MAX_LONG = BigDecimal.valueOf(Long.MAX_VALUE);
 
+    /** Shorter texts and byte strings are not charged while they are in flight. */
+    private static final int LARGE_LENGTH = 256;
+
     private Values() {}
 
     /** Neither is null; both are of the same family (numbers, text, ...). */
@@ -67,12 +70,34 @@ public final class Values {
     public static long weight(Object value) {
         return switch (value) {
             case null -> 4;
-            case String s -> 48 + s.length();
+            case String s -> 48 + (s.length() >= LARGE_LENGTH && !isLatin1(s) ? 2L : 1L) * s.length();
             case byte[] bytes -> 24 + bytes.length;
             case BigDecimal d -> 48 + d.precision() / 2;
             case Datum datum -> datum.weight();
             default -> 20;
         };
+    }
+
+    /** Returns the weight of a long string, an array or a JSON value, and 0 for other values. */
+    public static long weightIfLarge(Object value) {
+        if (value instanceof String text) {
+            return text.length() < LARGE_LENGTH ? 0 : weight(text);
+        }
+        if (value instanceof Long || value == null) {
+            return 0;
+        }
+        long bytes = weight(value);
+        return bytes < LARGE_LENGTH ? 0 : bytes;
+    }
+
+    /** Returns whether the JVM stores the text with one byte for each character. */
+    private static boolean isLatin1(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xFF) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static int compareNumbers(Number a, Number b) {

@@ -11,6 +11,8 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.Reservation;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
@@ -23,6 +25,7 @@ import io.nokv.sql.avatica.NokvMeta;
 import io.nokv.sql.limit.ClientLimits;
 import io.nokv.sql.limit.InProgress;
 import io.nokv.sql.limit.SharedLimit;
+import io.nokv.sql.limit.SlicedWrites;
 import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,6 +38,8 @@ import java.util.concurrent.TimeUnit;
 public final class AvaticaEndpoint implements AutoCloseable {
     private static final int MAX_INITIAL_LINE_BYTES = 4_096;
     private static final int MAX_CHUNK_BYTES = 64 << 10;
+    /** A response of a few rows needs no reservation. */
+    private static final long RESPONSE_ALLOWANCE_BYTES = 16L << 10;
     /** For the last answers on their way: that the statement was cancelled. */
     private static final long ANSWER_NANOS = 1_000_000_000L;
 
@@ -49,6 +54,7 @@ public final class AvaticaEndpoint implements AutoCloseable {
     private final Set<Channel> surplus = ConcurrentHashMap.newKeySet();
     private final InProgress requests;
     private final ClientLimits limits;
+    private final ServerMemory memory;
     private volatile boolean draining;
     private Channel server;
 
@@ -58,9 +64,11 @@ public final class AvaticaEndpoint implements AutoCloseable {
         this.authenticator = authenticator;
         this.scheduler = scheduler;
         requests = new InProgress(scheduler);
-        limits = new ClientLimits(new SharedLimit(metaOptions.maxConnections()), new SharedLimit(options.bodyBytes()));
+        memory = engine.serverMemory();
+        limits = new ClientLimits(new SharedLimit(metaOptions.maxConnections()),
+                memory.requests().limitedTo(options.bodyBytes()));
         meta = new NokvMeta(engine, metaOptions, limits.sessions(), clock, scheduler);
-        desk = new RequestDesk(meta, scheduler);
+        desk = new RequestDesk(meta, scheduler, memory.requests());
         loops = new MultiThreadIoEventLoopGroup(options.ioThreads(), new LoopThreads("nokv-jdbc-io"),
                 NioIoHandler.newFactory());
     }
@@ -98,6 +106,7 @@ public final class AvaticaEndpoint implements AutoCloseable {
                             channel.pipeline().addLast(new TlsOnly(options.tls()));
                         }
                         channel.pipeline().addLast(
+                                new SlicedWrites(MAX_CHUNK_BYTES),
                                 new HttpServerCodec(MAX_INITIAL_LINE_BYTES, options.maxHeaderBytes(), MAX_CHUNK_BYTES),
                                 new IdleStateHandler(0, 0, options.idleSeconds()),
                                 new HttpFront(AvaticaEndpoint.this));
@@ -206,11 +215,15 @@ public final class AvaticaEndpoint implements AutoCloseable {
 
     /** Counts bytes of a body in; false, and nothing counted, when the bodies in progress have too many. */
     boolean takeBody(long bytes) {
-        return limits.requestBytes().take(bytes);
+        return limits.requestBytes().tryReserve(bytes);
+    }
+
+    Reservation newResponseMemory() {
+        return new Reservation(memory.responses(), RESPONSE_ALLOWANCE_BYTES);
     }
 
     void giveBodyBack(long bytes) {
-        limits.requestBytes().giveBack(bytes);
+        limits.requestBytes().release(bytes);
     }
 
     void finished() {

@@ -23,6 +23,7 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.util.ReferenceCountUtil;
+import io.nokv.base.memory.Reservation;
 import io.nokv.base.system.ClientListener;
 import io.nokv.base.system.DescriptorBudget;
 import io.nokv.fsmeta.api.Authenticator;
@@ -324,10 +325,11 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
 
     private void answer(ChannelHandlerContext ctx, boolean keepAlive, byte[] bytes, HttpHeaders headers, String path,
             String principal) {
+        Reservation memory = endpoint.newResponseMemory();
         RequestContext context = new RequestContext(principal, path.startsWith("/") ? path.substring(1) : path,
-                number(headers, "X-Nokv-Timeout-Millis"), number(headers, "X-Nokv-Max-Rows"));
+                number(headers, "X-Nokv-Timeout-Millis"), number(headers, "X-Nokv-Max-Rows"), memory);
         if (path.equals(CANCEL_PATH)) {
-            serve(ctx, keepAlive, bytes, false, answered -> endpoint.desk().cancel(context, bytes, answered));
+            serve(ctx, keepAlive, bytes, false, memory, answered -> endpoint.desk().cancel(context, bytes, answered));
             return;
         }
         if (ClientListener.isSurplus(ctx.channel().localAddress(), ctx.channel().remoteAddress())) {
@@ -345,7 +347,7 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         if (socket == null && keepAlive) {
             socket = endpoint.desk().socketOf(envelope);
         }
-        serve(ctx, keepAlive, bytes, true, answered -> endpoint.desk().serve(envelope, answered));
+        serve(ctx, keepAlive, bytes, true, memory, answered -> endpoint.desk().serve(envelope, answered));
     }
 
     private interface Work {
@@ -358,11 +360,16 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
      *
      * @param counted whether the request was admitted and has to be counted out when its answer is sent
      */
-    private void serve(ChannelHandlerContext ctx, boolean keepAlive, byte[] bytes, boolean counted, Work work) {
-        served = work.start(answer -> ctx.executor().execute(() -> finish(ctx, keepAlive, bytes, counted, answer)));
+    private void serve(ChannelHandlerContext ctx, boolean keepAlive, byte[] bytes, boolean counted, Reservation memory,
+            Work work) {
+        served = work.start(answer -> {
+            memory.overdraw(answer.body().length);
+            ctx.executor()
+                    .execute(() -> finish(ctx, keepAlive, bytes, counted, answer).addListener(_ -> memory.close()));
+        });
     }
 
-    private void finish(ChannelHandlerContext ctx, boolean keepAlive, byte[] request, boolean counted,
+    private ChannelFuture finish(ChannelHandlerContext ctx, boolean keepAlive, byte[] request, boolean counted,
             ReplayCache.Answer answer) {
         ChannelFuture written = write(ctx, keepAlive, WireCodec.of(request).contentType(), answer);
         if (counted) {
@@ -370,6 +377,7 @@ final class HttpFront extends ChannelInboundHandlerAdapter {
         }
         giveBodyBack();
         goOn(ctx);
+        return written;
     }
 
     /** With what came in the meantime. */

@@ -3,6 +3,7 @@ package io.nokv.sql.http;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,9 @@ final class ProtobufCodec implements WireCodec {
 
     private static final String EXECUTE = Requests.ExecuteRequest.class.getName();
 
+    private static final String BATCH = Requests.ExecuteBatchRequest.class.getName();
+    private static final long FIELD_BYTES = 130;
+
     private final ProtobufTranslation translation = new ProtobufTranslationImpl();
 
     private ProtobufCodec() {}
@@ -32,6 +36,36 @@ final class ProtobufCodec implements WireCodec {
         return message.getName().equals(EXECUTE)
                 ? execute(message.getWrappedMessage())
                 : translation.parseRequest(body);
+    }
+
+    /** A parameter takes a few bytes on the wire, and several objects on the heap. */
+    @Override
+    public long decodedBytes(byte[] body) {
+        try {
+            CodedInputStream in = UnsafeByteOperations.unsafeWrap(body).newCodedInput();
+            in.enableAliasing(true);
+            Common.WireMessage message = Common.WireMessage.parseFrom(in);
+            return FIELD_BYTES * countFields(message.getWrappedMessage().newCodedInput(),
+                    message.getName().equals(BATCH) ? Requests.ExecuteBatchRequest.UPDATES_FIELD_NUMBER : 0);
+        } catch (IOException _) {
+            // Decoding reports the malformed request.
+            return 0;
+        }
+    }
+
+    /** Counts the fields of a message, and those of the messages in its field {@code nested}. */
+    private static long countFields(CodedInputStream in, int nested) throws IOException {
+        long count = 0;
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag(), count++) {
+            if (WireFormat.getTagFieldNumber(tag) == nested) {
+                int outer = in.pushLimit(in.readRawVarint32());
+                count += countFields(in, 0);
+                in.popLimit(outer);
+            } else {
+                in.skipField(tag);
+            }
+        }
+        return count;
     }
 
     private static Service.Request execute(ByteString bytes) throws IOException {

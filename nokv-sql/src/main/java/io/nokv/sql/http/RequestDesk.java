@@ -1,5 +1,7 @@
 package io.nokv.sql.http;
 
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.Reservation;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.system.WaitFree;
@@ -7,6 +9,7 @@ import io.nokv.sql.avatica.Failures;
 import io.nokv.sql.avatica.NokvMeta;
 import io.nokv.sql.avatica.ReplayCache;
 import io.nokv.sql.avatica.RequestContext;
+import io.nokv.sql.error.SqlErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -43,8 +46,10 @@ final class RequestDesk {
     private final NokvMeta meta;
     private final Service service;
     private final Scheduler scheduler;
+    private final MemoryPool requestPool;
 
-    RequestDesk(NokvMeta meta, Scheduler scheduler) {
+    RequestDesk(NokvMeta meta, Scheduler scheduler, MemoryPool requestPool) {
+        this.requestPool = requestPool;
         this.meta = meta;
         this.service = new LocalService(meta);
         this.scheduler = scheduler;
@@ -86,6 +91,8 @@ final class RequestDesk {
         private boolean changedNothing;
         /** Null until it is decoded. */
         private Service.Request request;
+        /** The memory of the decoded request. */
+        private final Reservation decoded = new Reservation(requestPool, 0);
 
         Exchange(Envelope envelope, Consumer<ReplayCache.Answer> answered) {
             this.envelope = envelope;
@@ -140,6 +147,11 @@ final class RequestDesk {
                 }
                 replay = known;
             }
+            long decodedBytes = envelope.body().length > SMALL_BYTES ? codec.decodedBytes(envelope.body()) : 0;
+            if (!decoded.tryResize(decodedBytes)) {
+                end(refusal(envelope.body(), Failures.translate(SqlErrors.of(requestPool.exhausted(decodedBytes)))));
+                return;
+            }
             if (!decode()) {
                 end(refusal(envelope.body(), Failures.of("08P01", "BAD_REQUEST",
                         "the request is not a valid Avatica message")));
@@ -178,6 +190,7 @@ final class RequestDesk {
 
         private void end(ReplayCache.Answer answer) {
             ended = true;
+            decoded.close();
             if (replay != null) {
                 replay.settle(envelope.requestId(), answer, changedNothing);
             }

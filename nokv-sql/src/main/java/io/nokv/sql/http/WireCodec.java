@@ -12,6 +12,11 @@ interface WireCodec {
 
     String contentType();
 
+    /** Returns the estimated size of the objects that {@link #decode} creates, besides the bytes of their strings. */
+    default long decodedBytes(byte[] body) {
+        return 4L * body.length;
+    }
+
     /** By the first byte of the request. An empty body counts as JSON. */
     static WireCodec of(byte[] body) {
         return body.length == 0 || body[0] == '{' || Character.isWhitespace(body[0]) && body[0] != 0x0A

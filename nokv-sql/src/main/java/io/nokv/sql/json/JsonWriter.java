@@ -22,7 +22,7 @@ public final class JsonWriter {
 
     /** Appends punctuation. */
     public JsonWriter raw(String text) {
-        CompositeLimit.check(out.append(text).length());
+        CompositeLimit.checkText(out.append(text));
         return this;
     }
 
@@ -38,7 +38,7 @@ public final class JsonWriter {
     }
 
     public JsonWriter string(String text) {
-        CompositeLimit.check(JsonSyntax.quote(text, out).length());
+        CompositeLimit.checkText(JsonSyntax.quote(text, out));
         return this;
     }
 

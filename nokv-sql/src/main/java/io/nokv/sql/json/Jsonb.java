@@ -280,7 +280,7 @@ public final class Jsonb implements JsonValue, Comparable<Jsonb> {
             if (kind == Kind.OBJECT) {
                 JsonSyntax.quote(keys.get(i), out).append(": ");
             }
-            CompositeLimit.check(children.get(i).write(out, inner).length());
+            CompositeLimit.checkText(children.get(i).write(out, inner));
         }
         return indent(out, level).append(kind == Kind.ARRAY ? ']' : '}');
     }

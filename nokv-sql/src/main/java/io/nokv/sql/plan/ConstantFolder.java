@@ -1,9 +1,12 @@
 package io.nokv.sql.plan;
 
+import io.nokv.base.memory.MemoryExhausted;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.Literals;
+import io.nokv.sql.expr.Values;
+import java.math.BigDecimal;
 import java.util.List;
 import org.apache.calcite.rex.RexBuilder;
 import org.apache.calcite.rex.RexCall;
@@ -11,6 +14,7 @@ import org.apache.calcite.rex.RexExecutor;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexVisitorImpl;
+import org.apache.calcite.sql.type.SqlTypeName;
 
 /**
  * Evaluates constant expressions at planning time with the same closures that run later. What fails stays as it is, and so
@@ -19,10 +23,12 @@ import org.apache.calcite.rex.RexVisitorImpl;
 final class ConstantFolder implements RexExecutor {
 
     private final Frame frame;
+    private final PlanningMemory memory;
 
     /** @param checkPoint called now and then; throws when planning takes too long */
-    ConstantFolder(Runnable checkPoint) {
-        frame = new PlanningFrame(checkPoint);
+    ConstantFolder(Runnable checkPoint, PlanningMemory memory) {
+        this.memory = memory;
+        frame = new PlanningFrame(checkPoint, memory.values());
     }
 
     @Override
@@ -38,11 +44,27 @@ final class ConstantFolder implements RexExecutor {
         }
         try {
             Object value = ExprCompiler.plain().compile(node).eval(null, frame);
+            long bytes = value instanceof String || value instanceof byte[] || value instanceof BigDecimal
+                    ? Values.weightIfLarge(value)
+                    : 0;
+            if (bytes > 0 && !memory.tryFold(bytes - literalBytes(node))) {
+                return node;
+            }
             RexNode literal = Literals.of(rex, value, node.getType());
             return literal == null ? node : literal;
-        } catch (SqlFailure _) {
+        } catch (SqlFailure | MemoryExhausted _) {
             return node;
         }
+    }
+
+    /** Returns the size of the long strings in an expression. */
+    private static long literalBytes(RexNode node) {
+        return switch (node) {
+            case RexCall call -> call.getOperands().stream().mapToLong(ConstantFolder::literalBytes).sum();
+            case RexLiteral literal when SqlTypeName.STRING_TYPES.contains(literal.getType().getSqlTypeName()) ->
+                Values.weightIfLarge(ExprCompiler.value(literal));
+            default -> 0;
+        };
     }
 
     private static boolean isDynamic(RexNode node) {

@@ -2,6 +2,7 @@ package io.nokv.sql.plan;
 
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.ObjectNames;
+import io.nokv.sql.limit.RowMemory;
 import java.time.ZoneId;
 
 /**
@@ -9,7 +10,7 @@ import java.time.ZoneId;
  *
  * @param checkPoint throws when that is over
  */
-record PlanningFrame(Runnable checkPoint) implements Frame {
+record PlanningFrame(Runnable checkPoint, RowMemory rowMemory) implements Frame {
     @Override
     public void tick() {
         checkPoint.run();

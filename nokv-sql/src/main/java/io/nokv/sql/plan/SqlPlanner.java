@@ -1,5 +1,6 @@
 package io.nokv.sql.plan;
 
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlErrors;
@@ -68,9 +69,10 @@ public final class SqlPlanner {
         this.plain = plain;
     }
 
-    /** As {@link #plan(String, List, StatementRelations, BooleanSupplier)}, to the end. */
+    /** As {@link #plan(String, List, StatementRelations, BooleanSupplier, PlanningMemory)}, to the end. */
     public PlannedStatement plan(String sql) {
-        return plan(sql, List.of(), StatementRelations.none(), () -> false);
+        return plan(sql, List.of(), StatementRelations.none(), () -> false,
+                new PlanningMemory(ServerMemory.unlimited().rows()));
     }
 
     /**
@@ -80,9 +82,9 @@ public final class SqlPlanner {
      * @param cancelled asked now and then; then planning fails with 57014
      */
     public PlannedStatement plan(String sql, List<Column.Type> declared, StatementRelations relations,
-            BooleanSupplier cancelled) {
+            BooleanSupplier cancelled, PlanningMemory memory) {
         try {
-            OneStatement statement = new OneStatement(sql, declared, relations, cancelled);
+            OneStatement statement = new OneStatement(sql, declared, relations, cancelled, memory);
             StatementFragments fragments = new StatementFragments(
                     new StatementFragments.Text(sql, declared, Dialect.of(grammar.types())), relations::areBuiltIn);
             PlannedStatement planned = LargeStack
@@ -98,13 +100,20 @@ public final class SqlPlanner {
     }
 
     /** Parses a statement without resolving its names. Every failure is a SqlFailure. */
-    public void checkSyntax(String sql, BooleanSupplier cancelled) {
+    public void checkSyntax(String sql, BooleanSupplier cancelled, PlanningMemory memory) {
         try {
             Deadline deadline = new Deadline(cancelled);
-            LargeStack.call(() -> StatementParser.parse(sql, deadline::check));
+            LargeStack.call(() -> parse(sql, deadline, memory));
         } catch (Exception | StackOverflowError | AssertionError e) {
             throw SqlErrors.of(e);
         }
+    }
+
+    private static ParsedStatement parse(String sql, Deadline deadline, PlanningMemory memory) {
+        return StatementParser.parse(sql, () -> {
+            deadline.check();
+            memory.addToken();
+        });
     }
 
     private final class Deadline extends CancelFlag {
@@ -142,6 +151,7 @@ public final class SqlPlanner {
         private final String sql;
         private final List<Column.Type> declared;
         private final Deadline deadline;
+        private final PlanningMemory memory;
 
         private final StatementRelations relations;
         private final SqlGrammar grammar;
@@ -149,7 +159,9 @@ public final class SqlPlanner {
         private boolean usesPaths;
         private boolean cheap = true;
 
-        OneStatement(String sql, List<Column.Type> declared, StatementRelations relations, BooleanSupplier cancelled) {
+        OneStatement(String sql, List<Column.Type> declared, StatementRelations relations, BooleanSupplier cancelled,
+                PlanningMemory memory) {
+            this.memory = memory;
             this.relations = relations;
             this.grammar = SqlPlanner.this.grammar.with(relations.temporary().tables().values());
             this.declared = declared;
@@ -158,7 +170,7 @@ public final class SqlPlanner {
         }
 
         PlannedStatement plan() {
-            return switch (StatementParser.parse(sql, deadline::check)) {
+            return switch (parse(sql, deadline, memory)) {
                 case ParsedStatement.Planned parsed -> {
                     int unused = parsed.parameters().nextClearBit(0);
                     while (unused < declared.size() && declared.get(unused) != Column.Type.NULL) {
@@ -340,7 +352,7 @@ public final class SqlPlanner {
         private HepPlanner planner(HepProgram program) {
             HepPlanner planner = new HepPlanner(program, Contexts.of(deadline));
             planner.addRelTraitDef(ConventionTraitDef.INSTANCE);
-            planner.setExecutor(new ConstantFolder(deadline::check));
+            planner.setExecutor(new ConstantFolder(deadline::check, memory));
             return planner;
         }
     }

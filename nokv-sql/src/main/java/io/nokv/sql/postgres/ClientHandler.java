@@ -8,6 +8,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.nokv.base.memory.Reservation;
 import io.nokv.base.system.ClientListener;
 import io.nokv.base.system.DescriptorBudget;
 import io.nokv.fsmeta.api.Caller;
@@ -34,6 +35,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
     /** Of a client that sends on without waiting for answers; then it has to. */
     private static final int MOST_QUEUED = 1_000;
     private static final long MOST_QUEUED_BYTES = 256 << 10;
+    /** The limit while the memory budget is under pressure. */
+    private static final long MIN_QUEUED_BYTES = 16 << 10;
     /** What the event loop serves of one client at a time; its other clients wait meanwhile. */
     private static final int MOST_ON_LOOP = 64;
     private static final int MOST_BYTES_ON_LOOP = 8 << 10;
@@ -44,6 +47,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
     private final int secret;
     private final ArrayDeque<Frame> queue = new ArrayDeque<>();
     private long queuedBytes;
+    /** The small messages in the queue; the decoder has reserved the large ones. */
+    private Reservation queueMemory;
     private ChannelHandlerContext ctx;
     private Output out;
     /** Whether a flow serves the queue. */
@@ -82,7 +87,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
         ctx = context;
         clientAddress = (InetSocketAddress) context.channel().remoteAddress();
         serverAddress = (InetSocketAddress) context.channel().localAddress();
-        out = new Output(context.channel(), endpoint.scheduler());
+        out = new Output(context.channel(), endpoint.scheduler(), endpoint.memory().responses());
+        queueMemory = new Reservation(endpoint.memory().requests(), MIN_QUEUED_BYTES);
         login = new Login(endpoint.engine(), endpoint.options(), endpoint.authenticator(), out);
     }
 
@@ -260,12 +266,14 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
 
     private synchronized void enqueue(Frame frame) {
         if (gone) {
-            endpoint.limits().requestBytes().giveBack(frame.taken());
+            endpoint.limits().requestBytes().release(frame.taken());
             return;
         }
         queue.add(frame);
         queuedBytes += frame.body().length;
-        if (queue.size() >= MOST_QUEUED || queuedBytes > MOST_QUEUED_BYTES) {
+        queueMemory.overdraw(queueMemory.bytes() + (frame.taken() == 0 ? frame.body().length : 0));
+        if (queue.size() >= MOST_QUEUED || queuedBytes > MOST_QUEUED_BYTES
+                || (queue.size() > 1 && queuedBytes > MIN_QUEUED_BYTES && queueMemory.pool().isUnderPressure())) {
             ctx.channel().config().setAutoRead(false);
         }
     }
@@ -338,7 +346,8 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
     private synchronized void drop(Frame frame) {
         queue.poll();
         queuedBytes -= frame.body().length;
-        endpoint.limits().requestBytes().giveBack(frame.taken());
+        queueMemory.resize(queueMemory.bytes() - (frame.taken() == 0 ? frame.body().length : 0));
+        endpoint.limits().requestBytes().release(frame.taken());
         // The one that is left may wait for the next.
         if (queue.size() <= 1 && !ctx.channel().config().isAutoRead()) {
             ctx.channel().config().setAutoRead(true);
@@ -506,8 +515,9 @@ final class ClientHandler extends ChannelInboundHandlerAdapter implements Listen
     private void finish() {
         synchronized (this) {
             ended = true;
-            queue.forEach(frame -> endpoint.limits().requestBytes().giveBack(frame.taken()));
+            queue.forEach(frame -> endpoint.limits().requestBytes().release(frame.taken()));
             queue.clear();
+            queueMemory.close();
         }
         PostgresSession known = session;
         try {

@@ -1,6 +1,7 @@
 package io.nokv.sql.postgres;
 
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.expr.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** Executes the INSERT of a COPY for batches of rows. An error names the line and the column instead of the parameter. */
 final class CopyBatches {
     private static final int BATCH = 500;
+    /** A batch stays in memory while the server waits for more rows. */
+    private static final long MAX_BATCH_BYTES = 64L << 10;
     private static final Pattern PARAMETER = Pattern.compile("parameter (\\d+): ");
 
     private final List<String> columns;
@@ -18,6 +21,7 @@ final class CopyBatches {
     private final String unit;
     private final List<List<Object>> rows = new ArrayList<>();
     private final long[] numbers = new long[BATCH];
+    private long largeBytes;
     private long inserted;
 
     /**
@@ -33,7 +37,10 @@ final class CopyBatches {
     void add(long number, List<Object> values) {
         numbers[rows.size()] = number;
         rows.add(values);
-        if (rows.size() == BATCH) {
+        for (Object value : values) {
+            largeBytes += Values.weightIfLarge(value);
+        }
+        if (rows.size() == BATCH || largeBytes >= MAX_BATCH_BYTES) {
             flush();
         }
     }
@@ -46,6 +53,7 @@ final class CopyBatches {
             throw e.batchRow() < 0 ? e : at(numbers[e.batchRow()], null, e);
         }
         rows.clear();
+        largeBytes = 0;
         return inserted;
     }
 

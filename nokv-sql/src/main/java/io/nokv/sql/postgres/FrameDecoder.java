@@ -3,8 +3,9 @@ package io.nokv.sql.postgres;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.limit.SharedLimit;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /** Cuts what a client sends into {@link Frame}s. What is longer than it may be is refused before its bytes are there. */
@@ -16,14 +17,17 @@ final class FrameDecoder extends ByteToMessageDecoder {
     private static final int SMALL_BYTES = 16 << 10;
 
     private final int maxBytes;
-    private final SharedLimit memory;
+    private final MemoryPool memory;
     private boolean letters;
     private boolean broken;
     /** Counted in for the message that is coming. */
     private long taken;
+    /** The body of a large message, which is collected on the heap because direct memory is scarce. Null between messages. */
+    private ByteBuffer large;
+    private char largeType;
 
     /** @param maxBytes of a message; @param memory for large ones, of all clients together */
-    FrameDecoder(int maxBytes, SharedLimit memory) {
+    FrameDecoder(int maxBytes, MemoryPool memory) {
         this.maxBytes = maxBytes;
         this.memory = memory;
     }
@@ -44,6 +48,10 @@ final class FrameDecoder extends ByteToMessageDecoder {
             in.skipBytes(in.readableBytes());
             return;
         }
+        if (large != null) {
+            collect(in, out);
+            return;
+        }
         int head = letters ? 1 : 0;
         if (in.readableBytes() < head + LENGTH_BYTES) {
             return;
@@ -51,13 +59,18 @@ final class FrameDecoder extends ByteToMessageDecoder {
         char type = letters ? (char) in.getUnsignedByte(in.readerIndex()) : Frame.STARTUP;
         int length = in.getInt(in.readerIndex() + head);
         check(type, length);
-        if (taken == 0 && length > SMALL_BYTES) {
-            // Once as it comes, once as an array.
+        if (length > SMALL_BYTES) {
+            // Once as an array, once decoded.
             long room = 2L * length;
-            if (!memory.take(room)) {
+            if (!memory.tryReserve(room)) {
                 throw broken("53000", "OVERLOADED", "the server has too many large requests; try again later");
             }
             taken = room;
+            in.skipBytes(head + LENGTH_BYTES);
+            large = ByteBuffer.allocate(length - LENGTH_BYTES);
+            largeType = type;
+            collect(in, out);
+            return;
         }
         if (in.readableBytes() < head + length) {
             return;
@@ -65,8 +78,18 @@ final class FrameDecoder extends ByteToMessageDecoder {
         in.skipBytes(head + LENGTH_BYTES);
         byte[] body = new byte[length - LENGTH_BYTES];
         in.readBytes(body);
-        out.add(new Frame(type, body, taken));
-        taken = 0;
+        out.add(new Frame(type, body, 0));
+    }
+
+    private void collect(ByteBuf in, List<Object> out) {
+        int count = Math.min(in.readableBytes(), large.remaining());
+        in.readBytes(large.array(), large.position(), count);
+        large.position(large.position() + count);
+        if (!large.hasRemaining()) {
+            out.add(new Frame(largeType, large.array(), taken));
+            large = null;
+            taken = 0;
+        }
     }
 
     private void check(char type, int length) {
@@ -89,7 +112,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
 
     @Override
     protected void handlerRemoved0(ChannelHandlerContext ctx) {
-        memory.giveBack(taken);
+        memory.release(taken);
         taken = 0;
     }
 }

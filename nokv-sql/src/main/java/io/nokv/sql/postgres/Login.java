@@ -134,7 +134,7 @@ final class Login {
         Reply.authentication(buffer, 0, NOTHING);
         settings.report((name, value) -> Reply.parameterStatus(buffer, name, value));
         Reply.backendKey(buffer, process, secret);
-        return new PostgresSession(sql, settings, out, clock);
+        return new PostgresSession(sql, settings, out, clock, engine.serverMemory());
     }
 
     private static Settings apply(String written, String value, Settings settings) {

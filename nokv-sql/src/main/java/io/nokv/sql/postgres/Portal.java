@@ -3,6 +3,8 @@ package io.nokv.sql.postgres;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
+import io.nokv.sql.expr.Values;
+import io.nokv.sql.limit.SessionMemory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,12 +41,25 @@ final class Portal implements AutoCloseable {
     boolean runnable = true;
     /** Whether the transaction or subtransaction that created it has failed. */
     boolean aborted;
+    /** Null unless the portal is registered in {@link Portals}. */
+    SessionMemory.@Nullable Charge memory;
 
     Portal(Statement statement, List<Object> values, List<Column> columns, boolean[] formats) {
         this.statement = statement;
         this.values = values;
         this.columns = columns;
         this.formats = formats;
+    }
+
+    /** Charges the parameters, and {@code rowBytes} of stored rows, to the session. A portal that ends with its message is not charged. */
+    void charge(long rowBytes) {
+        long bytes = rowBytes;
+        for (Object value : values) {
+            bytes += Values.weight(value);
+        }
+        if (memory != null) {
+            statement.charge(memory, bytes);
+        }
     }
 
     boolean isStarted() {

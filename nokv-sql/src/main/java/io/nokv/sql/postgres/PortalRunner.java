@@ -113,6 +113,7 @@ final class PortalRunner {
 
     private void send(Object[] row, Portal portal) {
         describe(portal);
+        out.expect(row);
         Reply.row(out.buffer(), row, portal.columns, portal.formats, transaction.settings().zone());
     }
 
@@ -252,6 +253,7 @@ final class PortalRunner {
                 throw SqlState.OUT_OF_MEMORY.failure("the result of FETCH exceeds the limit of " + MAX_STORED_BYTES
                         + " bytes; use a smaller count, or send the Execute protocol message without a row limit");
             }
+            portal.charge(bytes[0]);
             rows.add(row);
         });
         portal.result = new StoredRows(rows.iterator());
@@ -327,7 +329,10 @@ final class PortalRunner {
             CopyOut copy = CopyOut.of(statement.options(), query.columns, transaction.settings().zone());
             transaction.start(query, last);
             copy.begin(out.buffer());
-            long count = read(query, Long.MAX_VALUE, row -> copy.row(out.buffer(), row));
+            long count = read(query, Long.MAX_VALUE, row -> {
+                out.expect(row);
+                copy.row(out.buffer(), row);
+            });
             copy.end(out.buffer());
             return new Completed("COPY " + count);
         }

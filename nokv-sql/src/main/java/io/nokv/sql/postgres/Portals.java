@@ -1,10 +1,12 @@
 package io.nokv.sql.postgres;
 
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.limit.SessionMemory;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,11 @@ final class Portals {
     private static final int MAX_PORTALS = 128;
 
     private final Map<String, Portal> open = new HashMap<>();
+    private final SessionMemory memory;
+
+    Portals(SessionMemory memory) {
+        this.memory = memory;
+    }
 
     @Nullable
     Portal find(String name) {
@@ -41,7 +48,15 @@ final class Portals {
             throw new SqlFailure("54000", "TOO_MANY_RESULTS",
                     "this connection has reached its limit of " + open.size() + " portals; close some of them", null);
         }
+        portal.memory = memory.newCharge();
+        portal.charge(0);
         open.put(name, portal);
+    }
+
+    private static void release(Portal portal) {
+        Objects.requireNonNull(portal.memory).close();
+        portal.memory = null;
+        portal.close();
     }
 
     Collection<Portal> all() {
@@ -51,7 +66,7 @@ final class Portals {
     void close(String name) {
         Portal portal = open.remove(name);
         if (portal != null) {
-            portal.close();
+            release(portal);
         }
     }
 
@@ -60,7 +75,7 @@ final class Portals {
             Portal portal = all.next();
             if (condition.test(portal)) {
                 all.remove();
-                portal.close();
+                release(portal);
             }
         }
     }

@@ -11,6 +11,7 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
@@ -22,6 +23,7 @@ import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.limit.ClientLimits;
 import io.nokv.sql.limit.InProgress;
+import io.nokv.sql.limit.SlicedWrites;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.util.Comparator;
@@ -43,6 +45,7 @@ public final class PostgresEndpoint implements AutoCloseable {
     private final PostgresOptions options;
     private final Authenticator authenticator;
     private final ClientLimits limits;
+    private final ServerMemory memory;
     private final Scheduler scheduler;
     private final Clock clock;
     private final long startMillis;
@@ -64,6 +67,7 @@ public final class PostgresEndpoint implements AutoCloseable {
         this.options = options;
         this.authenticator = authenticator;
         this.limits = limits;
+        this.memory = engine.serverMemory();
         this.scheduler = scheduler;
         requests = new InProgress(scheduler);
         loops = new MultiThreadIoEventLoopGroup(options.ioThreads(), new LoopThreads("nokv-postgres-io"),
@@ -96,7 +100,7 @@ public final class PostgresEndpoint implements AutoCloseable {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         channel.pipeline().addLast(new FrameDecoder(options.maxMessageBytes(), limits.requestBytes()),
-                                new IdleStateHandler(0, 0, options.idleSeconds()),
+                                new IdleStateHandler(0, 0, options.idleSeconds()), new SlicedWrites(Output.SLICE_BYTES),
                                 new ClientHandler(PostgresEndpoint.this, lastProcess.incrementAndGet(),
                                         random.nextInt()));
                     }
@@ -191,6 +195,10 @@ public final class PostgresEndpoint implements AutoCloseable {
 
     Authenticator authenticator() {
         return authenticator;
+    }
+
+    ServerMemory memory() {
+        return memory;
     }
 
     ClientLimits limits() {

@@ -1,5 +1,7 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
 import io.nokv.base.system.WaitFree;
 import io.nokv.jdbc.lexer.SqlLexer;
@@ -10,6 +12,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.ParameterValues;
+import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
 import java.util.ArrayDeque;
@@ -29,8 +32,10 @@ final class PostgresSession implements AutoCloseable {
     private final Transaction transaction;
     private final Preparer preparer;
     private final PortalRunner runner;
-    private final PreparedStatements statements = new PreparedStatements();
-    private final Portals portals = new Portals();
+    private final SessionMemory memory;
+    private final MemoryPool rowPool;
+    private final PreparedStatements statements;
+    private final Portals portals;
     /** The settings as ParameterStatus last reported them. */
     private Settings reported;
     /** Whether messages are discarded until Sync, after an error. */
@@ -49,12 +54,16 @@ final class PostgresSession implements AutoCloseable {
     /** The number of ReadyForQuery messages so far. */
     private final AtomicLong completed = new AtomicLong();
 
-    PostgresSession(SqlSession sql, Settings settings, Output out, Clock clock) {
+    PostgresSession(SqlSession sql, Settings settings, Output out, Clock clock, ServerMemory budget) {
+        this.memory = new SessionMemory(budget.sessions());
+        this.rowPool = budget.rows();
+        this.statements = new PreparedStatements(memory);
+        this.portals = new Portals(memory);
         this.sql = sql;
         this.out = out;
         this.reported = settings;
         this.engine = new EngineSession(sql, clock);
-        this.transaction = new Transaction(engine, portals, new Listeners(sql), settings,
+        this.transaction = new Transaction(engine, portals, new Listeners(sql), settings, memory,
                 (sqlState, message) -> Reply.fields(out.buffer(), 'N', ErrorFields.warning(sqlState, message)));
         this.preparer = new Preparer(sql, transaction, portals, statements);
         this.runner = new PortalRunner(transaction, engine, preparer, statements, portals, out);
@@ -201,6 +210,7 @@ final class PostgresSession implements AutoCloseable {
             transaction.start(portal, false);
             long count = 0;
             for (Object[] row = portal.next(); row != null; row = portal.next(), count++) {
+                out.expect(row);
                 Reply.row(out.buffer(), row, portal.columns, portal.formats, transaction.settings().zone());
             }
             transaction.executed();
@@ -441,6 +451,7 @@ final class PostgresSession implements AutoCloseable {
             values.add(ParameterReader.read(r.values().get(i), types[i], r.binary()[i], i + 1));
         }
         convert(values, (statement.inner() == null ? statement : statement.inner()).prepared());
+        portal.charge(0);
         if (!portal.columns.isEmpty() && r.binaryResults().length > 1
                 && r.binaryResults().length != portal.columns.size()) {
             throw MessageReader.malformed("bind message has " + r.binaryResults().length
@@ -455,7 +466,8 @@ final class PostgresSession implements AutoCloseable {
         // A client may declare more parameters than the statement uses.
         values.subList(used, values.size()).clear();
         if (used > 0) {
-            Object[] converted = ParameterValues.bind(values, prepared.parameters(), transaction.settings().zone());
+            Object[] converted = ParameterValues.bind(values, prepared.parameters(), transaction.settings().zone(),
+                    rowPool);
             for (int i = 0; i < used; i++) {
                 values.set(i, converted[i]);
             }
@@ -533,6 +545,7 @@ final class PostgresSession implements AutoCloseable {
         endCopy();
         transaction.listeners().close();
         portals.closeIf(_ -> true);
+        memory.close();
         sql.close();
     }
 }

@@ -1,6 +1,7 @@
 package io.nokv.sql.postgres;
 
 import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.limit.SessionMemory;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -8,7 +9,14 @@ import java.util.Map;
 final class PreparedStatements {
     private static final int MAX_STATEMENTS = 1_024;
 
-    private final Map<String, Statement> statements = new HashMap<>();
+    private record Entry(Statement statement, SessionMemory.Charge charge) {}
+
+    private final Map<String, Entry> statements = new HashMap<>();
+    private final SessionMemory memory;
+
+    PreparedStatements(SessionMemory memory) {
+        this.memory = memory;
+    }
 
     /** Fails with 42P05 if the name is in use, and with 54000 if the session has too many statements. */
     void add(String name, Statement statement) {
@@ -22,27 +30,32 @@ final class PreparedStatements {
                             + " prepared statements; deallocate some of them",
                     null);
         }
-        statements.put(name, statement);
+        SessionMemory.Charge charge = memory.newCharge();
+        statement.charge(charge, name.length());
+        statements.put(name, new Entry(statement, charge));
     }
 
     /** Returns a statement, or fails with 26000. */
     Statement get(String name) {
-        Statement statement = statements.get(name);
-        if (statement == null) {
+        Entry entry = statements.get(name);
+        if (entry == null) {
             throw new SqlFailure("26000", "UNKNOWN_STATEMENT",
                     name.isEmpty()
                             ? "unnamed prepared statement does not exist"
                             : "prepared statement \"" + name + "\" does not exist",
                     null);
         }
-        return statement;
+        return entry.statement;
     }
 
     void remove(String name) {
-        statements.remove(name);
+        Entry entry = statements.remove(name);
+        if (entry != null) {
+            entry.charge.close();
+        }
     }
 
     void removeNamed() {
-        statements.keySet().removeIf(name -> !name.isEmpty());
+        statements.keySet().stream().filter(name -> !name.isEmpty()).toList().forEach(this::remove);
     }
 }

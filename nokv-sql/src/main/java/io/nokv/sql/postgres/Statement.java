@@ -2,6 +2,7 @@ package io.nokv.sql.postgres;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.PreparedSql;
+import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.SessionCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 record Statement(String sql, String verb, @Nullable SessionCommand command, @Nullable PreparedSql prepared,
         List<Column> columns, int[] types, @Nullable Statement inner) {
+    /** Sets {@code charge} to the size of this statement and {@code moreBytes}. */
+    void charge(SessionMemory.Charge charge, long moreBytes) {
+        charge.setStatement(sql, inner == null ? prepared : inner.prepared, moreBytes + 4L * types.length);
+    }
+
     boolean isEmpty() {
         return command == null && prepared == null;
     }

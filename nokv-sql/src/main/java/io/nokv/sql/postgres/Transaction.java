@@ -2,6 +2,7 @@ package io.nokv.sql.postgres;
 
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
 import java.util.ArrayList;
@@ -39,12 +40,13 @@ final class Transaction {
      */
     private record SettingState(Settings current, Settings afterCommit) {}
 
-    /** A savepoint. Its mark is valid once the engine's transaction has begun. */
-    private record Savepoint(String name, int mark, SettingState settings, Set<String> channels) {}
+    /** A savepoint. Its mark is valid once the engine's transaction has begun. Its bytes include those of earlier savepoints. */
+    private record Savepoint(String name, int mark, SettingState settings, Set<String> channels, long totalBytes) {}
 
     private final EngineSession engine;
     private final Portals portals;
     private final Listeners listeners;
+    private final SettingsMemory memory;
     private final BiConsumer<String, String> warnings;
     /** The values that RESET restores. */
     private final Settings initial;
@@ -62,12 +64,13 @@ final class Transaction {
     private boolean pipelined;
 
     /** Creates the state of a new session. {@code warnings} receives the SQLSTATE and the message of each warning. */
-    Transaction(EngineSession engine, Portals portals, Listeners listeners, Settings initial,
+    Transaction(EngineSession engine, Portals portals, Listeners listeners, Settings initial, SessionMemory memory,
             BiConsumer<String, String> warnings) {
         this.engine = engine;
         this.portals = portals;
         this.listeners = listeners;
         this.initial = initial;
+        this.memory = new SettingsMemory(memory, initial);
         this.warnings = warnings;
         settings = new SettingState(initial, initial);
         atStart = settings;
@@ -275,7 +278,8 @@ final class Transaction {
             try {
                 int mark = engine.savepoint();
                 savepoints.replaceAll(
-                        savepoint -> new Savepoint(savepoint.name, mark, savepoint.settings, savepoint.channels));
+                        savepoint -> new Savepoint(savepoint.name, mark, savepoint.settings, savepoint.channels,
+                                savepoint.totalBytes));
             } catch (RuntimeException e) {
                 engine.rollback();
                 throw e;
@@ -387,6 +391,7 @@ final class Transaction {
             atStart = settings;
         }
         savepoints.clear();
+        memory.endTransaction(settings.current);
         queried = false;
         namedIsolation = false;
         pipelined = false;
@@ -397,8 +402,15 @@ final class Transaction {
 
     void savepoint(String name) {
         requireExplicitBlock("SAVEPOINT");
-        savepoints.add(
-                new Savepoint(name, engine.inTransaction() ? engine.savepoint() : 0, settings, listeners.savepoint()));
+        long bytes = savepointBytes() + SettingsMemory.ofSavepoint(name, settings.current,
+                !savepoints.isEmpty() && savepoints.getLast().settings.equals(settings));
+        memory.grow(settings.current, bytes);
+        savepoints.add(new Savepoint(name, engine.inTransaction() ? engine.savepoint() : 0, settings,
+                listeners.savepoint(), bytes));
+    }
+
+    private long savepointBytes() {
+        return savepoints.isEmpty() ? 0 : savepoints.getLast().totalBytes;
     }
 
     void release(String name) {
@@ -469,6 +481,7 @@ final class Transaction {
             SettingRules.requireChangeable(name, settings.current.get(name));
             next = settings.current.withValueOf(name, initial);
         }
+        memory.grow(next, savepointBytes());
         if (Settings.isMode(name)) {
             checkMode(name, next);
             namedIsolation |= name.equals(Settings.ISOLATION);

@@ -27,6 +27,7 @@ final class RowCodec {
     private static final int BYTES = 7;
     private static final int DECIMAL = 8;
     private static final int DATUM = 9;
+    private static final int LONG_TEXT_CHARS = 1 << 10;
     private static final List<Column.Type> TYPES = List.of(Column.Type.values());
 
     private RowCodec() {}
@@ -41,7 +42,9 @@ final class RowCodec {
                 case Long number -> out.writeByte(LONG).writeLong(number);
                 case String text -> {
                     int at = begin(out.writeByte(TEXT));
-                    ByteBufUtil.writeUtf8(out, text);
+                    // The plain method reserves three bytes for each character.
+                    ByteBufUtil.reserveAndWriteUtf8(out, text,
+                            text.length() < LONG_TEXT_CHARS ? 3 * text.length() : ByteBufUtil.utf8Bytes(text));
                     end(out, at);
                 }
                 case Integer number -> out.writeByte(INTEGER).writeInt(number);

@@ -5,9 +5,12 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledHeapByteBuf;
 import io.nokv.base.error.Invariant;
+import io.nokv.base.memory.Reservation;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.Values;
+import io.nokv.sql.limit.RowMemory;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -18,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 public final class RowLog implements AutoCloseable {
     private static final int BLOCK_BYTES = 16 << 10;
 
+    private static final int FIRST_TAIL_BYTES = 256;
+
     private final ScratchSpace space;
+    private final Reservation tailMemory;
     private @Nullable VfsFile file;
     /** The offset and the first row of each block. The entry after those of the file's blocks describes the tail. */
     private long[] offsets = new long[2];
@@ -30,10 +36,11 @@ public final class RowLog implements AutoCloseable {
 
     public RowLog(ScratchSpace space) {
         this.space = space;
+        this.tailMemory = space.newTailReservation();
     }
 
     private static ByteBuf newTail() {
-        return new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, 256, Integer.MAX_VALUE);
+        return new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, FIRST_TAIL_BYTES, Integer.MAX_VALUE);
     }
 
     public synchronized int size() {
@@ -45,6 +52,21 @@ public final class RowLog implements AutoCloseable {
         if (size == Integer.MAX_VALUE) {
             throw SqlState.LIMIT_EXCEEDED.failure("a temporary table or a sort exceeds the limit of " + size + " rows");
         }
+        long largeBytes = 0;
+        for (Object value : row) {
+            largeBytes += Values.weightIfLarge(value);
+        }
+        if (largeBytes < BLOCK_BYTES) {
+            return write(row);
+        }
+        try (Reservation encoding = space.newRowReservation()) {
+            // The buffer is copied when it grows.
+            encoding.resize(2 * largeBytes);
+            return write(row);
+        }
+    }
+
+    private int write(Object[] row) {
         flushIfFull();
         int end = tail.writerIndex();
         try {
@@ -58,9 +80,24 @@ public final class RowLog implements AutoCloseable {
         return size - 1;
     }
 
+    /** Prepares the log to outlive its statement. Its last block stays in memory only if the budget has room for it. */
+    public synchronized void settle() {
+        if (!tailMemory.tryResize(tail.capacity() - FIRST_TAIL_BYTES)) {
+            flush();
+        }
+    }
+
     private void flushIfFull() {
+        if (tail.writerIndex() >= BLOCK_BYTES) {
+            flush();
+        }
+    }
+
+    private void flush() {
         int length = tail.writerIndex();
-        if (length < BLOCK_BYTES) {
+        if (length == 0) {
+            tail = newTail();
+            tailMemory.close();
             return;
         }
         space.take(length);
@@ -79,6 +116,7 @@ public final class RowLog implements AutoCloseable {
         firstRows[blocks] = size;
         // Readers may still hold the old array.
         tail = newTail();
+        tailMemory.close();
     }
 
     /**
@@ -87,18 +125,25 @@ public final class RowLog implements AutoCloseable {
      * @param wanted the fields to decode; the others may be NULL. Null for all
      */
     public Reader reader(@Nullable BitSet wanted) {
-        return new Reader(wanted);
+        return new Reader(wanted, null);
+    }
+
+    /** Like {@link #reader(BitSet)}, for a log whose rows the statement has not produced itself. The reader charges wide rows to {@code slot}. */
+    public Reader reader(@Nullable BitSet wanted, RowMemory.Slot slot) {
+        return new Reader(wanted, slot);
     }
 
     /** Random access to the rows. It is fastest in ascending order. */
     public final class Reader {
         private final @Nullable BitSet wanted;
+        private final RowMemory.@Nullable Slot slot;
         private ByteBuf block = Unpooled.EMPTY_BUFFER;
         private int first;
         private int next;
         private int end;
 
-        private Reader(@Nullable BitSet wanted) {
+        private Reader(@Nullable BitSet wanted, RowMemory.@Nullable Slot slot) {
+            this.slot = slot;
             this.wanted = wanted;
         }
 
@@ -125,7 +170,12 @@ public final class RowLog implements AutoCloseable {
                 if (index == blocks) {
                     block = Unpooled.wrappedBuffer(tail.array(), 0, tail.writerIndex());
                 } else {
-                    byte[] bytes = new byte[(int) (offsets[index + 1] - offsets[index])];
+                    int length = (int) (offsets[index + 1] - offsets[index]);
+                    if (slot != null) {
+                        // The block and the row that is decoded from it.
+                        slot.set(length < 2 * BLOCK_BYTES ? 0 : 2L * length);
+                    }
+                    byte[] bytes = new byte[length];
                     VfsIo.readFully(Objects.requireNonNull(file), offsets[index], ByteBuffer.wrap(bytes));
                     block = Unpooled.wrappedBuffer(bytes);
                 }
@@ -140,6 +190,7 @@ public final class RowLog implements AutoCloseable {
     public synchronized void close() {
         if (!closed) {
             closed = true;
+            tailMemory.close();
             space.release(offsets[blocks]);
             if (file != null) {
                 file.close();

@@ -1,10 +1,13 @@
 package io.nokv.sql.scratch;
 
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.Reservation;
 import io.nokv.base.port.Ports;
 import io.nokv.base.spill.SpillMap;
 import io.nokv.base.spill.SpillSpace;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.limit.RowMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -18,13 +21,20 @@ public final class ScratchSpace implements SpillSpace {
     /** The free space is checked each time the files have grown past a multiple of this. */
     private static final long CHECK_BYTES = 8L << 20;
 
+    /** A map needs no reservation up to this size, so that a statement can spill when the budget is exhausted. */
+    private static final long MAP_ALLOWANCE_BYTES = 128L << 10;
+    /** The last blocks of temporary tables may take this part of the sessions' memory. */
+    private static final int TAILS_SHARE = 8;
+
     private final Ports ports;
+    private final MemoryPool tails;
     private final long limitBytes;
     private final AtomicLong used = new AtomicLong();
 
     public ScratchSpace(Ports ports, long limitBytes) {
         this.ports = ports;
         this.limitBytes = limitBytes;
+        this.tails = ports.memory().sessions().limitedTo(ports.memory().sessions().limitBytes() / TAILS_SHARE);
     }
 
     public long usedBytes() {
@@ -62,6 +72,21 @@ public final class ScratchSpace implements SpillSpace {
             release(bytes);
             throw e;
         }
+    }
+
+    @Override
+    public Reservation newReservation() {
+        return new Reservation(ports.memory().rows(), MAP_ALLOWANCE_BYTES);
+    }
+
+    /** Returns an empty reservation for encoding a wide row. */
+    Reservation newRowReservation() {
+        return new Reservation(ports.memory().rows(), RowMemory.ALLOWANCE_BYTES);
+    }
+
+    /** Returns an empty reservation for the last block of a log that outlives its statement. */
+    Reservation newTailReservation() {
+        return new Reservation(tails, 0);
     }
 
     @Override

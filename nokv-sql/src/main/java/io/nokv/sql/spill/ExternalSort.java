@@ -4,6 +4,7 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.scratch.RowLog;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,6 +41,7 @@ public final class ExternalSort implements Operator {
     private final class Sorting implements Cursor {
         private final Execution x;
         private final MemoryBudget mergeBudget;
+        private final RowMemory.Slot wideRows;
         private long widestRow = 1;
         private RowLog log;
         /** The number of the first row of each run. */
@@ -49,6 +51,7 @@ public final class ExternalSort implements Operator {
         Sorting(Execution x) {
             this.x = x;
             this.mergeBudget = x.furtherBudget();
+            this.wideRows = x.rowMemory().newSlot();
             this.log = new RowLog(x.terms().workspace().scratch());
         }
 
@@ -106,6 +109,9 @@ public final class ExternalSort implements Operator {
                     && !mergeBudget.tryCharge(2 * widestRow * width)) {
                 width = (width + 1) / 2;
             }
+            if (width == 2 && widestRow > MIN_MERGE_BYTES) {
+                wideRows.set(2 * widestRow * Math.min(width, runs.size()));
+            }
             return width;
         }
 
@@ -132,6 +138,7 @@ public final class ExternalSort implements Operator {
         public void close() {
             merged = Cursor.empty();
             mergeBudget.close();
+            wideRows.set(0);
             log.close();
         }
 

@@ -1,5 +1,6 @@
 package io.nokv.sql.spill;
 
+import io.nokv.base.memory.MemoryExhausted;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
@@ -57,6 +58,10 @@ public final class Spilling implements Operator {
                 return cursor.next();
             } catch (SqlFailure e) {
                 if (!e.reason().equals(SqlState.OUT_OF_MEMORY.name()) || x.effects() != effects || divided) {
+                    throw e;
+                }
+            } catch (MemoryExhausted e) {
+                if (x.effects() != effects || divided) {
                     throw e;
                 }
             }

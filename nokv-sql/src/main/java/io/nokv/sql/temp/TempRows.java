@@ -1,6 +1,7 @@
 package io.nokv.sql.temp;
 
 import io.nokv.sql.catalog.TempTable;
+import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.scratch.RowLog;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,11 @@ public record TempRows(TempTable table, TempStorage storage, int end, BitSet del
     /** Returns a reader that decodes the wanted columns, or all if {@code wanted} is null. */
     public RowLog.Reader reader(@Nullable BitSet wanted) {
         return storage.log.reader(wanted);
+    }
+
+    /** Returns a reader that charges wide rows to {@code slot}. */
+    public RowLog.Reader reader(@Nullable BitSet wanted, RowMemory.Slot slot) {
+        return storage.log.reader(wanted, slot);
     }
 
     /** Returns the number of the row with this key in a unique index, or -1. The reader must decode the key. */

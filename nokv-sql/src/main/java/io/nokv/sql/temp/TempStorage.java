@@ -8,12 +8,20 @@ import java.util.function.LongConsumer;
 
 /** The log and the unique indexes that the versions of a temporary table share. */
 public final class TempStorage implements AutoCloseable {
+    private static final int TABLE_BYTES = 1_500;
+    private static final int COLUMN_BYTES = 120;
+
     final RowLog log;
     /** One for each of {@link TempTable#uniqueIndexes}. */
     final List<KeyIndex> indexes;
+    private final Runnable releaseDefinition;
 
-    /** @param memory receives each change of the indexes' size in bytes, and throws to prevent growth */
+    /** @param memory receives each change of the size of the definition and the indexes in bytes, and throws to prevent growth */
     public TempStorage(TempTable table, ScratchSpace space, LongConsumer memory) {
+        long definitionBytes = TABLE_BYTES
+                + table.columns().stream().mapToLong(column -> COLUMN_BYTES + column.name().length()).sum();
+        memory.accept(definitionBytes);
+        releaseDefinition = () -> memory.accept(-definitionBytes);
         log = new RowLog(space);
         indexes = table.uniqueIndexes().stream().map(index -> new KeyIndex(index.columns(), memory)).toList();
     }
@@ -21,6 +29,7 @@ public final class TempStorage implements AutoCloseable {
     @Override
     public void close() {
         indexes.forEach(KeyIndex::release);
+        releaseDefinition.run();
         log.close();
     }
 }

@@ -144,6 +144,7 @@ public final class TempWriter {
     }
 
     public TempRows finish() {
+        log.settle();
         return new TempRows(table, base.storage(), log.size(), deleted == null ? base.deleted() : deleted, size);
     }
 }

@@ -78,7 +78,7 @@ class CheckPointsTest {
     @AfterEach
     void close() {
         session.close();
-        assertEquals(0, engine.memory().takenBytes(), "everybody gave back what he took");
+        assertEquals(0, engine.memory().usedBytes(), "everybody gave back what he took");
         fs.close();
     }
 
@@ -147,7 +147,7 @@ class CheckPointsTest {
                 + " WHERE a.name < 'file-14' ORDER BY b.name || a.name LIMIT ?";
         try (SqlResult first = execute(sorted, 400)) {
             assertTrue(first.next() != null);
-            assertTrue(engine.memory().takenBytes() > 38 * MIB, () -> "taken: " + engine.memory().takenBytes());
+            assertTrue(engine.memory().usedBytes() > 38 * MIB, () -> "taken: " + engine.memory().usedBytes());
             SqlSession other = engine.open(new SessionOptions(NamespaceUnderTest.MOUNT, ""));
             // A sort would continue on disk; a recursive query cannot.
             String wide = "WITH RECURSIVE t(x) AS (SELECT a.name || b.name || repeat('x', 100000) FROM entries a, entries b"
@@ -159,7 +159,7 @@ class CheckPointsTest {
                     refused::getMessage);
             other.close();
         }
-        assertEquals(0, engine.memory().takenBytes());
+        assertEquals(0, engine.memory().usedBytes());
     }
 
     @Test

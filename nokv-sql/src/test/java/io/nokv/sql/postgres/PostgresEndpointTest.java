@@ -3,6 +3,7 @@ package io.nokv.sql.postgres;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.api.Authenticator;
@@ -29,7 +30,8 @@ class PostgresEndpointTest {
 
     private final FakeEngine engine = new FakeEngine();
     private final ThreadScheduler scheduler = new ThreadScheduler(1);
-    private final ClientLimits limits = new ClientLimits(new SharedLimit(MOST_SESSIONS), new SharedLimit(1 << 20));
+    private final ClientLimits limits = new ClientLimits(new SharedLimit(MOST_SESSIONS),
+            new MemoryPool("requests", 1 << 20));
     private final PostgresEndpoint endpoint = PostgresEndpoint.start(engine, PostgresOptions.defaults()
             .withAddress(new InetSocketAddress("127.0.0.1", 0)).withDefaultMount("main")
             .withLimits(MESSAGE_BYTES, 0), Authenticator.NONE, limits, scheduler, new SystemClock());
@@ -40,7 +42,7 @@ class PostgresEndpointTest {
         assertEquals(0, engine.openSessions.get(), "open sessions");
         assertEquals(0, engine.openResults.get(), "open results");
         assertEquals(0, limits.sessions().taken(), "sessions counted");
-        assertEquals(0, limits.requestBytes().taken(), "bytes counted");
+        assertEquals(0, limits.requestBytes().usedBytes(), "bytes counted");
         scheduler.close();
     }
 

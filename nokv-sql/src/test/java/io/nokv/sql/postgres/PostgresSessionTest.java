@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.fsmeta.api.Authenticator;
@@ -50,7 +51,8 @@ class PostgresSessionTest {
         endpoint = PostgresEndpoint.start(sql.engine,
                 PostgresOptions.defaults().withAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                         .withDefaultMount(NamespaceUnderTest.MOUNT),
-                Authenticator.NONE, new ClientLimits(new SharedLimit(100), new SharedLimit(1 << 20)), scheduler,
+                Authenticator.NONE, new ClientLimits(new SharedLimit(100), new MemoryPool("requests", 1 << 20)),
+                scheduler,
                 new SystemClock());
     }
 

@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.change;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Identity;
 import io.nokv.fsmeta.api.Mutation;
@@ -121,11 +122,12 @@ public final class ChangeSet {
         requireCommittable(0);
     }
 
-    /** Fails with TOO_LARGE if one commit cannot hold the writes, the events and {@code moreBytes}. */
+    /** Fails with TOO_LARGE if one commit cannot hold the writes, the events and {@code moreBytes}. Reserves their memory. */
     public void requireCommittable(long moreBytes) {
         try {
             if (!trial) {
                 txn.requireCommittable(events.unpagedBytes() + moreBytes);
+                txn.reserveMemory(memoryPool(), events.unpagedBytes() + moreBytes);
             }
         } catch (NokvException e) {
             throw NamespaceException.of(e);
@@ -144,6 +146,10 @@ public final class ChangeSet {
             step.accept(items.get(taken++));
         }
         return taken;
+    }
+
+    public MemoryPool memoryPool() {
+        return shared.ports.memory().transactions();
     }
 
     boolean isTooLarge() {

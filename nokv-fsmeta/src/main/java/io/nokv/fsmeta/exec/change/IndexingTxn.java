@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec.change;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.CounterRecord;
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.ColumnIndexRows;
 import io.nokv.fsmeta.record.DentryRecord;
@@ -226,6 +227,11 @@ final class IndexingTxn extends ForwardingView implements Txn {
     @Override
     public byte[] advanceTo(Txn newer) {
         return txn.advanceTo(newer);
+    }
+
+    @Override
+    public void reserveMemory(MemoryPool pool, long moreBytes) {
+        txn.reserveMemory(pool, moreBytes);
     }
 
     @Override
