@@ -105,6 +105,8 @@ public final class TreeReader {
                 directory.next = 0;
             }
         }
+        // A content that the user may not read is omitted without an error, so this checks that the user still has the tree.
+        namespace.getAttr(mount, root, version);
     }
 
     private static byte[] below(byte[] directory, byte[] name) {

@@ -9,6 +9,12 @@ public interface NamespaceView extends AutoCloseable {
     long version();
 
     /**
+     * Fails with NOT_PERMITTED if the view's user has lost read access since the view was opened. Every read checks this itself. Call it after opening
+     * a further view for the same result, which would otherwise hide rows silently. Any thread may call it.
+     */
+    default void requireReadAccess() {}
+
+    /**
      * The same state as tables show it: what is in the trash is not there for lookups by name or number and for scans, however narrow.
      * The others of these methods answer as here, where it can be listed and looked up by who names the place. Closed with this view.
      */

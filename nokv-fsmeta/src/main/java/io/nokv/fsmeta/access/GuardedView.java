@@ -21,6 +21,7 @@ import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.api.SnapshotInfo;
 import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.User;
 import io.nokv.fsmeta.api.XattrIndex;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrValues;
@@ -34,16 +35,18 @@ import java.util.function.LongFunction;
 class GuardedView<V extends NamespaceView> implements NamespaceView {
     final V all;
     final Rights rights;
+    private final ViewRights kept;
     /** By mount. */
     private final Map<String, SubtreeView> parts = new TreeMap<>();
     /** Whether this view backs tables. Their rows must not depend on the lookups that came before. */
     private final boolean ofTables;
 
     GuardedView(V all, Rights rights) {
-        this(all, rights, false);
+        this(all, rights, new ViewRights(rights), false);
     }
 
-    private GuardedView(V all, Rights rights, boolean ofTables) {
+    private GuardedView(V all, Rights rights, ViewRights kept, boolean ofTables) {
+        this.kept = kept;
         this.ofTables = ofTables;
         this.all = all;
         this.rights = rights;
@@ -51,13 +54,14 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
 
     /** The part that the user may see; null for the whole mount. */
     private SubtreeView part(String mount) {
-        Set<Long> directories = rights.requireRead(mount);
+        User user = kept.user();
+        Set<Long> directories = Rights.requireRead(user, mount);
         if (directories == null) {
             return null;
         }
         SubtreeView part = parts.get(mount);
-        if (part == null || !part.isOf(directories, rights.identity())) {
-            part = new SubtreeView(all, mount, directories, rights.identity());
+        if (part == null || !part.isOf(directories, Rights.identity(user))) {
+            part = new SubtreeView(all, mount, directories, Rights.identity(user));
             parts.put(mount, part);
         }
         return part;
@@ -82,23 +86,29 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
 
     @Override
     public NamespaceView withoutTrash() {
-        return new GuardedView<>(all.withoutTrash(), rights, true);
+        return new GuardedView<>(all.withoutTrash(), rights, kept, true);
     }
 
     @Override
     public Mount mount(String name) {
-        rights.requireRead(name);
+        Rights.requireRead(kept.user(), name);
         return all.mount(name);
     }
 
     @Override
     public Set<Long> grantedDirectories(String mount) {
-        return rights.requireRead(mount);
+        return Rights.requireRead(kept.user(), mount);
     }
 
     @Override
     public List<Mount> mounts() {
-        return all.mounts().stream().filter(mount -> rights.sees(mount.name())).toList();
+        User user = kept.user();
+        return all.mounts().stream().filter(mount -> user == null || user.sees(mount.name())).toList();
+    }
+
+    @Override
+    public void requireReadAccess() {
+        kept.user();
     }
 
     @Override
@@ -185,7 +195,7 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
 
     @Override
     public LongFunction<Rows<EntryBlock>> directoryScans(String mount, int maxDepth, Set<EntryBlock.Field> fields) {
-        rights.requireRead(mount);
+        Rights.requireRead(kept.user(), mount);
         LongFunction<Rows<EntryBlock>> scans = all.directoryScans(mount, maxDepth, fields);
         return directory -> {
             SubtreeView part = part(mount);
@@ -303,13 +313,13 @@ class GuardedView<V extends NamespaceView> implements NamespaceView {
     /** They tell nothing of files. */
     @Override
     public List<XattrIndex> indexes(String mount) {
-        rights.requireRead(mount);
+        Rights.requireRead(kept.user(), mount);
         return all.indexes(mount);
     }
 
     @Override
     public List<ColumnIndex> columnIndexes(String mount) {
-        rights.requireRead(mount);
+        Rights.requireRead(kept.user(), mount);
         return all.columnIndexes(mount);
     }
 

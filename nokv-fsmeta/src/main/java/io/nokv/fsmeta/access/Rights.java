@@ -42,7 +42,7 @@ final class Rights {
     }
 
     /** Null: everything is allowed to everybody. NOT_AUTHENTICATED when the user is not there any more. */
-    private User user() {
+    User user() {
         User user = find();
         if (user == null && !access.isOpen()) {
             throw new NamespaceException(Reason.NOT_AUTHENTICATED,
@@ -90,7 +90,7 @@ final class Rights {
         return identity(user());
     }
 
-    private static Identity identity(User user) {
+    static Identity identity(User user) {
         return user == null || user.administrator() || user.identity() == null || user.identity().isRoot()
                 ? null
                 : user.identity();
@@ -138,7 +138,11 @@ final class Rights {
      * @return the directories that the user may see with what is below; null for the whole mount
      */
     Set<Long> requireRead(String mount) {
-        User user = user();
+        return requireRead(user(), mount);
+    }
+
+    /** Like {@link #requireRead(String)}, for a result of {@link #user}. */
+    static Set<Long> requireRead(User user, String mount) {
         if (user == null || user.privilege(mount) != null) {
             return whole(user, mount, Privilege.READ);
         }

@@ -35,7 +35,7 @@ class AccessControlTest {
             "readUnsynced",
             "view", "isReadOnly", "close", "version", "mark", "rollbackTo", "commit",
             "withoutTrash", "hasRegions", "storedViews", "contents", "columnIndexes", "prepare", "release", "restartAt",
-            "holdsRowLocks", "hasChangedPath");
+            "holdsRowLocks", "hasChangedPath", "requireReadAccess");
     private static final Mutation CHANGE = new Mutation.Unlink("m", Namespace.ROOT_INODE, FileName.of("a"));
     private static final Mutation.Rename RENAME = new Mutation.Rename("m", Namespace.ROOT_INODE, FileName.of("a"), "m",
             Namespace.ROOT_INODE, FileName.of("b"), Mutation.RenameMode.REPLACE);

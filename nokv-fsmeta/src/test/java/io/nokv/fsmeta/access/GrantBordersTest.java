@@ -106,6 +106,24 @@ class GrantBordersTest {
     }
 
     @Test
+    void aFileLockNeedsThePosixPermissionToOpenTheFile() {
+        users.setIdentity("ada", new Identity(1000, 1000, Set.of(), 0));
+        long session = open(ada, file);
+        FileLock whole = lock(file, session, FileLock.Type.WRITE);
+        FileLock range = FileLock.posix(file, session, 1, FileLock.Type.WRITE, 0, 9);
+        assertEquals(Reason.PERMISSION_DENIED, refusal(() -> ada.setLock(MOUNT, range, 0)));
+        assertEquals(LockResult.Outcome.GRANTED, ada.setLock(MOUNT, whole, 0).outcome());
+
+        root.apply(new Mutation.SetAttr(MOUNT, file, 0600, null, null, null, null, null, null), null);
+        assertEquals(LockResult.Outcome.GRANTED,
+                ada.setLock(MOUNT, lock(file, session, FileLock.Type.NONE), 0).outcome());
+        assertEquals(Reason.PERMISSION_DENIED, refusal(() -> ada.setLock(MOUNT, whole, 0)));
+
+        root.apply(chmod(file), null);
+        assertEquals(LockResult.Outcome.GRANTED, ada.setLock(MOUNT, range, 0).outcome());
+    }
+
+    @Test
     void aResultOfAnotherMountOpensNothing() {
         t.namespace().registerMount("own");
         users.grant("ada", "own", ROOT, Privilege.READ);

@@ -5,7 +5,7 @@ public interface SqlResult extends AutoCloseable {
     /** Rows changed; -1 for a statement that returns rows; 0 for a control statement. */
     long updateCount();
 
-    /** The next row, or null at the end; the array belongs to the caller. SqlFailure 57014 after cancel or timeout. */
+    /** The next row, or null at the end; the array belongs to the caller. SqlFailure 57014 after cancel or timeout, 24000 after an early close. */
     Object[] next();
 
     /** The caller is busy with the rows it has: until the next call of {@link #next}, the time limit does not run. */

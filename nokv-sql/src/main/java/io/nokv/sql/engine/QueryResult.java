@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.error.SqlErrors;
+import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
@@ -56,12 +57,13 @@ final class QueryResult implements SqlResult {
 
     @Override
     public Object[] next() {
-        if (closed) {
-            return null;
-        }
         if (rowsLeft == 0) {
             close();
             return null;
+        }
+        if (closed) {
+            throw SqlState.INVALID_CURSOR_STATE
+                    .failure("the result was closed before its last row; run the query again");
         }
         execution.goOn();
         try {
@@ -73,6 +75,7 @@ final class QueryResult implements SqlResult {
                 if (failure != null) {
                     throw failure;
                 }
+                rowsLeft = 0;
                 return null;
             }
             rowsLeft--;
@@ -111,7 +114,7 @@ final class QueryResult implements SqlResult {
                 kept.charge(MemoryBudget.weight(row));
                 rest.add(row);
             }
-        } catch (RuntimeException | AssertionError e) {
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
             later = SqlErrors.of(e);
         }
         buffered = rest;

@@ -116,7 +116,7 @@ public final class Execution implements Frame, AutoCloseable {
 
     private Execution(Execution whole) {
         this.namespace = whole.namespace;
-        this.view = whole.namespace.view(whole.view.version());
+        this.view = whole.openView(whole.view.version());
         this.clock = whole.clock;
         this.scheduler = whole.scheduler;
         this.terms = whole.terms;
@@ -289,7 +289,19 @@ public final class Execution implements Frame, AutoCloseable {
         if (version == STATEMENT_VERSION || version == view.version()) {
             return view;
         }
-        return otherViews.computeIfAbsent(version, namespace::view);
+        return otherViews.computeIfAbsent(version, this::openView);
+    }
+
+    /** Opens a further view, which shows at least the mounts and directories that the statement could read at its start. */
+    private NamespaceView openView(long version) {
+        NamespaceView further = namespace.view(version);
+        try {
+            view.requireReadAccess();
+            return further;
+        } catch (RuntimeException e) {
+            further.close();
+            throw e;
+        }
     }
 
     /** The view at a snapshot argument; null means the statement's. */

@@ -29,6 +29,9 @@ final class PathUse {
      * @param change null unless the query finds the rows of a change
      */
     static boolean in(SqlNode validated, @Nullable Change change) {
+        if (change != null && change.given().contains("path")) {
+            return true;
+        }
         // The query of a change selects the columns that identify each row, whether or not the statement names them.
         int uses = change != null && change.known().contains("path") ? -1 : 0;
         Deque<SqlNode> open = new ArrayDeque<>();

@@ -2,7 +2,6 @@ package io.nokv.sql.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -274,7 +273,7 @@ final class TransactionsTest {
         assertEquals("a", result.next()[0]);
         assertTrue(sql.session.cancel(77));
         assertEquals("57014", assertThrows(SqlFailure.class, result::next).sqlState());
-        assertNull(result.next());
+        assertEquals("24000", assertThrows(SqlFailure.class, result::next).sqlState());
         assertFalse(sql.session.cancel(77));
         assertFalse(sql.session.cancel(78));
     }
