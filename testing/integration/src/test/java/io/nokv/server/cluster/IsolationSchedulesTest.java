@@ -1,0 +1,87 @@
+package io.nokv.server.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.base.port.Ports;
+import io.nokv.lsm.vfs.MemVfs;
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.fsmeta.runtime.InstalledPostgres;
+import io.nokv.server.config.ConfigFile;
+import io.nokv.server.config.NokvConfig;
+import io.nokv.server.isolation.Schedules;
+import io.nokv.server.standalone.StandaloneServer;
+import io.nokv.server.standalone.StoreServer;
+import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.engine.NokvSqlEngine;
+import io.nokv.testing.TestSeed;
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Random schedules of SQL sessions on each kind of deployment. With {@code -Dnokv.seconds=N}, the four tests share N seconds. */
+@Tag(Tier.INTEGRATION)
+final class IsolationSchedulesTest {
+    private static final int DEPLOYMENTS = 4;
+
+    @TempDir
+    private Path directory;
+
+    private static void check(String deployment, List<SqlEngine> engines, String mount, int schedules) {
+        TestSeed.check(IsolationSchedulesTest.class, random -> {
+            Map<String, Integer> counts = Schedules.run(engines, mount, random, schedules,
+                    Math.ceilDiv(Long.getLong("nokv.seconds", 0), DEPLOYMENTS));
+            System.out.println(deployment + ": " + counts);
+            assertTrue(Long.getLong("nokv.schedule") != null
+                    || counts.keySet().containsAll(List.of("commits", "required conflicts", "waits")),
+                    counts::toString);
+        });
+    }
+
+    @Test
+    void onASingleServer() {
+        try (StandaloneServer server = StandaloneServer.start(directory,
+                NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
+            check("single server", List.of(server.database().sql()), "default", Tier.size(80, 500));
+        }
+    }
+
+    @Test
+    void whenEveryTransactionIsStaged() {
+        try (NamespaceUnderTest fs = NamespaceUnderTest.open(ports -> TestStore.openStaging(ports, 1));
+                NokvSqlEngine engine = NokvSqlEngine.open(fs.namespace(),
+                        new Ports(fs.ports.clock(), fs.ports.entropy(), fs.ports.scheduler(), new MemVfs()))) {
+            check("staged", List.of(engine), NamespaceUnderTest.MOUNT, Tier.size(20, 500));
+        }
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    void inACluster() {
+        try (TestCluster cluster = new TestCluster(directory)) {
+            cluster.leader();
+            MountCuts.spread(cluster, "default", 3);
+            check("cluster", cluster.running().stream().map(ClusterNode::sql).toList(), "default", 50);
+        }
+    }
+
+    @Test
+    @Tag(Tier.SLOW)
+    void onServersThatShareAPostgresStore() throws IOException {
+        String json = "{\"store\": {\"url\": \"" + InstalledPostgres.shared().database() + "\", \"active\": true}}";
+        NokvConfig config = ConfigFile.find(Files.writeString(directory.resolve("nokv.json"), json), directory)
+                .withPorts(null, 0, 0, 0);
+        try (StoreServer one = StoreServer.start(Files.createDirectory(directory.resolve("one")), config);
+                StoreServer two = StoreServer.start(Files.createDirectory(directory.resolve("two")), config)) {
+            check("PostgreSQL store",
+                    List.of(one.serving().join().database().sql(), two.serving().join().database().sql()), "default",
+                    50);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.nokv.server.isolation;
+
+import io.nokv.sql.api.SqlEngine;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** The runner of random {@link Schedule}s on an empty mount. */
+public final class Schedules {
+    private Schedules() {}
+
+    /**
+     * Runs schedules until both limits are reached, or only the one that {@code -Dnokv.schedule} names.
+     *
+     * @param engines those of the servers of one database, which the sessions use in turn
+     * @return the number of events of each kind
+     */
+    public static Map<String, Integer> run(List<SqlEngine> engines, String mount, Random random, int minSchedules,
+            long minSeconds) {
+        Map<String, Integer> counts = new TreeMap<>();
+        Long only = Long.getLong("nokv.schedule");
+        List<Client> clients = IntStream.range(0, 4).mapToObj(
+                i -> new Client(engines.get(i % engines.size()).open(new SqlEngine.SessionOptions(mount, "tester"))))
+                .toList();
+        try {
+            activateLocks(clients);
+            long end = System.nanoTime() + minSeconds * 1_000_000_000L;
+            for (int done = 0; only == null ? done < minSchedules || System.nanoTime() - end < 0 : done < 1; done++) {
+                runOne(only == null ? random.nextLong() : only, clients, counts);
+                counts.merge("schedules", 1, Integer::sum);
+            }
+        } finally {
+            clients.forEach(Client::close);
+        }
+        return counts;
+    }
+
+    /** In a database with several servers, plain writes take no locks until a statement has used a locking clause. */
+    private static void activateLocks(List<Client> clients) {
+        for (String sql : List.of("INSERT INTO files (path) VALUES ('/first')", "SELECT 1 FROM files FOR UPDATE")) {
+            clients.getFirst().start(sql, List.of());
+            clients.getFirst().result();
+        }
+    }
+
+    private static void runOne(long seed, List<Client> clients, Map<String, Integer> counts) {
+        Schedule schedule = new Schedule(seed, clients, counts);
+        try {
+            schedule.run();
+        } catch (Schedule.Unpredictable e) {
+            counts.merge("unfinished schedules", 1, Integer::sum);
+            clients.stream().filter(client -> !client.equals(e.running)).forEach(client -> {
+                client.start("ROLLBACK", List.of());
+                client.result();
+            });
+            e.running.result();
+        } catch (RuntimeException | AssertionError e) {
+            throw new AssertionError(e.getMessage() + "\nrun only this schedule with -Dnokv.schedule=" + seed + "\n"
+                    + schedule.log(), e);
+        }
+    }
+}
