@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.nokv.examples.blob.BlobStore;
 import io.nokv.examples.blob.MissingBytesException;
+import io.nokv.fsmeta.api.Identifiers;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.client.NamespaceClient;
@@ -67,7 +68,7 @@ public final class S3Gateway implements AutoCloseable {
             blobs.start();
             S3Gateway gateway = new S3Gateway(new Objects(namespace, mount, blobs), port, secrets);
             blobs.repeat("remove abandoned multipart uploads", Duration.ofHours(1),
-                    () -> gateway.uploads.expire(Instant.now().minus(UPLOAD_LIFETIME)));
+                    () -> gateway.uploads.expire(agreedTime(namespace).minus(UPLOAD_LIFETIME)));
             gateway.server.start();
             return gateway;
         } catch (IOException | RuntimeException e) {
@@ -200,5 +201,11 @@ public final class S3Gateway implements AutoCloseable {
                 answer.empty(204);
             }
         }
+    }
+
+    /** Returns the earlier of this machine's time and the database's, so that one wrong clock removes no upload. */
+    private static Instant agreedTime(Namespace namespace) {
+        return Instant.ofEpochMilli(
+                Math.min(System.currentTimeMillis(), namespace.readVersion() >>> Identifiers.VERSION_LOGICAL_BITS));
     }
 }

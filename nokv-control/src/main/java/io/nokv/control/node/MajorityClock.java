@@ -81,7 +81,7 @@ public final class MajorityClock implements Clock {
         if (isFar != isOff.get() && isOff.compareAndSet(!isFar, isFar)) {
             if (isFar) {
                 LOG.log(System.Logger.Level.WARNING, "the clock of this node is " + describe(error)
-                        + "; commit versions use the time of the other nodes until this clock is corrected. Check NTP");
+                        + "; commit versions, file times and expiry use the time of the other nodes until this clock is corrected. Check NTP");
             } else {
                 LOG.log(System.Logger.Level.INFO, "the clock of this node agrees with the other nodes again");
             }

@@ -43,6 +43,7 @@ import io.nokv.fsmeta.exec.snapshot.TreeSide;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.totals.SubtreeTotals;
 import io.nokv.fsmeta.exec.trash.Reclaimer;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -82,9 +83,11 @@ final class NamespaceParts {
     final UploadLeases uploads;
     final BlobCollector collector;
 
-    NamespaceParts(TxnRunner runner, Ports ports, ExecutorOptions options) {
+    NamespaceParts(TxnRunner runner, Ports given, ExecutorOptions options) {
         this.runner = runner;
-        this.ports = ports;
+        // Every time that is stored is read through this clock, so that it detects each step that affects one.
+        ExpiryClock expiry = new ExpiryClock(given.clock(), runner);
+        ports = new Ports(expiry, given.entropy(), given.scheduler(), given.vfs());
         asyncLeader = runner.isDistributed() ? AsynchronousChanges.ALWAYS_DURABLE : runner.readVersion();
         attempts = new Attempts(runner, ports, options, counters);
         MountSettings settings = new MountSettings(runner);
@@ -97,7 +100,7 @@ final class NamespaceParts {
         leases = new JobLeases(runner, ports, attempts);
         numbers = new InodeNumbers(runner, ports.scheduler(), attempts, options);
         quotas = new Quotas(runner, options, counters, attempts, mounts, led, usage, conversion);
-        snapshots = new Snapshots(runner, ports, attempts, mounts, led);
+        snapshots = new Snapshots(runner, expiry, attempts, mounts, led);
         earlierAnswers = new EarlierAnswers(ports.clock(), options.requestTtlMillis());
         users = new UserTable(runner, ports, attempts, mounts);
         TrashKnowledge trash = new TrashKnowledge(runner);
@@ -105,7 +108,8 @@ final class NamespaceParts {
         rowLocks = new RowLocks(runner, ports, attempts);
         asynchronous = new AsynchronousChanges(ports.scheduler());
         feed = new ChangeFeed(runner, ports, options.watchEvents(), options.watchBytes());
-        changeSets = new ChangeSets(runner, ports, options, counters, settings, mounts, numbers, usageCommits, quotas,
+        changeSets = new ChangeSets(runner, ports, expiry, options, counters, settings, mounts, numbers, usageCommits,
+                quotas,
                 trash,
                 lockWaits, led, totals, this::isRestoring);
         viewSources = new ViewSources(mounts, quotas, snapshots, trash,
@@ -114,10 +118,11 @@ final class NamespaceParts {
                 ColumnCache.open(runner, ports.clock(), options.columnCacheBytes(), options.columnPageRows()));
         transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), viewSources.hints());
-        reclaimer = new Reclaimer(runner, ports, options, attempts, mounts, led, leases, changeSets, this::isRestoring);
+        reclaimer = new Reclaimer(runner, ports, expiry, options, attempts, mounts, led, leases, changeSets,
+                this::isRestoring);
         restores = new RestoreJobs(runner, ports, mounts, led, leases, changeSets, reclaimer, transactions);
         horizons = changeSets.horizons;
-        uploads = new UploadLeases(ports, attempts, mounts, changeSets.anchors, horizons);
+        uploads = new UploadLeases(ports, expiry, attempts, mounts, changeSets.anchors, horizons);
         collector = new BlobCollector(runner, ports, attempts, led, horizons, uploads, this::pinnedVersions);
     }
 

@@ -13,6 +13,7 @@ import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.support.ExecutorCounters;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.totals.SubtreeTotals;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -42,7 +43,8 @@ public final class ChangeSets {
     final FirstNames firstNames = new FirstNames();
 
     /** @param isRestoring tests whether a large restore is running in a mount */
-    public ChangeSets(TxnRunner runner, Ports ports, ExecutorOptions options, ExecutorCounters counters,
+    public ChangeSets(TxnRunner runner, Ports ports, ExpiryClock expiry, ExecutorOptions options,
+            ExecutorCounters counters,
             MountSettings settings,
             Mounts mounts, InodeNumbers numbers, UsageCommits usage, Quotas quotas, TrashKnowledge trash,
             LockWaits lockWaits, LedMounts led, SubtreeTotals totals, Predicate<NamespaceReads> isRestoring) {
@@ -62,7 +64,7 @@ public final class ChangeSets {
         this.liveSessions = new LiveSessions(runner);
         this.anchors = new Anchors(runner);
         this.horizons = new Horizons(runner);
-        this.blobs = new BlobReferences(ports, anchors);
+        this.blobs = new BlobReferences(ports, expiry, anchors);
         this.sessionFiles = new SessionFiles(anchors);
         this.isRestoring = isRestoring;
     }

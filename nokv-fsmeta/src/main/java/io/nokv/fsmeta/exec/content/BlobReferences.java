@@ -8,6 +8,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
+import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.record.BlobRecord;
 import io.nokv.fsmeta.record.ContentKeys;
 import io.nokv.fsmeta.record.DropRecord;
@@ -30,10 +31,12 @@ public final class BlobReferences {
     private static final int MAX_DROPPED_BLOBS = 1_000;
 
     private final Ports ports;
+    private final ExpiryClock expiry;
     private final Anchors anchors;
 
-    public BlobReferences(Ports ports, Anchors anchors) {
+    public BlobReferences(Ports ports, ExpiryClock expiry, Anchors anchors) {
         this.ports = ports;
+        this.expiry = expiry;
         this.anchors = anchors;
     }
 
@@ -45,8 +48,9 @@ public final class BlobReferences {
     void update(Txn txn, long mount, long inode, Map<BlobId, Long> net, List<DropRecord> droppedRanges) {
         List<BlobId> gained = net.entrySet().stream().filter(e -> e.getValue() > 0).map(Map.Entry::getKey).toList();
         Map<BlobId, BlobRecord> records = read(txn, mount, gained);
+        long nowMillis = UploadLeases.nowMillis(expiry, txn);
         for (BlobId blob : gained) {
-            BlobRecord record = require(records, blob, ports.clock().wallMillis());
+            BlobRecord record = require(records, blob, nowMillis);
             CounterRecord.Delta more = CounterRecord.Delta.add(BlobRecord.REFERENCES, net.getOrDefault(blob, 0L));
             // The delta fails if the collector deletes the row first. Each concurrent first use has read below the commits of all the others.
             txn.add(ContentKeys.blob(mount, blob), record.isUpload()

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.Uploads;
 import io.nokv.fsmeta.exec.mount.Anchors;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.support.Attempts;
+import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.record.BlobRecord;
 import io.nokv.fsmeta.record.ContentKey;
 import io.nokv.fsmeta.record.ContentKeys;
@@ -27,13 +28,16 @@ public final class UploadLeases {
     private static final int BATCH = 1_000;
 
     private final Ports ports;
+    private final ExpiryClock expiry;
     private final Attempts attempts;
     private final Mounts mounts;
     private final Anchors anchors;
     private final Horizons horizons;
 
-    public UploadLeases(Ports ports, Attempts attempts, Mounts mounts, Anchors anchors, Horizons horizons) {
+    public UploadLeases(Ports ports, ExpiryClock expiry, Attempts attempts, Mounts mounts, Anchors anchors,
+            Horizons horizons) {
         this.ports = ports;
+        this.expiry = expiry;
         this.attempts = attempts;
         this.mounts = mounts;
         this.anchors = anchors;
@@ -47,9 +51,10 @@ public final class UploadLeases {
                     "the field `near` of a BeginUploads request must be an inode number or 0, not " + near);
         }
         long group = Math.max(Inodes.group(near), Inodes.ROOT_GROUP);
-        long end = leaseEnd(leaseMillis);
+        long lease = requireLease(leaseMillis);
         return attempts.run(txn -> {
             long mount = activeMount(txn, name);
+            long end = expiry.startMillis(txn) + lease;
             horizons.ensure(txn, mount);
             List<BlobId> blobs = new ArrayList<>();
             for (int i = 0; i < count; i++) {
@@ -63,10 +68,11 @@ public final class UploadLeases {
 
     public Uploads adopt(String name, List<BlobId> blobs, long leaseMillis) {
         requireCount(blobs.size());
-        long end = leaseEnd(leaseMillis);
+        long lease = requireLease(leaseMillis);
         List<BlobId> distinct = blobs.stream().distinct().toList();
         return attempts.run(txn -> {
             long mount = activeMount(txn, name);
+            long end = expiry.startMillis(txn) + lease;
             horizons.ensure(txn, mount);
             Map<BlobId, BlobRecord> known = BlobReferences.read(txn, mount, distinct);
             List<byte[]> queued = txn
@@ -88,12 +94,13 @@ public final class UploadLeases {
 
     public long renew(String name, List<BlobId> blobs, long leaseMillis) {
         requireCount(blobs.size());
-        long end = leaseEnd(leaseMillis);
+        long lease = requireLease(leaseMillis);
         return attempts.run(txn -> {
             long mount = activeMount(txn, name);
+            long end = expiry.startMillis(txn) + lease;
             Map<BlobId, BlobRecord> known = BlobReferences.read(txn, mount, blobs);
             for (BlobId blob : blobs) {
-                extend(txn, mount, blob, BlobReferences.require(known, blob, ports.clock().wallMillis()), end);
+                extend(txn, mount, blob, BlobReferences.require(known, blob, nowMillis(expiry, txn)), end);
             }
             return end;
         }).value();
@@ -133,7 +140,7 @@ public final class UploadLeases {
 
     /** Removes a batch of due index rows. It releases the expired uploads and indexes the renewed ones again. Returns whether more may be due. */
     boolean expire(Txn txn, long mount, long anchor) {
-        long now = ports.clock().wallMillis();
+        long now = nowMillis(expiry, txn);
         List<ContentKey.Upload> due = new ArrayList<>();
         try (View.Rows rows = txn.scan(ContentKeys.uploads(mount, anchor, 0),
                 ContentKeys.uploads(mount, anchor, now + 1),
@@ -154,13 +161,18 @@ public final class UploadLeases {
         return due.size() == BATCH;
     }
 
-    private long leaseEnd(long leaseMillis) {
+    /** Returns the time by which leases end. The length of a lease is not stored, so the longest one counts. */
+    static long nowMillis(ExpiryClock expiry, Txn txn) {
+        return expiry.nowMillis(txn, Uploads.MAX_LEASE_MILLIS);
+    }
+
+    private static long requireLease(long leaseMillis) {
         long lease = leaseMillis == 0 ? Uploads.DEFAULT_LEASE_MILLIS : leaseMillis;
         if (lease < Uploads.MIN_LEASE_MILLIS || lease > Uploads.MAX_LEASE_MILLIS) {
             throw new NamespaceException(Reason.INVALID_ARGUMENT, "the lease of an upload must be between "
                     + Uploads.MIN_LEASE_MILLIS + " and " + Uploads.MAX_LEASE_MILLIS + " ms, not " + leaseMillis);
         }
-        return ports.clock().wallMillis() + lease;
+        return lease;
     }
 
     private static void requireCount(int count) {

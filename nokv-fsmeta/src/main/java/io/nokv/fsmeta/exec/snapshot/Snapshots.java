@@ -2,7 +2,6 @@ package io.nokv.fsmeta.exec.snapshot;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -14,6 +13,7 @@ import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
+import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
@@ -43,13 +43,13 @@ public final class Snapshots {
     private static final long MAX_WAIT_MILLIS = 60_000;
 
     private final TxnRunner runner;
-    private final Ports ports;
+    private final ExpiryClock expiry;
     private final Attempts attempts;
     private final Mounts mounts;
 
-    public Snapshots(TxnRunner runner, Ports ports, Attempts attempts, Mounts mounts, LedMounts led) {
+    public Snapshots(TxnRunner runner, ExpiryClock expiry, Attempts attempts, Mounts mounts, LedMounts led) {
         this.runner = runner;
-        this.ports = ports;
+        this.expiry = expiry;
         this.attempts = attempts;
         this.mounts = mounts;
         led.worker("snapshot-expiry", this::retireExpired, Topic.EXPIRING_SNAPSHOTS);
@@ -77,7 +77,7 @@ public final class Snapshots {
                 reads.requireDirectory(root);
                 long version = txn.version();
                 Horizons.pin(txn, reads, version);
-                long now = ports.clock().wallMillis();
+                long now = expiry.startMillis(txn);
                 SnapshotInfo published = new SnapshotInfo(name, root, version, label, now,
                         CallContext.current().actorId(), ttlMillis == 0 ? 0 : now + ttlMillis);
                 if (ttlMillis != 0) {
@@ -143,11 +143,17 @@ public final class Snapshots {
     /** Retires the expired snapshots of a mount, and returns the nanoseconds until the next check. */
     private long retireExpired(Mounts.Registered mount) {
         long wait = BackgroundRounds.NEVER;
-        for (SnapshotInfo snapshot : list(runner.latest(), mount.mount(), mount.name())) {
-            long left = snapshot.expiresAtMillis() - ports.clock().wallMillis();
+        View view = runner.latest();
+        for (SnapshotInfo snapshot : list(view, mount.mount(), mount.name())) {
+            if (snapshot.expiresAtMillis() == 0) {
+                continue;
+            }
+            long lifetime = snapshot.expiresAtMillis() - snapshot.createdAtMillis();
+            // A step of the clock is ignored for at most the lifetime.
+            long left = Math.min(lifetime, snapshot.expiresAtMillis() - expiry.nowMillis(view, lifetime));
             if (left > 0) {
                 wait = Math.min(wait, TimeUnit.MILLISECONDS.toNanos(Math.min(left, MAX_WAIT_MILLIS)));
-            } else if (snapshot.expiresAtMillis() != 0) {
+            } else {
                 retire(mount.name(), snapshot.rootInode(), snapshot.readVersion());
             }
         }

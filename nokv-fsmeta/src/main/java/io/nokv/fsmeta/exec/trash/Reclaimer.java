@@ -25,6 +25,7 @@ import io.nokv.fsmeta.exec.read.TreeReadAhead;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.BackgroundRounds;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.fsmeta.exec.support.ExpiryClock;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.DentryRecord;
@@ -93,6 +94,7 @@ public final class Reclaimer {
 
     private final TxnRunner runner;
     private final Ports ports;
+    private final ExpiryClock expiry;
     private final ExecutorOptions options;
 
     private final Attempts attempts;
@@ -102,10 +104,12 @@ public final class Reclaimer {
     private final Predicate<NamespaceReads> isRestoring;
     private final MountWorker worker;
 
-    public Reclaimer(TxnRunner runner, Ports ports, ExecutorOptions options, Attempts attempts, Mounts mounts,
+    public Reclaimer(TxnRunner runner, Ports ports, ExpiryClock expiry, ExecutorOptions options, Attempts attempts,
+            Mounts mounts,
             LedMounts led, JobLeases leases, ChangeSets changeSets, Predicate<NamespaceReads> isRestoring) {
         this.runner = runner;
         this.ports = ports;
+        this.expiry = expiry;
         this.options = options;
         this.attempts = attempts;
         this.mounts = mounts;
@@ -207,11 +211,16 @@ public final class Reclaimer {
             return NEVER;
         }
         long due = NEVER;
+        View view = runner.latest();
         Level trash = new Level(null, Inodes.TRASH);
         for (Found next = trash.next(() -> latest(mount)); next != null
                 && !worker.shouldStop(mount); next = trash.next(() -> latest(mount))) {
             long removedAt = ((DentryRecord.Embedded) next.record()).body().createdNs() / NANOS_PER_MILLI;
-            long age = ports.clock().wallMillis() - removedAt;
+            long lifetime = next.name().toString().contains(RemoveSubtreePrimitive.DISPLACED)
+                    ? Math.max(options.trashMillis(), DISPLACED_MILLIS)
+                    : options.trashMillis();
+            long now = expiry.nowMillis(view, lifetime);
+            long age = now - expiry.startMillis(removedAt, next.version());
             if (next.name().toString().startsWith(CLONE_PREFIX)) {
                 if (leases.find(runner.latest(), mount.mount(), next.name().toString()) != null) {
                     due = Math.min(due, LEASE_CHECK_MILLIS);
@@ -220,10 +229,12 @@ public final class Reclaimer {
                 if (latest(mount).dentry(Inodes.TRASH, next.name()) == null) {
                     continue;
                 }
-            } else if (age < options.trashMillis()) {
-                return Math.min(due, options.trashMillis() - age);
-            } else if (age < DISPLACED_MILLIS && next.name().toString().contains(RemoveSubtreePrimitive.DISPLACED)) {
-                due = Math.min(due, DISPLACED_MILLIS - age);
+            } else if (age < lifetime) {
+                due = Math.min(due, Math.max(1, lifetime - Math.max(0, age)));
+                if (lifetime == options.trashMillis() && now - removedAt < lifetime) {
+                    // All further entries were removed later.
+                    return due;
+                }
                 continue;
             } else if (isRestoring.test(latest(mount))) {
                 // The restore may need the entry.
