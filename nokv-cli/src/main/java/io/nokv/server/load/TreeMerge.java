@@ -8,6 +8,7 @@ import io.nokv.server.load.Directory.Child;
 import io.nokv.server.load.Directory.Segment;
 import io.nokv.server.load.LinkWrites.Link;
 import io.nokv.sql.pathlist.PathEntry;
+import io.nokv.sql.pathlist.PathField;
 import io.nokv.sql.pathlist.PathList;
 import io.nokv.sql.pathlist.TreePaths;
 import java.util.ArrayDeque;
@@ -73,6 +74,7 @@ public final class TreeMerge implements Consumer<PathEntry>, AutoCloseable {
     public void accept(PathEntry entry) {
         context.counters().merged.increment();
         removeInvalidAcls(entry);
+        reconcileAcl(entry);
         if (entry.path.length == 0) {
             top.entry = entry;
             return;
@@ -107,6 +109,21 @@ public final class TreeMerge implements Consumer<PathEntry>, AutoCloseable {
                     || !(entry.isDirectory() || xattr.name().equals(PosixAcl.ACCESS)))) {
                 entry.xattrs = entry.xattrs.stream().filter(other -> !other.equals(xattr)).toList();
                 context.counters().invalidAcls.increment();
+            }
+        }
+    }
+
+    /** Limits the mode and the access ACL of an entry to what both allow. Otherwise the one that is written last would widen the other. */
+    private static void reconcileAcl(PathEntry entry) {
+        for (Xattr xattr : entry.xattrs) {
+            PosixAcl acl = xattr.name().equals(PosixAcl.ACCESS) ? PosixAcl.stored(xattr.value()) : null;
+            int mode = (int) entry.get(PathField.MODE, 0);
+            if (acl != null && entry.has(PathField.MODE) && !acl.agreesWith(mode)) {
+                PosixAcl limited = acl.limitedBy(mode);
+                entry.set(PathField.MODE, (mode & ~0777) | limited.mode());
+                entry.xattrs = entry.xattrs.stream()
+                        .map(other -> other.equals(xattr) ? new Xattr(PosixAcl.ACCESS, limited.encode()) : other)
+                        .toList();
             }
         }
     }

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.exec.change.AclConversion;
 import io.nokv.fsmeta.exec.mount.LegacyConversion;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,7 +25,7 @@ final class NamespaceStartup {
             parts.restores.keepAll();
         }
         Runnable start = () -> {
-            LegacyConversion.run(parts.runner, parts.attempts, parts.mounts);
+            convert();
             parts.quotas.resume();
             parts.led.start(options.trashMillis() != Long.MAX_VALUE || parts.runner.isDistributed());
         };
@@ -41,10 +42,15 @@ final class NamespaceStartup {
         parts.restores.awaitAtStartup();
     }
 
+    private void convert() {
+        LegacyConversion.run(parts.runner, parts.attempts, parts.mounts,
+                mount -> AclConversion.run(parts.attempts, mount));
+    }
+
     /** Repeats a conversion that failed on a full disk. No change may commit before it has succeeded. */
     void finish() {
         if (delayedStart.get() != null) {
-            LegacyConversion.run(parts.runner, parts.attempts, parts.mounts);
+            convert();
             Runnable start = delayedStart.getAndSet(null);
             try {
                 if (start != null) {

@@ -41,6 +41,11 @@ public record InodeBody(FileType type, int mode, int uid, int gid, long size, lo
                 hasXattrs, hasContent);
     }
 
+    public InodeBody withMode(int newMode) {
+        return new InodeBody(type, newMode, uid, gid, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, target,
+                hasXattrs, hasContent);
+    }
+
     public InodeBody withXattrs(boolean has) {
         return new InodeBody(type, mode, uid, gid, size, rdev, atimeNs, mtimeNs, ctimeNs, createdNs, target, has,
                 hasContent);

@@ -36,7 +36,8 @@ final class ClusterView extends ForwardingView implements RemoteReads {
 
     ClusterView(ClusterKv kv, RowReader reader) {
         this.kv = kv;
-        this.stored = new KvView(kv::requireOpen, reader);
+        this.stored = new KvView(kv::requireOpen, reader,
+                () -> new ClusterView(kv, kv.readerAtReadVersion(kv.readVersion())));
     }
 
     /** Makes {@code handler} run the fragments that arrive at this node. */

@@ -82,7 +82,7 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     }
 
     View view(RowReader reader) {
-        return new KvView(kv::requireOpen, reader);
+        return new KvView(kv::requireOpen, reader, this::latest);
     }
 
     private void endOpening() {

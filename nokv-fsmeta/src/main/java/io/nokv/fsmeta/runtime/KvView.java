@@ -10,16 +10,28 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Reads at one version. Thread-safe; the rows of a scan are not. */
 final class KvView implements View {
     private final Runnable requireOpen;
     private final RowReader reader;
+    private final Supplier<View> latest;
 
     /** @param requireOpen runs before every read; throws when nothing may be read any more */
     KvView(Runnable requireOpen, RowReader reader) {
+        this(requireOpen, reader, () -> null);
+    }
+
+    KvView(Runnable requireOpen, RowReader reader, Supplier<View> latest) {
         this.requireOpen = requireOpen;
         this.reader = reader;
+        this.latest = latest;
+    }
+
+    @Override
+    public View latest() {
+        return latest.get();
     }
 
     @Override

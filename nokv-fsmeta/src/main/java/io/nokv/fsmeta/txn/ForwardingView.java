@@ -44,6 +44,11 @@ public abstract class ForwardingView implements View {
     }
 
     @Override
+    public @Nullable View latest() {
+        return delegate().latest();
+    }
+
+    @Override
     public @Nullable RemoteReads remote() {
         return delegate().remote();
     }

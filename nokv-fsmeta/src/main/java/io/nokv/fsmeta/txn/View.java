@@ -5,6 +5,7 @@ import io.nokv.base.codec.KeyValues;
 import io.nokv.base.codec.Slice;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Reads at one version. Keys and values are at most 4 KiB and 1 MiB. Not thread-safe unless an implementation says so. */
 public interface View {
@@ -38,6 +39,11 @@ public interface View {
 
     /** Rows with {@code from <= key < to} ({@code to} null: no end), ascending or, when {@code reverse}, descending. */
     Rows scan(byte[] from, byte[] to, boolean reverse);
+
+    /** Returns a view of the store's latest version, or null if this view belongs to a transaction. */
+    default @Nullable View latest() {
+        return null;
+    }
 
     /** Returns the batched reads of this view, or null if its store has no regions on other nodes. */
     default RemoteReads remote() {

@@ -152,10 +152,30 @@ class AclTest {
     }
 
     @Test
-    void aStoredAclThatIsMalformedOrEmptyCountsAsAbsent() {
+    void aStoredAclThatIsNarrowerThanTheModeStaysClosed() {
+        chmod(d, 02775);
+        byte[] closed = ModelAcls.granting(1001, 0770);
+        storeRaw(PosixAcl.ACCESS, closed);
+        chmod(d, 0775);
+        assertEquals(Reason.PERMISSION_DENIED, as(2000, this::list), "clearing the setgid bit opens nothing");
+        assertNull(as(1001, this::list));
+        assertArrayEquals(closed, fs.namespace().getXattr(MOUNT, d, PosixAcl.ACCESS, 0));
+        long version = fs.namespace().readVersion();
+        assertEquals(0770,
+                fs.stat(fs.namespace().cloneSubtree(MOUNT, d, version, ROOT, FileName.of("copy"), _ -> {})).mode());
+
+        chmod(d, 0755);
+        assertNull(as(2000, this::list));
+        fs.namespace().restoreSubtree(MOUNT, d, version, RestoreResult.Missing.REFUSE, _ -> {});
+        assertEquals(Reason.PERMISSION_DENIED, as(2000, this::list));
+    }
+
+    @Test
+    void aStoredAclThatIsMalformedOrEmptyAdmitsOnlyTheOwnerUntilTheModeIsSet() {
         for (byte[] value : List.of(ModelAcls.EMPTY, ModelAcls.MALFORMED)) {
             storeRaw(PosixAcl.ACCESS, value);
             storeRaw(PosixAcl.DEFAULT, value);
+            assertEquals(Reason.PERMISSION_DENIED, as(2000, this::list));
             chmod(d, 0777);
             assertNull(as(2000, () -> fs.file(d, "f" + value.length)));
             chmod(d, 0770);

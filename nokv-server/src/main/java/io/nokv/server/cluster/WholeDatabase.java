@@ -51,6 +51,11 @@ final class WholeDatabase implements ServedDatabase, AutoCloseable {
     }
 
     @Override
+    public TxnRunner store() {
+        return new ClusterTxnRunner(regions.kv().store(), true);
+    }
+
+    @Override
     public Ports ports() {
         return ports;
     }

@@ -11,6 +11,7 @@ import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Principals;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.server.doctor.AclReport;
 import io.nokv.server.http.HttpAnswer;
 import io.nokv.server.http.PageRequest;
 import io.nokv.server.http.Pages;
@@ -193,11 +194,32 @@ public final class Console implements Pages, AutoCloseable {
             case "past" ->
                 json(PastPage.of(visitor.namespace(), host.config().retentionMillis(), visitor.administrates(),
                         visitor.known().holds().get(), host.store()));
+            case "acls" -> json(acls(request, visitor));
             case "nodes" -> json(nodes(visitor));
             case "space" -> json(summing(() -> space(request.query(), visitor)));
             case "files" -> json(summing(() -> files(request.query(), visitor.namespace())));
             default -> HttpAnswer.text(404, "unknown console resource");
         };
+    }
+
+    private static AclReport acls(PageRequest request, Visitor visitor) {
+        ConsoleClients.DataAccess data = visitor.known().data();
+        if (data == null || !visitor.administrates() || !request.local()) {
+            throw new NamespaceException(Reason.NOT_PERMITTED,
+                    "ACLs are listed only for a superuser on the machine of a server that serves clients");
+        }
+        try {
+            Map<String, String> query = request.query();
+            return AclReport.read(data.store().get(),
+                    new AclReport.Position(Long.parseLong(query.getOrDefault("mount", "0")),
+                            Math.max(0, Integer.parseInt(query.getOrDefault("index", "0"))),
+                            Long.parseLong(query.getOrDefault("inode", "0"))));
+        } catch (NumberFormatException _) {
+            throw new NamespaceException(Reason.INVALID_ARGUMENT,
+                    "parameters \"mount\", \"index\" and \"inode\" must be numbers");
+        } catch (NokvException e) {
+            throw NamespaceException.of(e);
+        }
     }
 
     private NodesPage nodes(Visitor visitor) {

@@ -34,8 +34,9 @@ public record ConsoleClients(AccessControl access, Authenticator logins, Stateme
      * The services that the pages Files, SQL, Trash and Sessions use.
      *
      * @param sql the engine of the client ports, which applies quotas and lists running statements
+     * @param store for the checks of {@code nokv doctor}
      */
-    public record DataAccess(SqlEngine sql, Scheduler scheduler) {}
+    public record DataAccess(SqlEngine sql, Scheduler scheduler, Supplier<TxnRunner> store) {}
 
     /**
      * @param statements of SQL

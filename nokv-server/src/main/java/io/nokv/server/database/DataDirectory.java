@@ -176,6 +176,15 @@ public final class DataDirectory {
         return NODE_FORMATS.contains(layout + "\n");
     }
 
+    /** Returns whether the directory holds a database or a node in the format that this release writes. */
+    public static boolean hasCurrentFormat(Path directory) {
+        try {
+            return List.of(FORMAT, NODE_FORMAT).contains(Files.readString(directory.resolve(FORMAT_FILE)));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     private static boolean isKnown(String format) {
         return FORMATS.contains(format) || NODE_FORMATS.contains(format);
     }

@@ -385,6 +385,11 @@ public final class Database implements ServedDatabase, AutoCloseable {
         return served;
     }
 
+    @Override
+    public TxnRunner store() {
+        return transactions;
+    }
+
     public SqlEngine sql() {
         return sql;
     }

@@ -16,6 +16,9 @@ public interface ServedDatabase {
 
     Ports ports();
 
+    /** Returns the store below the namespace, for diagnostics. The caller must only read it. */
+    TxnRunner store();
+
     /** The directories that are read and changed most at present. */
     List<HotDirectory> hotDirectories();
 

@@ -52,9 +52,12 @@ public final class Doctor {
         boolean runs = DataDirectory.isOpen(directory);
         found.addAll(NetworkCheck.check(config, runs || isNamed));
         if (runs || isNamed) {
-            found.addAll(HealthCheck.check(server.apply(config)));
+            Server running = server.apply(config);
+            found.addAll(HealthCheck.check(running));
+            found.addAll(AclCheck.check(running));
         } else {
             found.add(Finding.ok("server", "no server is running on this data directory"));
+            found.addAll(AclCheck.check(directory, config));
         }
         return found;
     }

@@ -125,7 +125,7 @@ public final class ClientServers {
         MetaOptions metaOptions = metaDefaults.withLimits(config.jdbc().maxConnections(),
                 metaDefaults.maxStatementsPerConnection(), metaDefaults.maxCursorsPerConnection());
         SqlEngine sql = new ObservedSqlEngine(ofClients, running, quotas, this::ended);
-        consoleData = new ConsoleClients.DataAccess(sql, database.ports().scheduler());
+        consoleData = new ConsoleClients.DataAccess(sql, database.ports().scheduler(), database::store);
         jdbc = AvaticaEndpoint.start(sql, metaOptions, jdbcOptions, logins, database.ports().clock(),
                 database.ports().scheduler());
         PostgresOptions postgresOptions = PostgresOptions.defaults().withDefaultMount(config.mount())

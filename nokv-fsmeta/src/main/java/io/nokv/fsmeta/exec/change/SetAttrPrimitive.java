@@ -117,7 +117,8 @@ final class SetAttrPrimitive {
                     "cannot set the size of inode " + s.inode() + ": its type is " + b.type()
                             + ", not a regular file");
         }
-        if (s.mode() != null && b.hasXattrs()) {
+        // A write that only clears the setuid or setgid bit must not widen an ACL that disagrees with the mode.
+        if (s.mode() != null && b.hasXattrs() && (s.mode() == b.mode() || ((s.mode() ^ b.mode()) & 0777) != 0)) {
             XattrPrimitive.followMode(m, s.inode(), s.mode());
         }
         boolean directory = b.isDirectory();

@@ -65,9 +65,9 @@ public final class XattrPrimitive {
     static void followMode(MountChanges m, long inode, int mode) {
         byte[] key = Keys.xattr(m.mount, inode, PosixAcl.ACCESS);
         byte[] row = m.txn.get(key);
-        PosixAcl acl = row == null ? null : PosixAcl.stored(value(key, row));
-        if (acl != null) {
-            byte[] updated = acl.with(mode).encode();
+        if (row != null) {
+            PosixAcl acl = PosixAcl.stored(value(key, row));
+            byte[] updated = (acl == null ? PosixAcl.ofMode(mode) : acl.with(mode)).encode();
             m.txn.put(key, new XattrRecord(updated).encode());
             IndexEntries.changed(m, inode, PosixAcl.ACCESS, value(key, row), updated);
         }

@@ -8,12 +8,14 @@ import io.nokv.fsmeta.record.LegacyKeys;
 import io.nokv.fsmeta.record.MarkerRecord;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.record.SnapshotRecord;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Moves the rows of a mount from their {@link LegacyKeys} to the current ones. Each batch is an ordinary transaction that deletes what it moves. So the
@@ -28,14 +30,21 @@ public final class LegacyConversion {
 
     private LegacyConversion() {}
 
-    /** Converts all mounts that need it. An executor must not change a mount before this has returned. */
-    public static void run(TxnRunner runner, Attempts attempts, Mounts mounts) {
+    /**
+     * Converts all mounts that need it. An executor must not change a mount before this has returned.
+     *
+     * @param prepare runs for each such mount while it is still in the old format
+     */
+    public static void run(TxnRunner runner, Attempts attempts, Mounts mounts, Consumer<Mounts.Registered> prepare) {
         View view = runner.latest();
         List<Mounts.Registered> all = mounts.own(view);
         List<byte[]> rows = view.multiGet(all.stream().map(mount -> Keys.mount(mount.mount())).toList());
         for (int i = 0; i < all.size(); i++) {
             long mount = all.get(i).mount();
             boolean more = rows.get(i) == null;
+            if (more) {
+                prepare.accept(all.get(i));
+            }
             while (more) {
                 more = attempts.run(txn -> moveBatch(txn, mount)).value();
             }
@@ -74,7 +83,8 @@ public final class LegacyConversion {
             case RowKey.Locks locks -> txn.put(Keys.locks(mount, locks.inode()), value);
             case RowKey.Quota quota -> txn.put(Keys.quota(mount, quota.scope()), value);
             case RowKey.Snapshot snapshot ->
-                txn.put(Keys.snapshot(mount, snapshot.root(), snapshot.version()), value);
+                txn.put(Keys.snapshot(mount, snapshot.root(), snapshot.version()),
+                        SnapshotRecord.decode(value).withLegacyRights().encode());
             case RowKey.MountState _ -> txn.put(Keys.mount(mount), value);
             default -> {
                 // A shared counter of openings. The next opening of a file creates its own.

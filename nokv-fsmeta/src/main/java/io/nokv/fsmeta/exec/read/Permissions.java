@@ -23,6 +23,7 @@ public final class Permissions {
     public static final int SETGID = 02000;
     public static final int STICKY = 01000;
     private static final int GROUP_CLASS = 070;
+    private static final int OTHER_CLASS = 07;
     private static final int GROUP_EXECUTES = 010;
 
     private final NamespaceReads reads;
@@ -71,7 +72,7 @@ public final class Permissions {
 
     /** PERMISSION_DENIED. */
     public void require(Attributes of, int wanted) {
-        if (!permits(who, of, wanted, this::xattr)) {
+        if (!permits(who, of, wanted, _ -> acl(of))) {
             throw new NamespaceException(Reason.PERMISSION_DENIED, "user " + who.uid() + " may not "
                     + ((wanted & WRITE) != 0 ? "write to" : (wanted & READ) != 0 ? "read" : "search") + " inode "
                     + of.inode() + " of mount " + reads.mountName);
@@ -79,10 +80,10 @@ public final class Permissions {
     }
 
     public boolean permits(Attributes of, int wanted) {
-        return permits(who, of, wanted, this::xattr);
+        return permits(who, of, wanted, _ -> acl(of));
     }
 
-    /** @param acls the access ACL of an inode, or null */
+    /** @param acls the access ACL of an inode as readers see it, or null */
     public static boolean permits(Identity who, Attributes of, int wanted, LongFunction<byte[]> acls) {
         if (who.isRoot()) {
             return true;
@@ -90,19 +91,21 @@ public final class Permissions {
         if (who.uid() == of.uid()) {
             return (of.mode() >> 6 & wanted) == wanted;
         }
-        if ((of.mode() & GROUP_CLASS) != 0) {
-            PosixAcl acl = PosixAcl.stored(acls.apply(of.inode()));
-            if (acl != null) {
-                return acl.with(of.mode()).permits(who, of, wanted);
-            }
+        PosixAcl acl = (of.mode() & (GROUP_CLASS | OTHER_CLASS)) == 0 ? null : PosixAcl.stored(acls.apply(of.inode()));
+        int mode = acl == null ? of.mode() : acl.mode();
+        if (acl != null && (mode & GROUP_CLASS) != 0) {
+            return acl.permits(who, of, wanted);
         }
-        return ((who.isIn(of.gid()) ? of.mode() >> 3 : of.mode()) & wanted) == wanted;
+        return ((who.isIn(of.gid()) ? mode >> 3 : mode) & wanted) == wanted;
     }
 
-    private byte[] xattr(long inode) {
-        byte[] key = Keys.xattr(reads.mount, inode, PosixAcl.ACCESS);
+    private byte @Nullable [] acl(Attributes of) {
+        byte[] key = Keys.xattr(reads.mount, of.inode(), PosixAcl.ACCESS);
         byte[] row = reads.view.get(key);
-        return row == null ? null : NamespaceReads.decoded(key, row, XattrRecord::decode).value();
+        return row == null
+                ? null
+                : PosixAcl.effective(reads, PosixAcl.ACCESS,
+                        NamespaceReads.decoded(key, row, XattrRecord::decode).value(), () -> of);
     }
 
     public boolean owns(Attributes of) {

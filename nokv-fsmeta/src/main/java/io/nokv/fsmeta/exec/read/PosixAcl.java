@@ -24,6 +24,9 @@ public record PosixAcl(List<PosixAcl.Item> items) {
     private static final int HEADER_BYTES = 4;
     private static final int ITEM_BYTES = 8;
     private static final int ALL = 7;
+    private static final int OWNER_CLASS = 0700;
+    private static final int GROUP_CLASS = 070;
+    private static final int NO_ID = -1;
 
     private static final int USER_OBJ = 0x01;
     private static final int USER = 0x02;
@@ -54,22 +57,75 @@ public record PosixAcl(List<PosixAcl.Item> items) {
         }
     }
 
-    /**
-     * Returns the value that readers see of a stored attribute, or null if it counts as absent. The mode is authoritative: an access ACL is
-     * returned with the permissions of the mode.
-     */
-    static byte @Nullable [] effective(XattrName name, byte[] value, Supplier<Attributes> inode) {
+    /** Returns the value that readers see of a stored attribute, or null if it counts as absent. An access ACL is returned as it is enforced. */
+    static byte @Nullable [] effective(NamespaceReads reads, XattrName name, byte[] value, Supplier<Attributes> inode) {
         if (!isAcl(name)) {
             return value;
         }
+        if (name.equals(DEFAULT)) {
+            return stored(value) != null && inode.get().isDirectory() ? value : null;
+        }
+        int mode = inode.get().mode();
+        PosixAcl acl = enforced(reads, value, mode);
+        return acl.isMode() && acl.agreesWith(mode) ? null : acl.encode();
+    }
+
+    /** Returns the ACL that is enforced at the version of {@code reads} for an inode with a stored access ACL and a mode. */
+    public static PosixAcl enforced(NamespaceReads reads, byte[] value, int mode) {
         PosixAcl acl = stored(value);
         if (acl == null) {
-            return null;
+            return ofMalformed(mode);
         }
-        if (name.equals(DEFAULT)) {
-            return inode.get().isDirectory() ? value : null;
+        if (acl.agreesWith(mode)) {
+            return acl;
         }
-        return acl.isMode() ? null : acl.with(inode.get().mode()).encode();
+        PosixAcl limited = acl.limitedBy(mode);
+        PosixAcl legacy = acl.legacy(mode);
+        return legacy.equals(limited) || !SettingsRows.hasLegacyRights(reads.view, reads.mount) ? limited : legacy;
+    }
+
+    /** Returns the ACL that is equivalent to what release 0.2.0 enforced for a stored access ACL and a mode. */
+    public static PosixAcl enforcedInFormat2(byte[] value, int mode) {
+        PosixAcl acl = stored(value);
+        return acl == null ? ofMalformed(mode) : acl.legacy(mode);
+    }
+
+    /** Release 0.2.0 checked the owner by the mode. It checked other users by the ACL, unless the mode had no group permissions. */
+    private PosixAcl legacy(int mode) {
+        return (mode & GROUP_CLASS) == 0 ? with(mode) : granting(mode, mode());
+    }
+
+    /** Release 0.2.0 denied every access for which it had to evaluate a malformed ACL. */
+    private static PosixAcl ofMalformed(int mode) {
+        return ofMode((mode & GROUP_CLASS) == 0 ? mode : mode & OWNER_CLASS);
+    }
+
+    /** Returns the ACL that grants users other than the owner only what both this ACL and {@code mode} allow. */
+    public PosixAcl limitedBy(int mode) {
+        return granting(mode, mode() & mode);
+    }
+
+    /** Returns this ACL with the owner's permissions of {@code mode}, and the group's and others' permissions of {@code bits}. */
+    private PosixAcl granting(int mode, int bits) {
+        int granted = (mode & OWNER_CLASS) | (bits & (GROUP_CLASS | ALL));
+        if (isMode() || (granted & GROUP_CLASS) != 0 || (granted & ALL) == 0 || (mode & GROUP_CLASS) == 0) {
+            return with(granted);
+        }
+        // An empty mask disables an ACL, which would give the named users the permissions of others. Empty entries keep them out.
+        return new PosixAcl(items.stream()
+                .map(item -> (item.tag & (USER | GROUP_OBJ | GROUP)) == 0 ? item : new Item(item.tag, 0, item.id))
+                .toList()).with(granted | (mode & GROUP_CLASS));
+    }
+
+    /** Returns whether this ACL has the permission bits of {@code mode}. */
+    public boolean agreesWith(int mode) {
+        return mode() == (mode & 0777);
+    }
+
+    /** Returns the ACL that is equivalent to {@code mode}. */
+    public static PosixAcl ofMode(int mode) {
+        return new PosixAcl(List.of(new Item(USER_OBJ, 0, NO_ID), new Item(GROUP_OBJ, 0, NO_ID),
+                new Item(OTHER, 0, NO_ID))).with(mode);
     }
 
     /** Parses an ACL; a value without bytes has no entries. INVALID_ARGUMENT. */

@@ -21,6 +21,11 @@ final class PrefetchedView implements View {
     }
 
     @Override
+    public View latest() {
+        return view.latest();
+    }
+
+    @Override
     public long version() {
         return view.version();
     }

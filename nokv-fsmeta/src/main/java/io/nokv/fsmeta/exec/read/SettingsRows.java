@@ -30,6 +30,21 @@ public final class SettingsRows {
         return view.get(Keys.mount(mount)) != null;
     }
 
+    /** Returns whether the mount is in data format 1 or 2 at the version of {@code view}. */
+    public static boolean isLegacy(View view, long mount) {
+        return view.get(LegacyKeys.mount(mount)) != null;
+    }
+
+    /**
+     * Returns whether {@code view} has the POSIX rights of release 0.2.0. A version in format 1 or 2 has them, unless release 0.3.0 has migrated the
+     * mount and so has enforced other rights since.
+     */
+    public static boolean hasLegacyRights(View view, long mount) {
+        View latest = isLegacy(view, mount) ? view.latest() : null;
+        return latest != null && (isLegacy(latest, mount)
+                || snapshots(latest, mount).values().stream().anyMatch(SnapshotRecord::hasLegacyRights));
+    }
+
     public static @Nullable QuotaRecord quota(View view, long mount, long scope) {
         byte[] key = Keys.quota(mount, scope);
         byte[] row = view.get(key);

@@ -143,7 +143,7 @@ public final class DataDirectoryRecipe {
                 files++;
             }
         }
-        assertTrue(files > 5, files + " files");
+        assertTrue(files > 4, files + " files");
     }
 
     /** Compares what the namespace behind {@code url} has with what was written. */

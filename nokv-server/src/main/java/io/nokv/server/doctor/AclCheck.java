@@ -1,0 +1,87 @@
+package io.nokv.server.doctor;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.server.config.NokvConfig;
+import io.nokv.server.database.DataDirectory;
+import io.nokv.server.database.Database;
+import io.nokv.server.database.DatabaseOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The check that lists the inodes whose access ACL and mode disagree. */
+final class AclCheck {
+    private static final String CHECK = "acl";
+    private static final int MAX_LISTED = 10_000;
+    private static final JsonMapper JSON = new JsonMapper();
+
+    private interface Pages {
+        AclReport read(AclReport.Position from) throws IOException;
+    }
+
+    private AclCheck() {}
+
+    /** Checks the database of a running server. */
+    static List<Finding> check(Doctor.Server server) {
+        return list(from -> {
+            Doctor.Answer answer = server.get(
+                    "/console/api/acls?mount=" + from.mount() + "&index=" + from.index() + "&inode=" + from.inode());
+            if (List.of(401, 403, 404).contains(answer.status())) {
+                throw NokvException.invalid(answer.body().strip());
+            } else if (answer.status() != 200) {
+                throw new IOException(answer.body().strip());
+            }
+            return JSON.readValue(answer.body(), AclReport.class);
+        });
+    }
+
+    /** Checks a data directory that is not in use. One in an older format is not opened, because that would migrate it. */
+    static List<Finding> check(Path directory, NokvConfig config) {
+        if (config.store().isElsewhere() || !DataDirectory.hasCurrentFormat(directory)) {
+            return List.of();
+        }
+        try (Database database = Database.openToRead(directory, DatabaseOptions.of(config).keepingTrash())) {
+            return list(from -> AclReport.read(database.store(), from));
+        } catch (NokvException | NamespaceException e) {
+            return List.of(notChecked(e));
+        }
+    }
+
+    private static List<Finding> list(Pages pages) {
+        List<Finding> found = new ArrayList<>();
+        long unlisted = 0;
+        try {
+            for (AclReport.Position next = AclReport.Position.FIRST; next != null;) {
+                AclReport page = pages.read(next);
+                next = page.next();
+                for (String inode : page.inodes()) {
+                    if (found.size() == MAX_LISTED) {
+                        unlisted++;
+                    } else {
+                        found.add(Finding.warning(CHECK, inode,
+                                "only what both allow is granted; set the ACL or the mode again, or retire the snapshot"));
+                    }
+                }
+            }
+        } catch (IOException | NokvException | NamespaceException e) {
+            found.add(notChecked(e));
+        }
+        if (unlisted > 0) {
+            found.add(Finding.warning(CHECK, unlisted + " more inodes have an ACL that disagrees with their mode",
+                    "correct the listed inodes, and run this command again"));
+        }
+        return found.isEmpty() ? List.of(Finding.ok(CHECK, "every access ACL agrees with its mode")) : found;
+    }
+
+    /** It is no fault if the caller has no login, or if a stopped node lacks some regions. */
+    private static Finding notChecked(Exception cause) {
+        return cause instanceof NokvException e && e.code() == FailureCode.INVALID_ARGUMENT
+                ? Finding.ok(CHECK, "not checked: " + cause.getMessage())
+                : Finding.warning(CHECK, "cannot check the ACLs: " + cause.getMessage(),
+                        "correct the other findings, and run this command again");
+    }
+}
