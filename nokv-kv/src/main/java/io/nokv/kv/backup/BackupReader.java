@@ -19,7 +19,12 @@ public record BackupReader(SliceIndex index, LayerStore store) {
 
     /** Makes the empty {@code engine} that of a single store with the whole backup, durably. */
     public void restore(Engine engine) {
-        copy(KeyRange.ALL, engine);
+        restore(KeyRange.ALL, engine);
+    }
+
+    /** As {@link #restore(Engine)}, with only the rows of {@code range}. */
+    public void restore(KeyRange range, Engine engine) {
+        copy(range, engine);
         WriteBatch fences = new WriteBatch();
         index.fences().forEach((fence, value) -> fences.put(Family.LOCAL, fence.key(), value));
         engine.write(fences, Durability.FSYNC);

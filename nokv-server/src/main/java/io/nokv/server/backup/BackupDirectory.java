@@ -352,17 +352,18 @@ public final class BackupDirectory implements AutoCloseable {
         target.syncDir(directory);
     }
 
-    /** Removes all backups but the newest {@code keep}, and the parts that no other has. Returns how many backups went. */
-    public int removeAllBut(int keep) {
-        List<String> names = names();
-        List<String> old = names.subList(0, Math.max(0, names.size() - keep));
+    /** Removes the lists of backups. Their parts stay until {@link #removeUnusedParts}. */
+    void remove(List<String> old) {
         old.forEach(name -> files.delete(name + Backup.SUFFIX));
         files.syncDir("");
+    }
+
+    /** Removes the parts that no backup has. It fails before it removes any if a list is unreadable. */
+    void removeUnusedParts() {
         Set<String> needed = new HashSet<>();
         names().forEach(name -> find(name).parts().forEach(part -> needed.add(part.file())));
         files.list(PARTS).stream().filter(name -> !needed.contains(name))
                 .forEach(name -> files.delete(PARTS + "/" + name));
-        return old.size();
     }
 
     @Override

@@ -151,7 +151,9 @@ class InterruptedRowBackupTest {
         Backup mended = add(disk, false, 52).backup();
         try (BackupDirectory backups = open(disk, false)) {
             assertEquals(1, backups.verify(resumed.backup()).size());
-            assertEquals(1, backups.removeAllBut(1));
+            backups.remove(List.of(resumed.backup().name()));
+            backups.removeUnusedParts();
+            assertEquals(List.of(mended.name()), backups.names());
             assertWhole(backups, mended);
             assertEquals(mended.parts().size(), disk.list("parts").size());
         }

@@ -10,6 +10,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.server.backup.Backup;
 import io.nokv.server.backup.BackupDirectory;
+import io.nokv.server.backup.Pruning;
 import io.nokv.server.backup.RowBackups;
 import io.nokv.server.cli.support.ByteSize;
 import io.nokv.server.cli.support.CommandFailure;
@@ -46,7 +47,7 @@ public final class BackupCommand implements Callable<Integer> {
             + "necessary.")
     private Path directory;
 
-    @Option(names = "--keep", paramLabel = "N", description = "After the backup, deletes all but the newest N backups. Not available for a .tar file.")
+    @Option(names = "--keep", paramLabel = "N", description = "After the backup, deletes all but the newest N backups of this database. Not available for a .tar file.")
     private Integer keep;
 
     @Option(names = "--rate", paramLabel = "BYTES", converter = ByteSize.class, description = "The maximum number of bytes to copy per second, such as 50M. Default: unlimited.")
@@ -88,8 +89,11 @@ public final class BackupCommand implements Callable<Integer> {
         try (OpenNamespace open = where.openExistingOrNode();
                 BackupDirectory backups = BackupDirectory.openOrCreate(directory, new SystemClock())) {
             BackupDirectory.Added added = add(open.namespace(), backups);
-            int removed = keep == null ? 0 : backups.removeAllBut(keep);
-            print(added, removed);
+            Pruning pruning = keep == null
+                    ? new Pruning(0, List.of())
+                    : Pruning.run(backups, open.namespace().mounts(), keep);
+            print(added, pruning.removed());
+            pruning.warnings().forEach(warning -> terminal.err().println("warning: " + warning));
         } catch (NamespaceException e) {
             if (where.address() == null || e.reason() != Reason.IO_ERROR && e.reason() != Reason.CLOSED) {
                 throw e;
