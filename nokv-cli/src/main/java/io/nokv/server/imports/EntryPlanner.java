@@ -28,8 +28,7 @@ final class EntryPlanner {
     private final HardLinks links;
     private final Removal removal;
     private final XattrPlanner xattrs;
-    /** Null if the contents stay as they are. */
-    private final LocationPlanner locations;
+    private final ContentPlanner contents;
     private final Map<ImportBatch, List<WaitingLink>> waiting = new LinkedHashMap<>();
     private final Deque<WaitingLink> ready = new ArrayDeque<>();
 
@@ -38,8 +37,8 @@ final class EntryPlanner {
      * @param xattrs null: extended attributes stay as they are
      */
     EntryPlanner(String mount, Tally tally, HardLinks links, Removal removal, XattrPlanner xattrs,
-            LocationPlanner locations) {
-        this.locations = locations;
+            ContentPlanner contents) {
+        this.contents = contents;
         this.mount = mount;
         this.tally = tally;
         this.links = links;
@@ -138,9 +137,9 @@ final class EntryPlanner {
                     links.found(FileId.of(status), status.linkCount(), attributes.inode());
                 }
                 boolean otherXattrs = xattrs != null && xattrs.update(attributes.inode(), wanted, batch);
-                boolean otherLocation = locations != null
-                        && locations.update(attributes.inode(), directory, name, status, batch);
-                if (otherXattrs || otherLocation || differs(attributes, status)) {
+                boolean otherContent = contents.update(attributes.inode(), attributes.size(), directory, name, status,
+                        batch);
+                if (otherXattrs || otherContent || differs(attributes, status)) {
                     tally.updated();
                     batch.add(setAttributes(attributes.inode(), status), null);
                 } else {
@@ -163,8 +162,7 @@ final class EntryPlanner {
         } else {
             batch.add(create, null);
         }
-        boolean hasLocation = locations != null
-                && locations.update(Mutation.resultOf(step), directory, name, status, batch);
+        boolean hasLocation = contents.update(Mutation.resultOf(step), status.size(), directory, name, status, batch);
         if ((xattrs != null && xattrs.create(Mutation.resultOf(step), wanted, batch)) || hasLocation) {
             // They change ctime; the source's stands.
             batch.add(setAttributes(Mutation.resultOf(step), status), null);

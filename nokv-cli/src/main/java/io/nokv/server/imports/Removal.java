@@ -2,6 +2,7 @@ package io.nokv.server.imports;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirPage;
+import io.nokv.fsmeta.api.DiskUsage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -65,6 +66,27 @@ final class Removal {
                 add(new Mutation.RemoveDir(options.mount(), level.directory.parent(), level.directory.name()));
             } else {
                 read(level);
+            }
+        }
+    }
+
+    /** Removes an entry that an empty source lacks. The trash keeps it, because the source may be a mount point whose file system is not mounted. */
+    void moveToTrash(Entry entry) {
+        if (options.dryRun()) {
+            remove(entry);
+            return;
+        }
+        try {
+            DiskUsage below = entry.attributes().isDirectory() ? namespace.du(options.mount(), entry.inode(), 0) : null;
+            namespace.apply(new Mutation.RemoveSubtree(options.mount(), entry.parent(), entry.name()), null);
+            tally.transaction();
+            tally.trashed(below == null ? 1 : below.files() + below.directories());
+        } catch (NamespaceException e) {
+            if (e.reason() == Reason.UNSUPPORTED) {
+                // A user with a uid cannot use the trash.
+                remove(entry);
+            } else if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
             }
         }
     }

@@ -18,6 +18,7 @@ final class Tally {
     private long updated;
     private long deleted;
     private boolean keeps;
+    private boolean trashes;
     private long unchanged;
     private long vanished;
     private long failed;
@@ -71,6 +72,15 @@ final class Tally {
     /** One name of the namespace; {@link #deletes} says of which path it was. */
     void deleted() {
         deleted++;
+    }
+
+    void trashed(long count) {
+        deleted += count;
+        if (!trashes) {
+            trashes = true;
+            warn("the source is empty, so the entries were moved to the trash; if its file system is not mounted, "
+                    + "get them back with nokv trash restore");
+        }
     }
 
     void deletes(String path) {

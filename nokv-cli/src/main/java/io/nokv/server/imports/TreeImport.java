@@ -48,6 +48,7 @@ public final class TreeImport {
     private ImportBatch batch = new ImportBatch();
     private DirectoryScan scan;
     private long sourceDevice;
+    private boolean isSourceEmpty;
 
     public TreeImport(Namespace namespace, ImportOptions options) {
         this.namespace = namespace;
@@ -56,12 +57,10 @@ public final class TreeImport {
         this.pages = new DirectoryPages(namespace, options.mount(), 0, options.xattrs());
         this.removal = options.delete() ? new Removal(namespace, pages, options, tally, links) : null;
         FileContents contents = new FileContents(namespace, options.mount(), 0);
-        if (options.locations()) {
-            pages.whenListed(contents::expect);
-        }
+        pages.whenListed(contents::expect);
         this.planner = new EntryPlanner(options.mount(), tally, links, removal,
                 options.xattrs() ? new XattrPlanner(pages, options.mount(), tally) : null,
-                options.locations() ? new LocationPlanner(contents, options.mount(), tally) : null);
+                new ContentPlanner(contents, options.mount(), tally, options.locations()));
     }
 
     /** Entries read so far. */
@@ -153,6 +152,7 @@ public final class TreeImport {
                             entry -> other(directory, entry));
             scan = new DirectoryScan(directory, source, existing);
             if (directory.isSource()) {
+                isSourceEmpty = !scan.hasNext();
                 planner.planSource(scan, batch);
             }
         } catch (PosixException e) {
@@ -172,7 +172,11 @@ public final class TreeImport {
         } else if (removal != null) {
             tally.deletes(directory.below(entry.name()));
             directory.dirty = true;
-            removal.remove(entry);
+            if (isSourceEmpty) {
+                removal.moveToTrash(entry);
+            } else {
+                removal.remove(entry);
+            }
         }
     }
 

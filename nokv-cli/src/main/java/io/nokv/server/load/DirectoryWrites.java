@@ -66,6 +66,9 @@ final class DirectoryWrites {
             if (stored == null) {
                 continue;
             }
+            if (child.entry != null) {
+                context.counters().matched.increment();
+            }
             if (stored.attributes().isDirectory()) {
                 child.inode = stored.inode();
                 child.stored = stored.attributes();

@@ -2,6 +2,7 @@ package io.nokv.server.load;
 
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
 import io.nokv.fsmeta.api.DirPage;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -45,7 +46,7 @@ final class FileWrites implements Runnable {
         segments.forEach(this::write);
         Map<Long, List<Xattr>> xattrs = writer.readXattrs(matches.stream()
                 .filter(match -> context.comparesXattrs(match.entry)).map(match -> match.stored.inode()).toList());
-        contents.expect(matches.stream().filter(match -> match.entry.content != null).map(Match::stored).toList());
+        contents.expect(matches.stream().filter(FileWrites::needsContent).map(Match::stored).toList());
         for (Match match : matches) {
             update(match, xattrs.getOrDefault(match.stored.inode(), List.of()));
             writer.batch.endEntry();
@@ -68,6 +69,9 @@ final class FileWrites implements Runnable {
         for (int i = 0; i < children.size(); i++) {
             PathEntry entry = children.get(i).entry();
             if (entry != null) {
+                if (stored.get(i) != null) {
+                    context.counters().matched.increment();
+                }
                 write(directory, children.get(i).name(), entry, stored.get(i));
                 writer.batch.endEntry();
             }
@@ -136,13 +140,25 @@ final class FileWrites implements Runnable {
         return "cannot create the file \"" + entry.shownPath() + "\", because the mount has a directory there";
     }
 
+    private static boolean needsContent(Match match) {
+        Attributes stored = match.stored.attributes();
+        return stored.type() == FileType.FILE
+                && (match.entry.content != null || match.entry.get(PathField.SIZE, stored.size()) != stored.size());
+    }
+
     private void update(Match match, List<Xattr> xattrs) {
         PathEntry entry = match.entry;
         Attributes stored = match.stored.attributes();
-        Content content = entry.content == null || stored.type() != FileType.FILE ? null : contents.of(stored.inode());
+        long size = entry.get(PathField.SIZE, stored.size());
+        Content content = needsContent(match) ? contents.of(stored.inode()) : null;
+        if (content != null && content.kind() == Content.Kind.LOCATION && entry.content != null
+                && entry.content.kind() == Content.Kind.NONE && !entry.content.checksum().isEmpty()) {
+            // The list describes the object that is now stored at the location.
+            entry.content = Content.ofLocation(0, content.location()).withChecksum(entry.content.checksum());
+        }
         // Another size would clear the checksum.
-        boolean writesContent = content != null
-                && (entry.differsFrom(content) || entry.get(PathField.SIZE, stored.size()) != stored.size());
+        boolean writesContent = entry.content != null && stored.type() == FileType.FILE
+                && (size != stored.size() || (content != null && entry.differsFrom(content)));
         boolean differs = writesContent || EntryWriter.differs(entry, stored);
         if (needsNewInode(entry, stored, differs)) {
             writer.batch.add(new Mutation.Unlink(context.mount(), match.directory.inode, match.stored.name()), entry);
@@ -150,6 +166,9 @@ final class FileWrites implements Runnable {
         } else if (writer.writeXattrs(stored.inode(), entry, xattrs) || differs) {
             if (writesContent) {
                 writer.writeContent(stored.inode(), entry, stored.size());
+            } else if (stored.type() == FileType.FILE && FileContents.isOutdated(content, stored.size(), size)) {
+                writer.batch.add(new Mutation.WriteContent(context.mount(), stored.inode(),
+                        new ContentChange.Replace(Content.none(size)), entry.mtimeNs()), entry);
             }
             writer.setAttributes(stored.inode(), entry);
         } else {

@@ -2,6 +2,7 @@ package io.nokv.server.load;
 
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.sql.input.InputException;
+import io.nokv.sql.pathlist.PathEntry;
 import io.nokv.sql.pathlist.PathList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,12 +14,19 @@ public final class ListLoad {
     private final LoadOptions options;
     private final LoadCounters counters;
     private final Consumer<String> notices;
+    private boolean isFormatGuessed;
 
     public ListLoad(Namespace namespace, LoadOptions options, LoadCounters counters, Consumer<String> notices) {
         this.notices = notices;
         this.namespace = namespace;
         this.options = options;
         this.counters = counters;
+    }
+
+    /** Declares whether the format of the list was detected. Such a list deletes nothing unless it names an existing entry. */
+    public ListLoad withGuessedFormat(boolean guessed) {
+        isFormatGuessed = guessed;
+        return this;
     }
 
     /**
@@ -40,6 +48,9 @@ public final class ListLoad {
                     + " rows and repeat the load with --delete");
             effective = options.withoutDelete();
         }
+        if (effective.delete() && isFormatGuessed && list.size() > 0) {
+            mounts.forEach(listed -> requireMatch(list, listed, mount == null ? listed : mount, path));
+        }
         for (String listed : mounts) {
             TargetDirectory target = target(mount == null ? listed : mount, path, list);
             try {
@@ -49,10 +60,34 @@ public final class ListLoad {
                 }
             } catch (RuntimeException e) {
                 if (!options.sync()) {
-                    target.abandon(e);
+                    target.abandon(e, list, listed);
                 }
                 throw e;
             }
+        }
+    }
+
+    /** Fails if the list would delete entries although it names no existing entry. It runs a dry run up to the first match. */
+    private void requireMatch(PathList list, String listed, String mount, byte[] path) {
+        LoadCounters trial = new LoadCounters();
+        PathEntry[] example = new PathEntry[1];
+        TargetDirectory target = TargetDirectory.existing(namespace, mount, path, true);
+        try (TreeMerge merge = new TreeMerge(namespace, target,
+                new LoadOptions(true, true, true, options.batch(), options.inFlight()), list, trial)) {
+            list.scan(listed, entry -> {
+                example[0] = entry;
+                merge.accept(entry);
+                return trial.matched.sum() == 0;
+            });
+            if (trial.matched.sum() == 0) {
+                merge.finish();
+            }
+        }
+        if (trial.matched.sum() == 0 && trial.deleted.sum() > 0) {
+            throw new InputException("nothing was changed: --delete would remove " + trial.deleted.sum()
+                    + " entries from mount " + mount + ", and the list names none of the existing entries, so its"
+                    + " format may have been detected wrongly. One path was read as \"" + example[0].shownPath()
+                    + "\". If that is right, pass --format to confirm the format");
         }
     }
 

@@ -16,6 +16,8 @@ public final class LoadCounters {
     public final LongAdder updated = new LongAdder();
     public final LongAdder deleted = new LongAdder();
     public final LongAdder unchanged = new LongAdder();
+    /** Listed entries that exist in the target. A parent that the list only implies does not count. */
+    final LongAdder matched = new LongAdder();
     public final LongAdder invalidAcls = new LongAdder();
     public final LongAdder transactions = new LongAdder();
 

@@ -18,10 +18,14 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.sql.pathlist.PathEntry;
 import io.nokv.sql.pathlist.PathField;
+import io.nokv.sql.pathlist.PathList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -203,12 +207,14 @@ public final class TargetDirectory {
      * Removes what a failed load of a {@link #fresh} directory has written, unless the same command may succeed later. A resumed root is
      * kept, because other clients may have written to it since the first attempt.
      */
-    public void abandon(RuntimeException failure) {
+    public void abandon(RuntimeException failure, PathList list, String listedMount) {
         boolean mayResume = failure instanceof NamespaceException e
                 && (e.reason().retryable() || e.reason().isFailure() || e.reason() == Reason.CANCELLED);
         try {
-            if (!dryRun && !mayResume && (hidden != null || !resumed)) {
+            if (!dryRun && !mayResume && hidden != null) {
                 discard();
+            } else if (!dryRun && !mayResume && !resumed) {
+                discardListed(list, listedMount);
             }
         } catch (NamespaceException e) {
             // The next load into this place resumes or removes the rest.
@@ -218,9 +224,49 @@ public final class TargetDirectory {
 
     private void discard() {
         removeEntries(namespace, mount, inode);
-        namespace.transact(List.of(hidden == null
-                ? new MayFail(new Mutation.RemoveXattr(mount, inode, PROGRESS))
-                : new Mutation.RemoveDir(mount, parent, hidden)), null);
+        namespace.apply(new Mutation.RemoveDir(mount, parent, Objects.requireNonNull(hidden)), null);
+    }
+
+    /** Removes the top-level names of the list from the root. Any other name was created by another client during the load. */
+    private void discardListed(PathList list, String listedMount) {
+        Set<FileName> top = new LinkedHashSet<>();
+        list.scan(listedMount, entry -> {
+            if (entry.path.length > 0) {
+                FileName name = FileName
+                        .of(new String(entry.path, ISO_8859_1).split("/", 2)[0].getBytes(ISO_8859_1));
+                if (top.size() == STEPS && !top.contains(name)) {
+                    removeExisting(top);
+                }
+                top.add(name);
+            }
+            return true;
+        });
+        removeExisting(top);
+        namespace.transact(List.of(new MayFail(new Mutation.RemoveXattr(mount, inode, PROGRESS))), null);
+    }
+
+    /** Removes those of the names that exist, and clears the set. */
+    private void removeExisting(Set<FileName> top) {
+        List<Mutation> steps = top.isEmpty()
+                ? List.of()
+                : namespace.batchLookup(mount, inode, List.copyOf(top), 0).stream().filter(Objects::nonNull)
+                        .map(found -> removal(namespace, mount, inode, found.name(), found.attributes().type(),
+                                found.inode()))
+                        .toList();
+        if (!steps.isEmpty()) {
+            namespace.transact(steps, null);
+        }
+        top.clear();
+    }
+
+    /** Empties the entry if it is a directory, and returns the step that removes it. */
+    private static Mutation removal(Namespace namespace, String mount, long directory, FileName name, FileType type,
+            long inode) {
+        if (type != FileType.DIRECTORY) {
+            return new Mutation.Unlink(mount, directory, name);
+        }
+        removeEntries(namespace, mount, inode);
+        return new Mutation.RemoveDir(mount, directory, name);
     }
 
     /** Deletes everything below a directory, entry by entry. */
@@ -232,12 +278,7 @@ public final class TargetDirectory {
             }
             List<Mutation> steps = new ArrayList<>();
             for (NamePage.Item item : page.items()) {
-                if (item.type() == FileType.DIRECTORY) {
-                    removeEntries(namespace, mount, item.inode());
-                    steps.add(new Mutation.RemoveDir(mount, directory, item.name()));
-                } else {
-                    steps.add(new Mutation.Unlink(mount, directory, item.name()));
-                }
+                steps.add(removal(namespace, mount, directory, item.name(), item.type(), item.inode()));
             }
             namespace.transact(steps, null);
         }

@@ -56,6 +56,16 @@ public final class FileContents {
         return page.content().withExtents(extents);
     }
 
+    /**
+     * Returns whether a file's references must be removed, because its source now has another size and so other bytes. Setting the size alone would
+     * keep the old bytes, truncated or padded with zeros.
+     *
+     * @param content the result of {@link #of}
+     */
+    public static boolean isOutdated(@Nullable Content content, long oldSize, long newSize) {
+        return newSize != oldSize && newSize > 0 && (content == null || content.kind() != Content.Kind.NONE);
+    }
+
     private void fetch(long inode) {
         while (fetched.size() > 10 * BATCH) {
             fetched.pollFirstEntry();

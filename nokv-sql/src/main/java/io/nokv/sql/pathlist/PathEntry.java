@@ -118,7 +118,7 @@ public final class PathEntry {
                         || !content.extents().equals(stored.extents()))));
     }
 
-    /** Returns the changes that give a file the entry's content. A checksum alone keeps the file's references. */
+    /** Returns the changes that give a file the entry's content. A checksum alone keeps the file's references, unless the size changes. */
     public List<ContentChange> contentChanges(long storedSize) {
         if (content == null || (type != null && type != FileType.FILE)) {
             return List.of();
@@ -126,7 +126,9 @@ public final class PathEntry {
         long size = get(SIZE, storedSize);
         List<ContentChange> changes = new ArrayList<>();
         if (content.kind() == Content.Kind.NONE) {
-            changes.addAll(size == storedSize ? List.of() : List.of(new ContentChange.Truncate(size)));
+            if (size != storedSize) {
+                changes.add(size == 0 ? new ContentChange.Truncate(0) : new ContentChange.Replace(Content.none(size)));
+            }
             changes.add(new ContentChange.SetChecksum(content.checksum()));
             return changes;
         }

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -109,6 +110,17 @@ public final class PathList implements AutoCloseable {
         while (cursor != null && pending != null && pending.mount == index) {
             consumer.accept(pending);
             pending = cursor.next();
+        }
+    }
+
+    /** Passes the entries of a mount to {@code visitor} until it returns false. It reads the list from its start, independently of {@link #read}. */
+    public void scan(String mount, Predicate<PathEntry> visitor) {
+        int index = mounts.getOrDefault(mount, -1);
+        TreeCursor entries = new TreeCursor(byPath.cursor(), this::place, (_, _) -> {});
+        for (PathEntry entry = entries.next(); entry != null && entry.mount <= index; entry = entries.next()) {
+            if (entry.mount == index && !visitor.test(entry)) {
+                return;
+            }
         }
     }
 

@@ -4,9 +4,11 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
 /** The file that a command writes, or its standard output. A regular file appears only when it is complete. */
@@ -15,6 +17,7 @@ public final class Destination implements AutoCloseable {
 
     private final String name;
     private final OutputStream out;
+    private final @Nullable Path replaced;
     private final @Nullable Path unfinished;
 
     /**
@@ -27,19 +30,31 @@ public final class Destination implements AutoCloseable {
             if (binary && terminal.data().equals(terminal.out())) {
                 throw new CommandFailure(ExitCode.USAGE, "cannot write Parquet to a terminal; specify a file");
             }
+            replaced = null;
             unfinished = null;
             out = new BufferedOutputStream(new CheckedStream(terminal.data()), BUFFER_SIZE);
             return;
         }
-        Path target = Path.of(name);
-        boolean inPlace = Files.isSymbolicLink(target) || (Files.exists(target) && !Files.isRegularFile(target));
-        unfinished = inPlace ? null : target.resolveSibling(target.getFileName() + ".tmp");
         try {
-            out = new BufferedOutputStream(Files.newOutputStream(unfinished == null ? target : unfinished),
+            replaced = regularFile(Path.of(name));
+            unfinished = replaced == null
+                    ? null
+                    : replaced.resolveSibling(replaced.getFileName() + "." + ProcessHandle.current().pid() + ".tmp");
+            out = new BufferedOutputStream(Files.newOutputStream(unfinished == null ? Path.of(name) : unfinished),
                     BUFFER_SIZE);
         } catch (IOException e) {
             throw failure(e);
         }
+    }
+
+    /** Returns the file that the output replaces, or null for a pipe, a device, a dangling link or a descriptor such as /dev/stdout. */
+    private static @Nullable Path regularFile(Path target) throws IOException {
+        if (!Files.isSymbolicLink(target)) {
+            return Files.exists(target) && !Files.isRegularFile(target) ? null : target;
+        }
+        Path absolute = target.toAbsolutePath().normalize();
+        boolean isDescriptor = absolute.startsWith("/dev") || absolute.startsWith("/proc");
+        return isDescriptor || !Files.isRegularFile(target) ? null : target.toRealPath();
     }
 
     public OutputStream stream() {
@@ -56,8 +71,12 @@ public final class Destination implements AutoCloseable {
     public void commit() {
         try {
             out.close();
-            if (unfinished != null) {
-                Files.move(unfinished, Path.of(name), StandardCopyOption.ATOMIC_MOVE);
+            if (unfinished != null && replaced != null) {
+                // Otherwise a crash could leave an empty file in place of the old one.
+                try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
+                    written.force(true);
+                }
+                Files.move(unfinished, replaced, StandardCopyOption.ATOMIC_MOVE);
             }
         } catch (IOException e) {
             throw failure(e);

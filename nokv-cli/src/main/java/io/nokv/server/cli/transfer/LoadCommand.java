@@ -14,6 +14,7 @@ import io.nokv.server.load.ListLoad;
 import io.nokv.server.load.LoadCounters;
 import io.nokv.server.load.LoadOptions;
 import io.nokv.sql.input.InputException;
+import io.nokv.sql.input.InputFormat;
 import io.nokv.sql.input.InputOptions;
 import io.nokv.sql.pathlist.ListReader;
 import io.nokv.sql.pathlist.PathList;
@@ -131,8 +132,9 @@ public final class LoadCommand implements Callable<Integer> {
         list.notices().forEach(notice -> StatusLine.print(terminal, notice));
         total = list.size();
         try {
-            new ListLoad(namespace, options, counters, notice -> StatusLine.print(terminal, notice)).run(list, mount,
-                    where.config().mount(), directory);
+            new ListLoad(namespace, options, counters, notice -> StatusLine.print(terminal, notice))
+                    .withGuessedFormat(input.options().format() == InputFormat.AUTO).run(list, mount,
+                            where.config().mount(), directory);
         } catch (NamespaceException e) {
             if (e.reason() == Reason.BLOB_NOT_FOUND && !adoptBlobs) {
                 throw new NamespaceException(e.reason(), e.getMessage()

@@ -114,6 +114,9 @@ final class ContentPrimitive {
         }
         if (newSize == 0 && head.kind() == Content.Kind.LOCATION && size > 0) {
             head = ContentRecord.of(Content.ofExtents(0, List.of()));
+        } else if (newSize > size && size > 0 && head.kind() == Content.Kind.LOCATION && !head.checksum().isEmpty()) {
+            // The checksum identifies an object of the old size, which does not hold the bytes of the larger file.
+            head = ContentRecord.NONE;
         } else if (newSize != size) {
             head = new ContentRecord(head.kind(), "", head.location(),
                     Arrays.copyOf(head.data(), (int) Math.min(head.data().length, newSize)), List.of(), List.of());

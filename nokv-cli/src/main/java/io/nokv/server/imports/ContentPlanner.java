@@ -10,41 +10,50 @@ import io.nokv.server.posix.FileStatus;
 import io.nokv.server.trees.FileContents;
 import java.util.HexFormat;
 
-/** Gives files their path in the source as a {@code file://} location. */
-final class LocationPlanner {
+/** The planner of content references. It removes those of files whose size has changed, and can record source paths as {@code file://} locations. */
+final class ContentPlanner {
     private static final String UNESCAPED = "/-._~";
 
     private final FileContents stored;
     private final String mount;
     private final Tally tally;
+    private final boolean recordsLocations;
 
-    LocationPlanner(FileContents stored, String mount, Tally tally) {
+    ContentPlanner(FileContents stored, String mount, Tally tally, boolean recordsLocations) {
+        this.recordsLocations = recordsLocations;
         this.stored = stored;
         this.mount = mount;
         this.tally = tally;
     }
 
     /**
-     * Sets the location unless the file has it already, and returns whether it did.
+     * Plans the change of a file's content, and returns whether it needs one.
      *
      * @param inode negative for a file that the batch creates
+     * @param storedSize the size of the file in the namespace
      */
-    boolean update(long inode, SourceDirectory directory, FileName name, FileStatus status, ImportBatch batch) {
-        if (status.type() != FileType.FILE) {
+    boolean update(long inode, long storedSize, SourceDirectory directory, FileName name, FileStatus status,
+            ImportBatch batch) {
+        if (status.type() != FileType.FILE || (!recordsLocations && storedSize == status.size())) {
             return false;
         }
         String location = uri(Bytes.concat(Bytes.concat(directory.path(), new byte[]{'/'}), name.bytes()));
-        if (location.length() > Content.MAX_LOCATION_BYTES) {
+        boolean records = recordsLocations && location.length() <= Content.MAX_LOCATION_BYTES;
+        if (recordsLocations && !records) {
             tally.failed("the location of " + directory.shown(name) + " exceeds " + Content.MAX_LOCATION_BYTES
                     + " bytes and is not recorded");
-            return false;
         }
         Content before = inode < 0 ? null : stored.of(inode);
-        if (before != null && before.location().equals(location)) {
+        boolean isLocated = before != null && before.location().equals(location);
+        Content after;
+        if (isLocated ? storedSize != status.size() : records) {
+            after = Content.ofLocation(status.size(), location);
+        } else if (FileContents.isOutdated(before, storedSize, status.size())) {
+            after = Content.none(status.size());
+        } else {
             return false;
         }
-        batch.add(new Mutation.WriteContent(mount, inode,
-                new ContentChange.Replace(Content.ofLocation(status.size(), location))), null);
+        batch.add(new Mutation.WriteContent(mount, inode, new ContentChange.Replace(after)), null);
         return true;
     }
 
