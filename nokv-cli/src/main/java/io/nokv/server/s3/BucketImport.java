@@ -101,7 +101,7 @@ public final class BucketImport {
     }
 
     private @Nullable String nextToken(ListObjectsV2Response page) {
-        boolean truncated = page.isTruncated() != null && page.isTruncated();
+        boolean truncated = page.isTruncated();
         if (truncated && (page.nextContinuationToken() == null || page.nextContinuationToken().isEmpty())) {
             throw new InputException("the listing of " + source + " is incomplete and has no continuation token;"
                     + " the server must support ListObjectsV2");

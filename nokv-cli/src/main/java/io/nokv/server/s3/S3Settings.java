@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param endpoint the address of a service other than AWS
  * @param credentialsFile a file in the format of {@code ~/.aws/credentials}, which then is the only source of credentials
  * @param anonymous whether requests are not signed
+ * @param retryMillis how long a request is retried after its first failure
  */
 public record S3Settings(@Nullable URI endpoint, @Nullable String region, @Nullable Path credentialsFile,
-        @Nullable String profile, boolean anonymous) {}
+        @Nullable String profile, boolean anonymous, long retryMillis) {}

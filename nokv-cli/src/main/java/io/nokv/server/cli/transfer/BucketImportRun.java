@@ -22,7 +22,8 @@ record BucketImportRun(Terminal terminal, WriteArguments write, S3Arguments s3) 
             try (StatusLine _ = new StatusLine(terminal, () -> String.format(Locale.ROOT,
                     "importing: %,d objects listed, %,d entries processed", counters.read.sum(),
                     counters.merged.sum()))) {
-                rejected = new BucketImport(s3.connection(), source, namespace, options, counters, write.scratch(),
+                rejected = new BucketImport(s3.connection(terminal), source, namespace, options, counters,
+                        write.scratch(),
                         rejects,
                         notice -> StatusLine.print(terminal, notice)).run(mount, NamespacePath.bytes(path));
             }

@@ -115,8 +115,9 @@ public final class LoadCommand implements Callable<Integer> {
     private void read(PathList list, InputOptions options) {
         ListReader reader = new ListReader(list, where.config().mount(), counters.read::increment);
         try (S3Arguments _ = s3) {
-            new ListFiles(reader, write.scratch(), terminal.in(), address -> s3.connection().open(address)).read(files,
-                    options);
+            new ListFiles(reader, write.scratch(), terminal.in(), address -> s3.connection(terminal).open(address))
+                    .read(files,
+                            options);
         }
         if (!partial && (reader.rows() == 0 || reader.truncatedAt() != 0)) {
             throw new InputException((reader.rows() == 0

@@ -3,6 +3,7 @@ package io.nokv.server.load;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -11,10 +12,13 @@ import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -25,15 +29,21 @@ final class S3Server implements AutoCloseable {
     final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
     /** The number of pages that are served before access is denied. */
     final AtomicInteger remainingPages = new AtomicInteger(Integer.MAX_VALUE);
+    /** The handlers of the next requests, one for each. */
+    final Queue<HttpHandler> script = new ConcurrentLinkedQueue<>();
 
     private final HttpServer http;
     private final Path credentials;
 
     S3Server(Path directory) throws IOException {
+        System.setProperty("aws.disableEc2Metadata", "true");
         credentials = Files.writeString(directory.resolve("credentials"),
                 "[default]\naws_access_key_id = dummy\naws_secret_access_key = dummy\n");
         http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        http.createContext("/", this::handle);
+        http.createContext("/", exchange -> {
+            HttpHandler scripted = script.poll();
+            (scripted == null ? (HttpHandler) this::handle : scripted).handle(exchange);
+        });
         http.start();
     }
 
@@ -43,7 +53,7 @@ final class S3Server implements AutoCloseable {
                 "--credentials-file", credentials.toString());
     }
 
-    private void handle(HttpExchange exchange) throws IOException {
+    void handle(HttpExchange exchange) throws IOException {
         String[] path = exchange.getRequestURI().getPath().split("/", 3);
         String key = path.length < 3 ? "" : path[2];
         if (!String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")).contains("Credential=dummy/")
@@ -54,9 +64,29 @@ final class S3Server implements AutoCloseable {
         } else if (key.isEmpty()) {
             send(exchange, 200, list(exchange.getRequestURI().getRawQuery()).getBytes(UTF_8));
         } else if (objects.containsKey(key)) {
-            send(exchange, 200, objects.get(key));
+            sendObject(exchange, objects.get(key), Integer.MAX_VALUE);
         } else {
             error(exchange, 404, "NoSuchKey");
+        }
+    }
+
+    /** Sends the requested range of an object, and breaks off after {@code maxBytes}. */
+    static void sendObject(HttpExchange exchange, byte[] data, int maxBytes) throws IOException {
+        sendRange(exchange, data, exchange.getRequestHeaders().getFirst("Range"), maxBytes);
+    }
+
+    /** @param range null for the whole object */
+    static void sendRange(HttpExchange exchange, byte[] data, String range, int maxBytes) throws IOException {
+        int start = range == null ? 0 : Integer.parseInt(range.replaceAll("\\D", ""));
+        exchange.getResponseHeaders().add("ETag", "\"" + Arrays.hashCode(data) + "\"");
+        if (range != null) {
+            exchange.getResponseHeaders().add("Content-Range",
+                    "bytes " + start + "-" + (data.length - 1) + "/" + data.length);
+        }
+        try (exchange) {
+            exchange.sendResponseHeaders(range == null ? 200 : 206, data.length - start);
+            exchange.getResponseBody().write(data, start, Math.min(maxBytes, data.length - start));
+            exchange.getResponseBody().flush();
         }
     }
 
@@ -83,11 +113,11 @@ final class S3Server implements AutoCloseable {
         return xml.append("</ListBucketResult>").toString();
     }
 
-    private static void error(HttpExchange exchange, int status, String code) throws IOException {
+    static void error(HttpExchange exchange, int status, String code) throws IOException {
         send(exchange, status, ("<Error><Code>" + code + "</Code><Message>failed</Message></Error>").getBytes(UTF_8));
     }
 
-    private static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
+    static void send(HttpExchange exchange, int status, byte[] body) throws IOException {
         try (exchange) {
             exchange.sendResponseHeaders(status, body.length);
             exchange.getResponseBody().write(body);
