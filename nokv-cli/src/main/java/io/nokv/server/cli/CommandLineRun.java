@@ -33,6 +33,10 @@ public final class CommandLineRun {
         line.setAbbreviatedOptionsAllowed(false);
         line.setParameterExceptionHandler(usageErrors(terminal));
         line.setExecutionExceptionHandler(failures(terminal));
+        line.setExecutionStrategy(parsed -> {
+            PathArguments.check(parsed);
+            return new CommandLine.RunLast().execute(parsed);
+        });
         return line.execute(arguments);
     }
 

@@ -45,7 +45,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
             365 * 86_400_000L);
 
     public NokvConfig {
-        data = text("data", data, "nokv-data");
+        data = LocalPath.field("data", text("data", data, "nokv-data"));
         store = store == null ? new StoreSection(null, null) : store;
         mount = text("mount", mount, "default");
         memoryBytes = MEMORY_BYTES.of(memoryBytes);
@@ -59,7 +59,7 @@ public record NokvConfig(String data, StoreSection store, String mount, Long mem
         http = http == null ? new HttpSection(null, null) : http;
         cluster = cluster == null ? new ClusterSection(null, null) : cluster;
         tls = tls == null ? new TlsSection(null, null, null, null) : tls;
-        adminPasswordFile = adminPasswordFile == null ? "" : adminPasswordFile;
+        adminPasswordFile = adminPasswordFile == null ? "" : LocalPath.field("adminPasswordFile", adminPasswordFile);
         insecure = insecure != null && insecure;
         log = log == null ? new LogSection(null, null, null, null) : log;
         users = users == null ? UsersSection.none() : users;

@@ -15,7 +15,7 @@ import java.net.InetSocketAddress;
 public record StoreSection(String url, String passwordFile, Boolean active, String peerAddress) {
     public StoreSection {
         url = url == null ? "" : url;
-        passwordFile = passwordFile == null ? "" : passwordFile;
+        passwordFile = passwordFile == null ? "" : LocalPath.field("store.passwordFile", passwordFile);
         if (url.isEmpty() && !passwordFile.isEmpty()) {
             throw new ConfigException("field \"store.passwordFile\" needs \"store.url\"");
         }

@@ -11,9 +11,9 @@ package io.nokv.server.config;
  */
 public record TlsSection(String certificate, String key, String authority, Boolean requireClientCertificate) {
     public TlsSection {
-        certificate = certificate == null ? "" : certificate;
-        key = key == null ? "" : key;
-        authority = authority == null ? "" : authority;
+        certificate = certificate == null ? "" : LocalPath.field("tls.certificate", certificate);
+        key = key == null ? "" : LocalPath.field("tls.key", key);
+        authority = authority == null ? "" : LocalPath.field("tls.authority", authority);
         requireClientCertificate = requireClientCertificate != null && requireClientCertificate;
         if (certificate.isEmpty() != key.isEmpty()) {
             throw new ConfigException("fields \"tls.certificate\" and \"tls.key\" must be set together");

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.jdbc.DatabaseLink;
 import io.nokv.jdbc.EmbeddedProvider;
 import io.nokv.server.config.ConfigException;
+import io.nokv.server.config.LocalPath;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
@@ -34,6 +35,11 @@ public final class EmbeddedDatabases implements EmbeddedProvider {
 
     @Override
     public DatabaseLink open(String kind, String target, Map<String, String> properties) throws SQLException {
+        boolean isPath = kind.equals("file") || (kind.equals("gateway") && target.endsWith(".json"));
+        String rejection = isPath ? LocalPath.rejection("the text after jdbc:nokv:" + kind + ":", target) : null;
+        if (rejection != null) {
+            throw new SQLException(rejection, CANNOT_OPEN);
+        }
         DatabaseOptions options = DatabaseOptions.defaults();
         try {
             if (kind.equals("gateway")) {

@@ -1,0 +1,41 @@
+package io.nokv.server.cli;
+
+import io.nokv.server.config.LocalPath;
+import io.nokv.server.s3.S3Address;
+import java.nio.file.Path;
+import java.util.Set;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** The check that no argument for a local path is a URL. It runs before every command, and recognizes such an argument by its type or label. */
+final class PathArguments {
+    private static final Set<String> LABELS = Set.of("FILE", "DIR", "DIR|FILE", "SRC");
+    /** The commands whose positional arguments can be {@code s3://} addresses. */
+    private static final Set<String> S3_READERS = Set.of("nokv import", "nokv load");
+
+    private PathArguments() {}
+
+    /** Throws {@link ParameterException} for the first URL that the command does not support. */
+    static void check(ParseResult parsed) {
+        for (ParseResult command = parsed; command != null; command = command.subcommand()) {
+            for (ArgSpec argument : command.matchedArgs()) {
+                if (LABELS.contains(argument.paramLabel()) || argument.auxiliaryTypes()[0] == Path.class) {
+                    check(command, argument);
+                }
+            }
+        }
+    }
+
+    private static void check(ParseResult command, ArgSpec argument) {
+        boolean readsS3 = argument.isPositional() && S3_READERS.contains(command.commandSpec().qualifiedName());
+        String name = argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+        for (String value : argument.originalStringValues()) {
+            String rejection = LocalPath.rejection(readsS3 ? "unless it starts with s3://, " + name : name, value);
+            if (rejection != null && !(readsS3 && S3Address.matches(value))) {
+                throw new ParameterException(command.commandSpec().commandLine(), rejection);
+            }
+        }
+    }
+}
