@@ -80,3 +80,17 @@ tests:
         eval_time: 10m
         exp_samples: [{ labels: '{alertname="NokvSlowDisk"}', value: 1 }]
       - { expr: ALERTS, eval_time: 25m, exp_samples: [] }
+
+  - name: a certificate that expires within two weeks, and a rejected renewal
+    interval: 1m
+    input_series:
+      - { series: 'nokv_tls_expiry_timestamp_seconds{job="j", instance="soon", file="certificate"}', values: "1000000x10" }
+      - { series: 'nokv_tls_expiry_timestamp_seconds{job="j", instance="later", file="certificate"}', values: "2000000x10" }
+      - { series: 'nokv_tls_reload_failed{job="j", instance="soon"}', values: "1x10" }
+      - { series: 'nokv_tls_reload_failed{job="j", instance="later"}', values: "1 1 0x8" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="NokvCertificateExpiresSoon", instance="soon"}', value: 1 }
+          - { labels: '{alertname="NokvCertificateRejected", instance="soon"}', value: 1 }

@@ -56,6 +56,15 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations: { summary: "Mount {{ $labels.mount }} uses {{ $value | humanizePercentage }} of its quota" }
+      - alert: NokvCertificateExpiresSoon
+        expr: nokv_tls_expiry_timestamp_seconds - time() < 14 * 86400
+        labels: { severity: warning }
+        annotations: { summary: "tls.{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}", description: "Replace the file; no restart is needed." }
+      - alert: NokvCertificateRejected
+        expr: nokv_tls_reload_failed == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations: { summary: "{{ $labels.instance }} rejects its changed TLS files and uses the previous ones", description: "Its log has the reason." }
       - alert: NokvReplicaBehind
         expr: max by (job, node) (nokv_cluster_behind_entries) > 10000
         for: 5m

@@ -487,7 +487,8 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         opened.register(console);
         try {
             http = OperatorEndpoint.start(address, tls == null ? null : tls.operators(), this::statsGroups,
-                    this::metrics, this::reasonNotReady, clients::mayAdminister, console);
+                    () -> metrics() + (tls == null ? "" : tls.metrics()), this::reasonNotReady, clients::mayAdminister,
+                    console);
             opened.register(http);
         } catch (IOException e) {
             throw new NokvException(FailureCode.IO_ERROR,

@@ -61,7 +61,8 @@ final class OperatorPort implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(config.listen(), config.http().port());
         try {
             endpoint = OperatorEndpoint.start(address, tls == null ? null : tls.operators(),
-                    () -> content.groups.get(), () -> content.metrics.get(), () -> content.readiness.reasonNotReady(),
+                    () -> content.groups.get(), () -> content.metrics.get() + (tls == null ? "" : tls.metrics()),
+                    () -> content.readiness.reasonNotReady(),
                     caller -> content.mayAdminister.test(caller), request -> content.pages.answer(request));
         } catch (IOException e) {
             throw new NokvException(FailureCode.IO_ERROR,

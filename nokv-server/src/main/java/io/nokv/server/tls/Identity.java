@@ -16,7 +16,9 @@ import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +36,24 @@ record Identity(X509Certificate[] chain, PrivateKey key) {
             throw unusable("the private key in " + key + " does not match the certificate in " + certificate, null);
         }
         return new Identity(chain, secret);
+    }
+
+    /** Returns the earliest expiry in the chain. */
+    Instant validUntil() {
+        return Arrays.stream(chain).map(one -> one.getNotAfter().toInstant()).min(Instant::compareTo).orElseThrow();
+    }
+
+    /** Describes the first certificate that has expired or is not valid yet, or returns null. */
+    static String outOfDate(Instant now, X509Certificate... certificates) {
+        for (X509Certificate one : certificates) {
+            String name = "the certificate " + one.getSubjectX500Principal().getName();
+            if (now.isAfter(one.getNotAfter().toInstant())) {
+                return name + " expired on " + one.getNotAfter().toInstant();
+            } else if (now.isBefore(one.getNotBefore().toInstant())) {
+                return name + " is not valid before " + one.getNotBefore().toInstant();
+            }
+        }
+        return null;
     }
 
     static X509Certificate[] certificates(Path file) {

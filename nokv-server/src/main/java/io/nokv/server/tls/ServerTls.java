@@ -15,12 +15,13 @@ import io.nokv.base.error.NokvException;
 import io.nokv.raft.transport.StoreCredentials;
 import io.nokv.server.config.TlsSection;
 import io.nokv.server.http.HttpTls;
+import io.nokv.server.metrics.Exposition;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -46,9 +47,7 @@ import javax.net.ssl.TrustManager;
 public final class ServerTls implements AutoCloseable {
     /** When the first of the configured certificates ends. NokvException when files cannot be used. */
     public static Instant validUntil(TlsSection config) {
-        Identity identity = Identity.read(Path.of(config.certificate()), Path.of(config.key()));
-        return Arrays.stream(identity.chain()).map(one -> one.getNotAfter().toInstant()).min(Instant::compareTo)
-                .orElseThrow();
+        return Identity.read(Path.of(config.certificate()), Path.of(config.key())).validUntil();
     }
 
     private static final System.Logger LOG = System.getLogger(ServerTls.class.getName());
@@ -63,7 +62,13 @@ public final class ServerTls implements AutoCloseable {
     private final KnownClients operators;
     /** For nodes, whose certificates also name a member of the cluster; null without an authority. */
     private final AdvancedTlsX509TrustManager nodes;
-    private List<FileTime> read = List.of();
+    /** The state of the files when they were last read. */
+    private List<String> read = List.of();
+    /** The identity in use; null only before the first read. */
+    private Identity identity;
+    private X509Certificate[] authorities = {};
+    /** The reason why the files are not the ones in use, or null. */
+    private String reloadFailure;
     /** Null unless the files are looked at again. */
     private ScheduledExecutorService looking;
 
@@ -87,7 +92,7 @@ public final class ServerTls implements AutoCloseable {
      */
     public static ServerTls read(TlsSection files, Supplier<Collection<String>> members) {
         ServerTls tls = new ServerTls(files, members);
-        tls.readIfChanged();
+        tls.readIfChanged(Instant.now());
         return tls;
     }
 
@@ -96,52 +101,98 @@ public final class ServerTls implements AutoCloseable {
         ServerTls tls = read(files, members);
         tls.looking = Executors
                 .newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("nokv-tls-files").factory());
-        tls.looking.scheduleWithFixedDelay(tls::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        tls.looking.scheduleWithFixedDelay(() -> tls.reload(Instant.now()), LOOK_MILLIS, LOOK_MILLIS,
+                TimeUnit.MILLISECONDS);
         return tls;
     }
 
-    private void look() {
+    /** Loads the files if they have changed. Logs a failure once, and keeps the previous files. */
+    synchronized void reload(Instant now) {
         try {
-            if (readIfChanged()) {
-                LOG.log(Level.INFO, "reloaded the TLS files");
+            if (readIfChanged(now)) {
+                reloadFailure = null;
+                LOG.log(Level.INFO, "reloaded the TLS files; the certificate expires on " + identity.validUntil());
             }
-        } catch (NokvException e) {
-            LOG.log(Level.WARNING, "the changed TLS files are invalid; keeping the previous ones: " + e.getMessage());
+        } catch (RuntimeException e) {
+            String reason = e instanceof NokvException ? e.getMessage() : e.toString();
+            if (!reason.equals(reloadFailure)) {
+                LOG.log(Level.WARNING, "the changed TLS files are invalid; keeping the previous ones: " + reason);
+            }
+            reloadFailure = reason;
         }
     }
 
-    /** Whether they had changed. */
-    synchronized boolean readIfChanged() {
-        List<FileTime> now = new ArrayList<>();
+    /** Returns whether the files had changed. Rejected files count as changed, because time or a chmod can make them usable. */
+    synchronized boolean readIfChanged(Instant now) {
+        List<String> previous = read;
+        read = List.of();
+        List<String> states = new ArrayList<>();
         for (String file : List.of(files.certificate(), files.key(), files.authority())) {
-            now.add(file.isEmpty() ? FileTime.fromMillis(0) : changed(Path.of(file)));
+            states.add(file.isEmpty() ? "" : state(Path.of(file)));
         }
-        if (now.equals(read)) {
-            return false;
+        boolean changed = !states.equals(previous);
+        if (changed) {
+            load(now);
         }
-        // Files that cannot be used are looked at again when they change.
-        read = now;
-        Identity identity = Identity.read(Path.of(files.certificate()), Path.of(files.key()));
-        try {
-            if (clients != null) {
-                X509Certificate[] authorities = Identity.certificates(Path.of(files.authority()));
-                clients.updateTrustCredentials(authorities);
-                nodes.updateTrustCredentials(authorities);
-                operators.update(authorities);
-            }
-        } catch (IOException | GeneralSecurityException e) {
-            throw Identity.unusable(files.authority() + ": " + e.getMessage(), e);
-        }
-        keys.updateIdentityCredentials(identity.chain(), identity.key());
-        return true;
+        read = states;
+        return changed;
     }
 
-    private static FileTime changed(Path file) {
+    private void load(Instant now) {
+        Identity next = Identity.read(Path.of(files.certificate()), Path.of(files.key()));
+        // Clients may not need an expired intermediate certificate, so one that was tolerated so far does not block a renewal.
+        boolean wasValid = identity != null && Identity.outOfDate(now, identity.chain()) == null;
+        checkDates(files.certificate(), Identity.outOfDate(now, next.chain()),
+                wasValid || (identity != null && Identity.outOfDate(now, next.chain()[0]) != null));
+        if (clients != null) {
+            X509Certificate[] trusted = Identity.certificates(Path.of(files.authority()));
+            checkDates(files.authority(), anyValid(trusted, now) ? null : Identity.outOfDate(now, trusted),
+                    anyValid(authorities, now));
+            try {
+                clients.updateTrustCredentials(trusted);
+                nodes.updateTrustCredentials(trusted);
+                operators.update(trusted);
+            } catch (IOException | GeneralSecurityException e) {
+                throw Identity.unusable(files.authority() + ": " + e.getMessage(), e);
+            }
+            authorities = trusted;
+        }
+        keys.updateIdentityCredentials(next.chain(), next.key());
+        identity = next;
+    }
+
+    private static boolean anyValid(X509Certificate[] certificates, Instant now) {
+        return Arrays.stream(certificates).anyMatch(one -> Identity.outOfDate(now, one) == null);
+    }
+
+    /** Rejects a file with a problem if there is a better one to keep, and otherwise logs the problem. */
+    private static void checkDates(String file, String problem, boolean keepPrevious) {
+        if (problem != null && keepPrevious) {
+            throw Identity.unusable(file + ": " + problem, null);
+        } else if (problem != null) {
+            LOG.log(Level.WARNING,
+                    file + ": " + problem + "; peers that verify it will not connect until you replace it");
+        }
+    }
+
+    private static String state(Path file) {
         try {
-            return Files.getLastModifiedTime(file);
+            BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            return attributes.lastModifiedTime() + " " + attributes.size() + " " + attributes.fileKey();
         } catch (IOException e) {
             throw Identity.unusable(file + ": no such file, or it cannot be read", e);
         }
+    }
+
+    /** Returns the metrics of the certificates in use. */
+    public synchronized String metrics() {
+        Exposition text = new Exposition().metric("nokv_tls_expiry_timestamp_seconds", "gauge",
+                "Unix time at which the certificate chain in use, or the last trusted authority, expires.")
+                .sample((double) identity.validUntil().getEpochSecond(), "file", "certificate");
+        Arrays.stream(authorities).mapToLong(one -> one.getNotAfter().toInstant().getEpochSecond()).max()
+                .ifPresent(last -> text.sample((double) last, "file", "authority"));
+        return text.metric("nokv_tls_reload_failed", "gauge", "1 while the changed TLS files are rejected.")
+                .sample(reloadFailure == null ? 0 : 1).toString();
     }
 
     /** Of the port for JDBC. */

@@ -36,7 +36,8 @@ class PathArgumentsTest {
     /** The labels of the text arguments that are no local paths. An argument with any other label must reject a URL. */
     private static final Set<String> OTHER_LABELS = Set.of("ACTION", "ADDRESS", "BYTES", "CHAR", "COLUMNS", "COMMAND",
             "FIELD=COLUMN", "FORMAT", "FROM", "HOST:PORT", "HOW", "MODE", "MOUNT", "MOUNT[:/PATH]", "N", "NAME",
-            "NAMES", "OPERATOR", "ORDER", "OWNER", "P", "PATH", "PREFIX", "READ_VERSION", "REGION", "ROLE", "ROOT_INODE", "SIZE", "SQL",
+            "NAMES", "OPERATOR", "ORDER", "OWNER", "P", "PATH", "PREFIX", "READ_VERSION", "REGION", "ROLE",
+            "ROOT_INODE", "SIZE", "SQL",
             "TEXT", "TIME", "TO", "UNIT", "URL", "VERSION", "ZONE");
     private static final Set<String> OTHER_FIELDS = Set.of("mount", "listen", "store.url", "store.peerAddress",
             "jdbc.dialect", "http.dataPages", "log.level", "log.format", "cluster.role");

@@ -21,6 +21,8 @@ import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.sql.api.Topology;
+import io.nokv.server.tls.Certificates;
+import io.nokv.server.tls.ServerTls;
 import io.nokv.testing.Tier;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -70,6 +72,7 @@ class MonitoringTest {
                     .send(HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + "/metrics")).build(),
                             BodyHandlers.ofString())
                     .body()
+                    + ServerTls.read(Certificates.withAuthority("server", false), List::of).metrics()
                     + ClusterMetrics.nodes(List.of(new Topology.Node(1, null, "LEADER", false, 0L, 0L, null)))
                     + ClusterMetrics.regions(List.of(new RegionStatus(1,
                             new RegionDescriptor(1, KeyRange.ALL, RegionEpoch.FIRST, List.of(new Peer(1, 1))), 1,

@@ -25,6 +25,10 @@ import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -35,6 +39,7 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,6 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Each port of a server takes TLS connections, and clients find out whom they speak to. */
 @Tag(Tier.INTEGRATION)
 class TlsServerTest {
+    private static final String EXPIRY = "nokv_tls_expiry_timestamp_seconds{file=\"certificate\"} ";
     private static final String ROOT = "sslrootcert=" + Certificates.file("ca.crt");
     private static final String OWN = "&sslcert=" + Certificates.file("client.crt") + "&sslkey="
             + Certificates.file("client.key");
@@ -196,17 +202,76 @@ class TlsServerTest {
     @Test
     void filesThatDoNotBelongTogetherAreNotTaken() throws IOException {
         ServerTls tls = ServerTls.read(copied("server"), List::of);
-        assertFalse(tls.readIfChanged());
+        assertFalse(tls.readIfChanged(Instant.now()));
         replace("renewed", "crt", 1);
-        NokvException half = assertThrows(NokvException.class, tls::readIfChanged);
+        NokvException half = assertThrows(NokvException.class, () -> tls.readIfChanged(Instant.now()));
         assertHas("does not match the certificate", half.getMessage());
         replace("renewed", "key", 1);
-        assertTrue(tls.readIfChanged());
+        assertTrue(tls.readIfChanged(Instant.now()));
         Files.writeString(directory.resolve("now.key"), "-----BEGIN RSA PRIVATE KEY-----\n");
         Files.setLastModifiedTime(directory.resolve("now.key"), FileTime.fromMillis(5_000));
-        assertHas("openssl pkcs8", assertThrows(NokvException.class, tls::readIfChanged).getMessage());
+        assertHas("openssl pkcs8",
+                assertThrows(NokvException.class, () -> tls.readIfChanged(Instant.now())).getMessage());
         Files.delete(directory.resolve("now.key"));
-        assertHas("now.key", assertThrows(NokvException.class, tls::readIfChanged).getMessage());
+        assertHas("now.key", assertThrows(NokvException.class, () -> tls.readIfChanged(Instant.now())).getMessage());
+    }
+
+    @Test
+    void anExpiredCertificateDoesNotReplaceAValidOne() throws Exception {
+        SSLContext trust = ClientTls.of(null, Certificates.file("ca.crt"), new TlsSection(null, null, null, null))
+                .http();
+        TlsSection files = copied("server");
+        long expiry = ServerTls.validUntil(files).getEpochSecond();
+        try (StandaloneServer server = start(files);
+                HttpClient http = HttpClient.newBuilder().sslContext(trust).build()) {
+            HttpRequest request = HttpRequest.newBuilder(URI.create("https://" + server.httpAddress() + "/metrics"))
+                    .build();
+            replace("expired", "crt", 1);
+            String metrics = Await.value("the rejection", () -> http.send(request, BodyHandlers.ofString()).body(),
+                    text -> text.contains("nokv_tls_reload_failed 1"));
+            assertHas(EXPIRY + expiry + "\n", metrics);
+            assertEquals("CN=server", shownBy(server));
+        }
+    }
+
+    @Test
+    void aCertificateIsLoadedWhenItBecomesValid() throws IOException {
+        ServerTls tls = ServerTls.read(copied("server"), List::of);
+        replace("future", "crt", 1);
+        assertHas("CN=future is not valid before 2100-01-01",
+                assertThrows(NokvException.class, () -> tls.readIfChanged(Instant.now())).getMessage());
+        tls.reload(Instant.now());
+        assertHas("nokv_tls_reload_failed 1", tls.metrics());
+        tls.reload(Instant.parse("2100-01-01T00:00:01Z"));
+        assertHas("nokv_tls_reload_failed 0", tls.metrics());
+        assertHas(EXPIRY + Instant.parse("2110-01-01T00:00:00Z").getEpochSecond(), tls.metrics());
+    }
+
+    @Test
+    void anExpiredAuthorityOrIntermediateIsNotLoaded() throws IOException {
+        TlsSection own = copied("server");
+        Path authority = Files.copy(Certificates.file("ca.crt"), directory.resolve("authority"));
+        ServerTls tls = ServerTls.read(new TlsSection(own.certificate(), own.key(), authority.toString(), null),
+                List::of);
+        String expired = Files.readString(Certificates.file("expired.crt"));
+        Files.writeString(authority, expired);
+        assertHas("authority: the certificate CN=expired expired on 2021-01-01",
+                assertThrows(NokvException.class, () -> tls.readIfChanged(Instant.now())).getMessage());
+        Files.writeString(authority, expired + Files.readString(Certificates.file("ca.crt")));
+        assertTrue(tls.readIfChanged(Instant.now()));
+        Files.writeString(Path.of(own.certificate()), Files.readString(Certificates.file("server.crt")) + expired);
+        assertHas("now.crt: the certificate CN=expired",
+                assertThrows(NokvException.class, () -> tls.readIfChanged(Instant.now())).getMessage());
+    }
+
+    @Test
+    void aServerThatStartedWithAnExpiredCertificateLoadsItsRenewal() throws IOException {
+        TlsSection files = copied("server");
+        replace("expired", "crt", 0);
+        ServerTls tls = ServerTls.read(files, List::of);
+        assertHas(EXPIRY + Instant.parse("2021-01-01T00:00:00Z").getEpochSecond(), tls.metrics());
+        replace("server", "crt", 0);
+        assertTrue(tls.readIfChanged(Instant.now()));
     }
 
     @Test
