@@ -39,17 +39,17 @@ import org.jspecify.annotations.Nullable;
 public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
     private final String comparison;
     private final boolean all;
-    private final boolean escapes;
+    private final Dialect dialect;
 
     /** An array, prepared for many values. {@code decides} tells whether an element makes ANY true or ALL false. */
     private record Prepared(boolean isEmpty, boolean hasNull, BiPredicate<Object, Frame> decides) {}
 
-    private ArrayQuantifier(String comparison, boolean all, boolean escapes) {
+    private ArrayQuantifier(String comparison, boolean all, Dialect dialect) {
         super(name(comparison, all), SqlKind.OTHER_FUNCTION, null, null, OperandTypes.VARIADIC,
                 SqlFunctionCategory.SYSTEM);
         this.comparison = comparison;
         this.all = all;
-        this.escapes = escapes;
+        this.dialect = dialect;
     }
 
     static String name(String comparison, boolean all) {
@@ -59,12 +59,12 @@ public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
     /** @param comparison the symbol of a comparison or of a regular expression match, or a form of LIKE */
     static Rule rule(String comparison, boolean all) {
         return (resolver, operands) -> {
-            List<RelDataType> types = new ArrayQuantifier(comparison, all, false).operandTypes(resolver, operands);
+            List<RelDataType> types = new ArrayQuantifier(comparison, all, Dialect.NOKV).operandTypes(resolver, operands);
             if (types == null) {
                 return null;
             }
             RelDataType array = resolver.type(DataTypes.of(types.get(1)).id().array());
-            ArrayQuantifier operator = new ArrayQuantifier(comparison, all, resolver.dialect() == Dialect.POSTGRESQL);
+            ArrayQuantifier operator = new ArrayQuantifier(comparison, all, Dialect.exact(resolver.types()));
             return new Resolution(
                     List.of(types.get(0),
                             operands.get(1).id() == Column.Type.VARCHAR ? resolver.typeOf(operands.get(1)) : array),
@@ -152,7 +152,7 @@ public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
 
     private BiPredicate<String, Frame> pattern(String pattern) {
         if (comparison.endsWith("LIKE")) {
-            Like like = Like.of(pattern, escapes ? "\\" : null, comparison.endsWith("ILIKE"));
+            Like like = Like.of(dialect == Dialect.NOKV_WITH_LIKE_ESCAPES ? Like.quoteLoneBackslashes(pattern) : pattern, dialect == Dialect.NOKV ? null : "\\", comparison.endsWith("ILIKE"));
             return (text, frame) -> like.matches(text, frame::tick);
         }
         Patterns.Cache cache = new Patterns.Cache();

@@ -280,7 +280,7 @@ final class Session implements SqlSession {
 
     @Override
     public void setSettings(Map<String, String> settings) {
-        plans.setDialect(Dialect.of(settings));
+        plans.setDialect(Dialect.of(settings, context.isOfPostgres()));
         context.setSettings(settings);
     }
 

@@ -61,6 +61,10 @@ final class SessionContext {
         settings = values;
     }
 
+    boolean isOfPostgres() {
+        return options.ofPostgres();
+    }
+
     void attach(Backend connection) {
         backend = connection;
     }

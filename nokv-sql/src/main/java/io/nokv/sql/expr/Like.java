@@ -66,6 +66,25 @@ public final class Like {
         return new Like(java.util.Arrays.copyOf(out, size), ignoreCase);
     }
 
+    /**
+     * Doubles each backslash that does not precede {@code _}, {@code %} or another backslash. With the backslash as the escape character, the
+     * result still matches the {@code \xnn} escapes of file names.
+     */
+    public static String quoteLoneBackslashes(String pattern) {
+        if (pattern.indexOf('\\') < 0) {
+            return pattern;
+        }
+        StringBuilder quoted = new StringBuilder();
+        for (int i = 0; i < pattern.length(); i++) {
+            quoted.append(pattern.charAt(i));
+            if (pattern.charAt(i) == '\\') {
+                boolean escapes = i + 1 < pattern.length() && "_%\\".indexOf(pattern.charAt(i + 1)) >= 0;
+                quoted.append(escapes ? pattern.charAt(++i) : '\\');
+            }
+        }
+        return quoted.toString();
+    }
+
     /** Returns whether the only wildcard is a final {@code %}. */
     public boolean isPrefix() {
         return java.util.Arrays.stream(pattern).filter(c -> c < 0).count() == 1

@@ -86,7 +86,7 @@ public final class SqlPlanner {
         try {
             OneStatement statement = new OneStatement(sql, declared, relations, cancelled, memory);
             StatementFragments fragments = new StatementFragments(
-                    new StatementFragments.Text(sql, declared, Dialect.of(grammar.types())), relations::areBuiltIn);
+                    new StatementFragments.Text(sql, declared, Dialect.exact(grammar.types())), relations::areBuiltIn);
             PlannedStatement planned = LargeStack
                     .call(() -> plain ? statement.plan() : fragments.collect(statement::plan))
                     .with(fragments, statement.locks, statement.usesPaths, statement.cheap);

@@ -149,7 +149,7 @@ final class EngineSession {
     void applySettings(Settings settings) {
         if (!settings.equals(applied)) {
             sql.setZone(settings.zone());
-            sql.setSettings(settings.all());
+            sql.setSettings(settings.chosen());
             applied = settings;
         }
     }

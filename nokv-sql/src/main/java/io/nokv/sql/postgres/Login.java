@@ -120,9 +120,11 @@ final class Login {
 
     /** Opens the session that the client wants and tells it so. */
     PostgresSession open(int process, int secret, Clock clock) {
-        Settings settings = applyOptions(parameters.getOrDefault("options", ""),
-                Settings.defaults(user(), options.statementTimeoutMillis()).with(Dialect.SETTING,
-                        List.of(options.dialect().label())));
+        Settings settings = Settings.defaults(user(), options.statementTimeoutMillis());
+        if (options.dialect() != Dialect.NOKV) {
+            settings = settings.with(Dialect.SETTING, List.of(options.dialect().label()));
+        }
+        settings = applyOptions(parameters.getOrDefault("options", ""), settings);
         for (Map.Entry<String, String> parameter : parameters.entrySet()) {
             if (!Set.of("user", "database", "replication", "options").contains(parameter.getKey())) {
                 settings = apply(parameter.getKey(), parameter.getValue(), settings);

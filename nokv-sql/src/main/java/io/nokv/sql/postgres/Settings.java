@@ -2,11 +2,13 @@ package io.nokv.sql.postgres;
 
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.ServerSettings;
+import io.nokv.sql.type.Dialect;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
@@ -29,6 +31,7 @@ final class Settings {
     private static final Map<String, String> LABELS = ServerSettings.values().keySet().stream()
             .collect(Collectors.toMap(name -> name.toLowerCase(Locale.ROOT), name -> name));
 
+    /** Has no dialect until one is chosen, because choosing {@code nokv} changes the meaning of LIKE. */
     private final Map<String, String> values;
     /** The level that the client requested. Every transaction runs at REPEATABLE READ, and SHOW says so. */
     private final String isolation;
@@ -55,6 +58,7 @@ final class Settings {
     static Settings defaults(String user, long timeoutMillis) {
         Map<String, String> values = new TreeMap<>();
         ServerSettings.values().forEach((name, value) -> values.put(name.toLowerCase(Locale.ROOT), value));
+        values.remove(Dialect.SETTING);
         values.put("session_authorization", user);
         values.put("statement_timeout", SettingRules.duration(timeoutMillis));
         return new Settings(values, "repeatable read", TimeZones.parse("UTC").id());
@@ -98,7 +102,7 @@ final class Settings {
     Settings withValueOf(String name, Settings other) {
         return name.equals("timezone")
                 ? new Settings(copyWith(name, other.get(name)), isolation, other.zone)
-                : put(name, name.equals(ISOLATION) ? other.isolation : other.get(name));
+                : put(name, name.equals(ISOLATION) ? other.isolation : other.values.get(name));
     }
 
     Settings withModesOf(Settings other) {
@@ -121,12 +125,12 @@ final class Settings {
         if (name.equals(ISOLATION)) {
             return value.equals(isolation) ? this : new Settings(new TreeMap<>(values), value, zone);
         }
-        return value.equals(get(name)) ? this : new Settings(copyWith(name, value), isolation, zone);
+        return Objects.equals(value, values.get(name)) ? this : new Settings(copyWith(name, value), isolation, zone);
     }
 
     private Map<String, String> copyWith(String name, String value) {
         Map<String, String> copy = new TreeMap<>(values);
-        copy.put(name, value);
+        copy.compute(name, (_, _) -> value);
         return copy;
     }
 
@@ -145,10 +149,16 @@ final class Settings {
     }
 
     String get(String name) {
-        return values.get(name);
+        return name.equals(Dialect.SETTING) ? Dialect.of(values, true).label() : values.get(name);
     }
 
+    /** Returns the values as SHOW ALL lists them. */
     Map<String, String> all() {
+        return copyWith(Dialect.SETTING, get(Dialect.SETTING));
+    }
+
+    /** Returns the values for the engine, which applies its own default if no dialect was chosen. */
+    Map<String, String> chosen() {
         return values;
     }
 

@@ -1,6 +1,7 @@
 package io.nokv.sql.type;
 
 import io.nokv.sql.error.SqlState;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
@@ -10,19 +11,29 @@ public enum Dialect {
     /** The results of earlier releases. */
     NOKV,
     /** PostgreSQL's results. */
-    POSTGRESQL;
+    POSTGRESQL,
+    /**
+     * The default of PostgreSQL's clients, which the setting cannot select. It is {@link #NOKV}, except that a backslash before {@code _},
+     * {@code %} or another backslash escapes in LIKE.
+     */
+    NOKV_WITH_LIKE_ESCAPES;
 
     /** The name of the session setting. */
     public static final String SETTING = "nokv.dialect";
 
     /** Returns the value of the setting that selects this dialect. */
     public String label() {
-        return name().toLowerCase(Locale.ROOT);
+        return base().name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the dialect that determines everything but the escapes of LIKE. */
+    public Dialect base() {
+        return this == NOKV_WITH_LIKE_ESCAPES ? NOKV : this;
     }
 
     /** Parses a value of the setting, or fails with 22023. */
     public static Dialect parse(String label) {
-        for (Dialect dialect : values()) {
+        for (Dialect dialect : List.of(NOKV, POSTGRESQL)) {
             if (dialect.name().equalsIgnoreCase(label)) {
                 return dialect;
             }
@@ -31,14 +42,19 @@ public enum Dialect {
                 .failure("invalid value for parameter \"" + SETTING + "\": \"" + label + "\"; use nokv or postgresql");
     }
 
-    /** Returns the dialect that a session's settings select. */
-    public static Dialect of(Map<String, String> settings) {
+    /** Returns the dialect that a session's settings select, or the default of its protocol if they select none. */
+    public static Dialect of(Map<String, String> settings, boolean ofPostgres) {
         String label = settings.get(SETTING);
-        return label == null ? NOKV : parse(label);
+        return label != null ? parse(label) : ofPostgres ? NOKV_WITH_LIKE_ESCAPES : NOKV;
+    }
+
+    /** Returns the {@linkplain #base base} dialect of the planner that owns the factory. */
+    public static Dialect of(RelDataTypeFactory types) {
+        return exact(types).base();
     }
 
     /** Returns the dialect of the planner that owns the factory. */
-    public static Dialect of(RelDataTypeFactory types) {
+    public static Dialect exact(RelDataTypeFactory types) {
         return types instanceof TypeFactory factory ? factory.dialect() : NOKV;
     }
 }

@@ -3,6 +3,7 @@ package io.nokv.sql.typing;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.expr.Like;
 import io.nokv.sql.expr.Literals;
 import io.nokv.sql.expr.Texts;
 import io.nokv.sql.expr.Values;
@@ -38,6 +39,9 @@ public final class ComparisonRules {
 
     private static final Resolution.Builder TRIM_PADDING = Computed.strict("RTRIM",
             arguments -> Texts.trim((String) arguments[0], " ", false, true));
+
+    private static final Resolution.Builder LIKE_PATTERN = Computed.strict("NOKV_LIKE_PATTERN",
+            arguments -> Like.quoteLoneBackslashes((String) arguments[0]));
 
     private ComparisonRules() {}
 
@@ -236,13 +240,25 @@ public final class ComparisonRules {
         };
     }
 
+    private static RexNode quoteLoneBackslashes(RexBuilder rex, RexNode pattern) {
+        String written = text(pattern);
+        RelDataType type = rex.getTypeFactory().createTypeWithNullability(
+                NamedType.of(rex.getTypeFactory(), Column.Type.VARCHAR), pattern.getType().isNullable());
+        if (written == null) {
+            return LIKE_PATTERN.build(rex, type, List.of(pattern));
+        }
+        String quoted = Like.quoteLoneBackslashes(written);
+        return quoted.equals(written) ? pattern : rex.makeLiteral(quoted, type, false);
+    }
+
     private static Resolution.Builder matching(SqlOperator operator) {
         return (rex, type, values) -> {
-            RexNode pattern = values.get(1);
+            Dialect dialect = Dialect.exact(rex.getTypeFactory());
+            RexNode pattern = values.size() == 2 && dialect == Dialect.NOKV_WITH_LIKE_ESCAPES
+                    ? quoteLoneBackslashes(rex, values.get(1))
+                    : values.get(1);
             String written = text(pattern);
-            String escape = values.size() > 2
-                    ? text(values.get(2))
-                    : Dialect.of(rex.getTypeFactory()) == Dialect.POSTGRESQL ? "\\" : "";
+            String escape = values.size() > 2 ? text(values.get(2)) : dialect == Dialect.NOKV ? "" : "\\";
             if (escape != null && escape.codePointCount(0, escape.length()) > 1) {
                 throw SqlState.INVALID_ESCAPE.failure("ESCAPE must be a single character, not '" + escape + "'");
             }

@@ -1,0 +1,103 @@
+package io.nokv.sql.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.nokv.fsmeta.exec.NamespaceUnderTest;
+import io.nokv.fsmeta.exec.TestStore;
+import io.nokv.sql.api.SqlEngine;
+import io.nokv.sql.api.SqlSession;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The meaning of a backslash in LIKE for a PostgreSQL client that has chosen no dialect. */
+final class LikeEscapesTest {
+    private static final List<String> NAMES = List.of("a%b", "a\\x5c_b", "a\\x5cb", "a\\xff", "a_b", "axb");
+    private static SqlUnderTest sql;
+    private static SqlSession postgres;
+
+    @BeforeAll
+    static void start() {
+        sql = SqlUnderTest.open(TestStore.KV);
+        postgres = sql.engine.open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester", null, ZoneOffset.UTC, true));
+        postgres.setSettings(Map.of());
+        NAMES.forEach(name -> sql.update("INSERT INTO files (path, type, size) VALUES (?, 'FILE', 1)", "/s/" + name + "/" + name));
+        sql.update("INSERT INTO files (path, type) SELECT '/other/' || i, 'FIFO' FROM generate_series(1, 300) i");
+        sql.update("CREATE INDEX by_name ON entries (name)");
+    }
+
+    @AfterAll
+    static void stop() {
+        postgres.close();
+        sql.close();
+    }
+
+    private static List<String> names(SqlSession session, String query, Object... parameters) {
+        return sql.rows(session, query, parameters).stream().map(SqlUnderTest::line).sorted().toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a\\_b      | a_b
+            a\\%b      | a%b
+            a_b        | a%b a_b axb
+            a\\_%      | a_b
+            a\\%%      | a%b
+            %\\_b      | a\\x5c_b a_b
+            a\\x5cb    | a\\x5cb
+            a\\\\x5cb  | a\\x5cb
+            a\\x5c\\_b | a\\x5c_b
+            a\\\\%     | a\\x5c_b a\\x5cb a\\xff
+            a\\x%      | a\\x5c_b a\\x5cb a\\xff
+            a\\xb      | ''
+            a\\        | ''
+            """)
+    void everyFormAndAccessPathAgrees(String pattern, String matches) {
+        List<String> expected = Stream.of(matches.split(" ")).filter(name -> !name.isEmpty()).toList();
+        String files = "SELECT name FROM files WHERE type = 'FILE' AND ";
+        for (String condition : List.of("name LIKE ?", "upper(name) ILIKE ?", "name ~~ ?", "NOT (name NOT LIKE ?)",
+                "(name NOT ILIKE ?) IS FALSE", "name LIKE ANY (ARRAY[?::text])", "NOT name NOT ILIKE ALL (ARRAY[?::text])",
+                "name LIKE substr(name, 1, 0) || ?", "path LIKE '/s/' || ? || '/%'")) {
+            assertEquals(expected, names(postgres, files + condition, pattern), condition);
+            assertEquals(expected, names(postgres, files + condition.replace("?", "'" + pattern + "'")), condition);
+        }
+        for (String query : List.of("SELECT name FROM entries WHERE type = 'FILE' AND name LIKE '#'",
+                "SELECT name FROM entries WHERE parent = INODE_OF('/s') AND name LIKE '#'",
+                "SELECT name FROM READDIRPLUS('/s') WHERE name LIKE '#'", files + "path LIKE '/s/#/%'")) {
+            assertEquals(expected, names(postgres, query.replace("#", pattern)), query);
+        }
+        assertEquals(List.of(Integer.toString(NAMES.size() - expected.size())),
+                names(postgres, "SELECT count(*) FROM files WHERE type = 'FILE' AND path NOT LIKE ?", "/s/" + pattern + "/%"));
+    }
+
+    @Test
+    void anEscapedPrefixStillLimitsTheScan() {
+        String count = "SELECT count(*), sum(size) FROM files WHERE path LIKE ";
+        assertEquals(List.of("1|1"), names(postgres, count + "'/s/a\\_b/%'"));
+        assertEquals(List.of("1|1"), names(postgres, count + "?", "/s/a\\_b/%"));
+        String plan = names(postgres, "EXPLAIN SELECT size FROM entries WHERE name LIKE 'a\\_%'").toString();
+        assertTrue(plan.contains("by_name"), plan);
+    }
+
+    @Test
+    void sessionsDoNotShareAPlanOrTheMeaningOfAView() {
+        sql.update("CREATE VIEW escaped AS SELECT name FROM READDIRPLUS('/s') WHERE name LIKE 'a\\%'");
+        for (String query : List.of("SELECT * FROM escaped", "SELECT name FROM READDIRPLUS('/s') WHERE name LIKE 'a\\%'")) {
+            assertEquals(List.of("a\\x5c_b", "a\\x5cb", "a\\xff"), names(sql.session, query));
+            assertEquals(List.of(), names(postgres, query));
+        }
+    }
+
+    @Test
+    void anExplicitEscapeDecidesAlone() {
+        assertEquals(List.of("true|false|NULL"),
+                names(postgres, "SELECT 'a\\b' LIKE 'a\\_' ESCAPE '', 'a\\b' LIKE 'a\\b' ESCAPE '\\', 'a' LIKE NULL"));
+    }
+}
