@@ -14,7 +14,6 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
-import org.apache.calcite.sql.SqlOrderBy;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.fun.SqlQuantifyOperator;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -71,13 +70,7 @@ public final class ArrayExpressions {
     /** Returns {@code (SELECT aggregate(value) FROM (query) rows (value))}. */
     private static SqlNode collected(SqlNode query, SqlParserPos written) {
         SqlParserPos position = written.withQuoting(false);
-        SqlNode rows = query;
-        if (query instanceof SqlOrderBy ordered && ordered.fetch == null) {
-            // Calcite keeps the order of a subquery only together with a limit.
-            rows = new SqlOrderBy(position, ordered.query, ordered.orderList, ordered.offset,
-                    SqlLiteral.createExactNumeric(Integer.toString(Integer.MAX_VALUE), position));
-        }
-        SqlNode from = SqlStdOperatorTable.AS.createCall(position, rows, new SqlIdentifier("nokv_rows", position),
+        SqlNode from = SqlStdOperatorTable.AS.createCall(position, query, new SqlIdentifier("nokv_rows", position),
                 new SqlIdentifier("nokv_value", position));
         SqlNode array = SqlStdOperatorTable.AS.createCall(position,
                 Trees.call(CollectingAggregate.Form.NOKV_ARRAY.name(),

@@ -59,7 +59,8 @@ public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
     /** @param comparison the symbol of a comparison or of a regular expression match, or a form of LIKE */
     static Rule rule(String comparison, boolean all) {
         return (resolver, operands) -> {
-            List<RelDataType> types = new ArrayQuantifier(comparison, all, Dialect.NOKV).operandTypes(resolver, operands);
+            List<RelDataType> types = new ArrayQuantifier(comparison, all, Dialect.NOKV).operandTypes(resolver,
+                    operands);
             if (types == null) {
                 return null;
             }
@@ -152,7 +153,9 @@ public final class ArrayQuantifier extends SqlFunction implements SelfCompiled {
 
     private BiPredicate<String, Frame> pattern(String pattern) {
         if (comparison.endsWith("LIKE")) {
-            Like like = Like.of(dialect == Dialect.NOKV_WITH_LIKE_ESCAPES ? Like.quoteLoneBackslashes(pattern) : pattern, dialect == Dialect.NOKV ? null : "\\", comparison.endsWith("ILIKE"));
+            Like like = Like.of(
+                    dialect == Dialect.NOKV_WITH_LIKE_ESCAPES ? Like.quoteLoneBackslashes(pattern) : pattern,
+                    dialect == Dialect.NOKV ? null : "\\", comparison.endsWith("ILIKE"));
             return (text, frame) -> like.matches(text, frame::tick);
         }
         Patterns.Cache cache = new Patterns.Cache();

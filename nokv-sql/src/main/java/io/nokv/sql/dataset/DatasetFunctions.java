@@ -7,7 +7,6 @@ import io.nokv.sql.exec.SessionRandom;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.Frame;
 import io.nokv.sql.expr.PathGlob;
-import io.nokv.sql.expr.SelfCompiled;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
@@ -15,20 +14,12 @@ import io.nokv.sql.typing.Resolution;
 import io.nokv.sql.typing.Signature;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.calcite.rex.RexCall;
-import org.apache.calcite.sql.SqlFunction;
-import org.apache.calcite.sql.SqlFunctionCategory;
-import org.apache.calcite.sql.SqlKind;
-import org.apache.calcite.sql.SqlOperator;
-import org.apache.calcite.sql.type.OperandTypes;
 
 /** The functions that select, shard and sample sets of files. */
 public final class DatasetFunctions {
     public static final String PATH_MATCHES = "PATH_MATCHES";
     /** The filter of TABLESAMPLE. Its arguments are the key of a row, a percentage, and optionally a seed. */
     public static final String SAMPLED = "nokv_sampled";
-    /** The planner's operator for {@code random()}. */
-    public static final SqlOperator RANDOM = new RandomOperator();
     private static final Column.Type TEXT = Column.Type.VARCHAR;
     private static final Column.Type DOUBLE = Column.Type.DOUBLE;
     private static final Column.Type BIGINT = Column.Type.BIGINT;
@@ -44,7 +35,8 @@ public final class DatasetFunctions {
         table.addTotal("HASHTEXT", Column.Type.INTEGER, List.of(TEXT), v -> (int) Hashes.jenkins((String) v[0], 0));
         table.addTotal("HASHTEXTEXTENDED", BIGINT, List.of(TEXT, BIGINT),
                 v -> Hashes.jenkins((String) v[0], Values.whole(v[1])));
-        table.add("RANDOM", Signature.of(DOUBLE, List.of(), Resolution.Builder.of(RANDOM)).asTotal());
+        table.add("RANDOM", Signature
+                .of(DOUBLE, List.of(), Computed.ofSession("RANDOM", (_, frame) -> random(frame).next())).asTotal());
         table.add("SETSEED", Signature.of(TEXT, List.of(DOUBLE), Computed.ofSession("SETSEED", (v, frame) -> {
             double seed = ((Number) v[0]).doubleValue();
             if (Double.isNaN(seed) || Math.abs(seed) > 1) {
@@ -92,26 +84,5 @@ public final class DatasetFunctions {
             long salt = SessionRandom.mix(Double.doubleToLongBits(given.doubleValue() + 0.0));
             return SessionRandom.fraction(SessionRandom.mix(hash ^ salt)) * 100 < percent.doubleValue();
         };
-    }
-
-    private static final class RandomOperator extends SqlFunction implements SelfCompiled {
-        RandomOperator() {
-            super("RANDOM", SqlKind.OTHER_FUNCTION, null, null, OperandTypes.NILADIC, SqlFunctionCategory.SYSTEM);
-        }
-
-        @Override
-        public boolean isDeterministic() {
-            return false;
-        }
-
-        @Override
-        public boolean isDynamicFunction() {
-            return true;
-        }
-
-        @Override
-        public Expr compile(RexCall call, List<Expr> operands) {
-            return (_, frame) -> random(frame).next();
-        }
     }
 }

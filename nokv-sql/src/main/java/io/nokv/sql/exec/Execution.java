@@ -82,6 +82,7 @@ public final class Execution implements Frame, AutoCloseable {
     private NamespaceView tables;
     private NamespaceView tablesOf;
     private final Map<Object, Object> states = new java.util.IdentityHashMap<>();
+    private final List<Runnable> closers = new ArrayList<>(0);
     private int ticks;
     private int freeCheckPoints;
     private IntConsumer rowLimit;
@@ -395,6 +396,11 @@ public final class Execution implements Frame, AutoCloseable {
         return (T) states.computeIfAbsent(owner, _ -> first.get());
     }
 
+    /** Registers an action that releases such a state when the execution closes. */
+    void onClose(Runnable action) {
+        closers.add(action);
+    }
+
     long monotonicNanos() {
         return clock.monotonicNanos();
     }
@@ -536,6 +542,8 @@ public final class Execution implements Frame, AutoCloseable {
 
     @Override
     public void close() {
+        closers.forEach(Runnable::run);
+        closers.clear();
         for (NamespaceView other : new ArrayList<>(otherViews.values())) {
             other.close();
         }

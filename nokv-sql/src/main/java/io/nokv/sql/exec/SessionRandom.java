@@ -8,8 +8,12 @@ public final class SessionRandom {
     private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
     private static final int FRACTION_BITS = 52;
 
-    /** A position in the sequence. */
-    public record State(long first, long second) {}
+    /**
+     * A position in the sequence.
+     *
+     * @param epoch the number of times that drawn numbers were kept
+     */
+    public record State(long first, long second, long epoch) {}
 
     private final Entropy entropy;
     private @Nullable State state;
@@ -19,12 +23,13 @@ public final class SessionRandom {
     }
 
     /** Restarts the sequence. The seed is between -1 and 1. */
-    public void setSeed(double seed) {
-        restore(seeded((long) (seed * ((1L << FRACTION_BITS) - 1))));
+    public synchronized void setSeed(double seed) {
+        state = seeded((long) (seed * ((1L << FRACTION_BITS) - 1)));
     }
 
-    private static State seeded(long seed) {
-        return new State(mix(seed + GOLDEN_GAMMA), mix(seed + GOLDEN_GAMMA + GOLDEN_GAMMA));
+    private State seeded(long seed) {
+        return new State(mix(seed + GOLDEN_GAMMA), mix(seed + GOLDEN_GAMMA + GOLDEN_GAMMA),
+                state == null ? 0 : state.epoch);
     }
 
     /** Returns the output function of SplitMix64. */
@@ -38,7 +43,7 @@ public final class SessionRandom {
     public synchronized double next() {
         State now = state == null ? seeded(entropy.nextLong()) : state;
         long both = now.first ^ now.second;
-        state = new State(Long.rotateLeft(now.first, 24) ^ both ^ (both << 16), Long.rotateLeft(both, 37));
+        state = new State(Long.rotateLeft(now.first, 24) ^ both ^ (both << 16), Long.rotateLeft(both, 37), now.epoch);
         return fraction(Long.rotateLeft(now.first * 5, 7) * 9);
     }
 
@@ -52,7 +57,17 @@ public final class SessionRandom {
         return state;
     }
 
+    /** Notes that the numbers drawn since a position stay in use, so that {@link #restore} must not repeat them. */
+    synchronized void keepDrawnSince(@Nullable State earlier) {
+        if (state != null && !state.equals(earlier)) {
+            state = new State(state.first, state.second, state.epoch + 1);
+        }
+    }
+
+    /** Returns to a position, unless numbers that were drawn since then stay in use. */
     public synchronized void restore(@Nullable State earlier) {
-        state = earlier;
+        if (state == null || state.epoch == (earlier == null ? 0 : earlier.epoch)) {
+            state = earlier;
+        }
     }
 }

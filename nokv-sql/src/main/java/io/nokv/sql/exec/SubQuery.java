@@ -65,7 +65,10 @@ public final class SubQuery implements Expr {
             answer = memo.grouped(groups, collector, x);
         }
         if (answer == null) {
+            SessionRandom random = x.terms().workspace().random();
+            SessionRandom.State position = random.state();
             answer = onDisk == null ? runAndCache(memo, key, x) : runOrSpill(onDisk, memo, key, x);
+            random.keepDrawnSince(position);
         }
         return answer.of(left);
     }

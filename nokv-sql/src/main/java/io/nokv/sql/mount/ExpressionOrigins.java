@@ -309,7 +309,7 @@ final class ExpressionOrigins {
                     return column.with(term);
                 }
             }
-            return column.with(variables.isEmpty() && !Paths.hasEffect(query.rel)
+            return column.with(variables.isEmpty() && !Paths.hasEffect(query.rel) && !Paths.isVolatile(query.rel)
                     ? new Term.Query(query)
                     : analysis.column(false));
         }

@@ -92,7 +92,8 @@ final class MountFacts {
             return;
         }
         if (!(rel instanceof LogicalProject project)) {
-            if (rel instanceof LogicalUnion || rel instanceof LogicalFilter || rel instanceof LogicalSort) {
+            if (rel instanceof LogicalUnion || rel instanceof LogicalFilter || rel instanceof LogicalSort
+                    || rel instanceof SameRows) {
                 rel.getInputs().forEach(input -> write(input, column, mountColumn));
             }
             return;
@@ -228,6 +229,7 @@ final class MountFacts {
                 yield out;
             }
             case TableSpool spool -> fields(spool.getInput());
+            case SameRows _ -> fields(rel.getInput(0));
             case LogicalUnion union -> setOperation(union, false, false);
             case LogicalIntersect intersect -> setOperation(intersect, true, true);
             case LogicalMinus minus -> setOperation(minus, true, false);

@@ -129,6 +129,23 @@ final class Paths {
                 || ownSubQueries(query).stream().anyMatch(inner -> hasEffect(inner.rel));
     }
 
+    /** Returns whether a copy of the query would call a volatile function again. The copies of a WITH query share one run. */
+    static boolean isVolatile(RelNode query) {
+        if (query instanceof SameRows) {
+            return false;
+        }
+        boolean[] found = new boolean[1];
+        query.accept(new RexShuttle() {
+            @Override
+            public RexNode visitCall(RexCall call) {
+                found[0] |= !call.getOperator().isDeterministic();
+                return super.visitCall(call);
+            }
+        });
+        return found[0] || query.getInputs().stream().anyMatch(Paths::isVolatile)
+                || ownSubQueries(query).stream().anyMatch(inner -> isVolatile(inner.rel));
+    }
+
     private static List<RexSubQuery> subQueries(RelNode query) {
         List<RexSubQuery> found = ownSubQueries(query);
         query.getInputs().forEach(input -> found.addAll(subQueries(input)));

@@ -119,6 +119,7 @@ final class RelationOrigins {
             }
             case RepeatUnion recursion -> recursion(recursion, context);
             case TableSpool spool -> rows(spool.getInput(), context);
+            case SameRows _ -> filterable(rel.getInput(0), context);
             default -> new Rows(rel.getRowType().getFieldList().stream()
                     .map(_ -> Value.of(analysis.column(false), Origin.UNKNOWN)).toList(), context.equalities,
                     Set.of(Version.UNKNOWN));

@@ -140,10 +140,12 @@ final class AggregateLowering {
         if (sorted || (group.length == 0 && calls.stream().noneMatch(Aggregate.Call::distinct))) {
             return aggregate;
         }
-        Operator bySorting = ExternalAggregate.of(rows, width, group, sets, calls);
+        boolean keepsOrder = input.ordering().requested()
+                && !calls.stream().allMatch(call -> call.mergeable() || call.distinct());
+        Operator bySorting = ExternalAggregate.of(rows, width, group, sets, calls, keepsOrder);
         Operator byPartitions = PartitionedAggregate.of(rows, inMemory,
                 partition -> new Spilling(new Aggregate(partition, group, sets, calls, false),
-                        ExternalAggregate.of(partition, width, group, sets, calls)),
+                        ExternalAggregate.of(partition, width, group, sets, calls, keepsOrder)),
                 bySorting, minRows);
         return new Spilling(aggregate, byPartitions == null ? bySorting : new Spilling(byPartitions, bySorting));
     }
@@ -197,7 +199,7 @@ final class AggregateLowering {
     }
 
     /** Sums of approximate numbers depend on the order in which they are added. */
-    private static boolean isMergeable(AggregateCall call) {
+    static boolean isMergeable(AggregateCall call) {
         return switch (call.getAggregation().getKind()) {
             case COUNT, MIN, MAX, BIT_AND, BIT_OR, BIT_XOR -> true;
             case AVG, STDDEV_POP, STDDEV_SAMP, VAR_POP, VAR_SAMP ->

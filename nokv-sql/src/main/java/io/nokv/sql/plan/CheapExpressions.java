@@ -16,7 +16,8 @@ final class CheapExpressions extends RelHomogeneousShuttle {
     private static final Set<SqlKind> KINDS = EnumSet.of(SqlKind.CASE, SqlKind.COALESCE, SqlKind.SEARCH,
             SqlKind.IS_FALSE, SqlKind.IS_NOT_FALSE, SqlKind.IS_DISTINCT_FROM, SqlKind.IS_NOT_DISTINCT_FROM);
     /** The time of these grows with their arguments. */
-    private static final Set<String> LINEAR = Set.of("||", "->", "->>", "LIKE", "NOKV_LIKE_PATTERN", "JSONB_BUILD_OBJECT");
+    private static final Set<String> LINEAR = Set.of("||", "->", "->>", "LIKE", "NOKV_LIKE_PATTERN",
+            "JSONB_BUILD_OBJECT");
     /** Each concatenation can double the size of a value. */
     private static final int MAX_LINEAR_CALLS = 8;
     private static final Set<String> FUNCTIONS = Set.of("CAST", "NOKV_CASE", "NOKV_COUNT", "NOW", "CURRENT_TIMESTAMP",

@@ -6,9 +6,10 @@ import io.nokv.sql.expr.Conditions;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.OuterValue;
 import io.nokv.sql.parse.FunctionOperator;
+import io.nokv.sql.row.RowComparison;
 import io.nokv.sql.typing.Computed;
 import io.nokv.sql.typing.FunctionTable;
-import io.nokv.sql.row.RowComparison;
+import io.nokv.sql.typing.VolatileCall;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,12 @@ final class ExprText {
         }
         if (call.getOperator() instanceof SubPlan subPlan) {
             return subPlan.form(o.stream().map(this::of).toList());
+        }
+        if (call.getOperator() instanceof VolatileCall written) {
+            return written.functionName().toLowerCase(java.util.Locale.ROOT) + "(" + all(o, ", ") + ")";
+        }
+        if (call.getOperator().equals(VolatileColumns.NEW_ROW)) {
+            return of(o.getFirst());
         }
         if (call.getOperator() instanceof RowComparison rows) {
             return "(" + all(Util.quotientList(o, 2, 0), ", ") + ") " + rows.comparison().sql + " ("

@@ -16,6 +16,7 @@ import io.nokv.sql.spill.ExternalJoin;
 import io.nokv.sql.spill.Spilling;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.calcite.plan.RelOptUtil;
@@ -29,6 +30,7 @@ import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
+import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.util.ImmutableBitSet;
@@ -158,8 +160,9 @@ final class JoinLowering {
             alone.add(input(input.rel, input.offset));
         }
         List<Integer> open = new ArrayList<>(IntStream.range(0, inputs.size()).boxed().toList());
-        int first = open.stream().min((a, b) -> Double.compare(alone.get(a).rows(), alone.get(b).rows()))
-                .orElseThrow();
+        // The rows come in the order of the first input, so that is a sorted one if possible.
+        int first = open.stream().min(Comparator.<Integer, Boolean>comparing(i -> !alone.get(i).ordering().requested())
+                .thenComparingDouble(i -> alone.get(i).rows())).orElseThrow();
         open.remove((Integer) first);
         PlanNode current = alone.get(first);
         // By field of the whole join: where it is in the current rows, or -1.
@@ -231,7 +234,8 @@ final class JoinLowering {
     private Choice choose(PlanNode left, RelNode right, PlanNode alone, JoinKind kind,
             List<RexNode> conditions) {
         HashKeys keys = HashKeys.of(conditions, left.fields(), lowering.isPlain());
-        LeafQuery query = kind == JoinKind.FULL || lowering.isPlain() ? null : LeafQuery.of(right);
+        LeafQuery query = kind == JoinKind.FULL || lowering.isPlain()
+                || !conditions.stream().allMatch(RexUtil::isDeterministic) ? null : LeafQuery.of(right);
         if (query == null || !(query.leaf() instanceof LeafQuery.TableLeaf leaf)) {
             return hash(left, alone, kind, keys, null);
         }
@@ -433,7 +437,7 @@ final class JoinLowering {
         Expr checked = keys.checked().isEmpty() ? null : LeafLowering.conjunction(keys.checked(), ExprCompiler.plain());
         Operator external = new ExternalJoin(left.operator(), right.operator(), compiled, left.fields(), right.fields(),
                 kind,
-                checked, kind != JoinKind.FULL && !left.ordering().ascending().isEmpty());
+                checked, kind != JoinKind.FULL && left.ordering().mustBeKept());
         Operator join = new Spilling(
                 new HashJoin(left.operator(), right.operator(), lookup == null ? null : lookup.lookup,
                         compiled, left.fields(), right.fields(), kind, checked),

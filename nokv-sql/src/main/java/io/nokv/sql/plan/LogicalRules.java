@@ -45,7 +45,8 @@ final class LogicalRules {
     /** One table: constants folded, filters and projections merged, nothing read when nothing can match. */
     static final HepProgram SIMPLE = HepProgram.builder()
             .addRuleCollection(List.of(FILTER_REDUCE_EXPRESSIONS, PROJECT_REDUCE_EXPRESSIONS,
-                    CoreRules.FILTER_PROJECT_TRANSPOSE, CoreRules.FILTER_MERGE, CoreRules.PROJECT_MERGE,
+                    CoreRules.FILTER_PROJECT_TRANSPOSE, CoreRules.FILTER_SORT_TRANSPOSE, CoreRules.FILTER_MERGE,
+                    CoreRules.PROJECT_MERGE,
                     FILTER_AGGREGATE_TRANSPOSE, PruneEmptyRules.FILTER_INSTANCE,
                     PruneEmptyRules.PROJECT_INSTANCE, PruneEmptyRules.SORT_INSTANCE,
                     PruneEmptyRules.SORT_FETCH_ZERO_INSTANCE))
@@ -55,7 +56,8 @@ final class LogicalRules {
     static final HepProgram FULL = HepProgram.builder()
             .addRuleCollection(List.of(FILTER_REDUCE_EXPRESSIONS, PROJECT_REDUCE_EXPRESSIONS,
                     JOIN_REDUCE_EXPRESSIONS, CoreRules.FILTER_INTO_JOIN, CoreRules.JOIN_CONDITION_PUSH,
-                    CoreRules.FILTER_PROJECT_TRANSPOSE, CoreRules.FILTER_MERGE, CoreRules.PROJECT_MERGE,
+                    CoreRules.FILTER_PROJECT_TRANSPOSE, CoreRules.FILTER_SORT_TRANSPOSE, CoreRules.FILTER_MERGE,
+                    CoreRules.PROJECT_MERGE,
                     FILTER_AGGREGATE_TRANSPOSE, CoreRules.FILTER_SET_OP_TRANSPOSE,
                     CoreRules.FILTER_CORRELATE, CoreRules.UNION_MERGE, PruneEmptyRules.FILTER_INSTANCE,
                     PruneEmptyRules.PROJECT_INSTANCE, PruneEmptyRules.SORT_INSTANCE,

@@ -128,7 +128,9 @@ final class Lowering {
         if (plans == null) {
             PlanNode single = optimised(subPlan.rel());
             plans = new SubPlans(single,
-                    plain ? null : SubPlanGroups.of(subPlan.rel(), subPlan.slot(), single, this));
+                    plain || !subPlan.isDeterministic()
+                            ? null
+                            : SubPlanGroups.of(subPlan.rel(), subPlan.slot(), single, this));
             subPlans.put(subPlan.number(), plans);
         }
         return plans;
@@ -189,7 +191,9 @@ final class Lowering {
                         scan.getRowType(), SET_ROWS, RowOrdering.NONE,
                         unnest.scan(compiler().compileAll(call.getOperands())));
             case LockingRel locking -> locking.lower(this);
-            case RandomColumns random -> random.lower(this, needed);
+            case VolatileColumns columns -> columns.lower(this, needed);
+            case WithQuery with -> with.lower(this, needed);
+            case WithScope scope -> scope.lower(this, needed);
             case TableScan scan when TempLowering.applies(scan) -> TempLowering.lower(scan, List.of(), needed);
             case RepeatUnion recursion -> recursion(recursion);
             case TableSpool spool -> lower(spool.getInput());
@@ -285,13 +289,15 @@ final class Lowering {
                         : RegionScan.firstRows(input.operator(), input.ordering().satisfies(order) ? null : order,
                                 offset, fetch, shown(order, input) + limits);
         if (input.ordering().satisfies(order)) {
+            RowOrdering ordering = order.keys().isEmpty() ? input.ordering() : input.ordering().asRequested();
             return offset == null && fetch == null
-                    ? input
-                    : new PlanNode("Limit", limits.strip(), List.of(input), sort.getRowType(), rows, input.ordering(),
+                    ? new PlanNode(input.name(), input.detail(), input.inputs(), input.type(), rows, ordering,
+                            input.operator())
+                    : new PlanNode("Limit", limits.strip(), List.of(input), sort.getRowType(), rows, ordering,
                             RowOperators.limit(first, offset, fetch));
         }
         return new PlanNode(fetch == null ? "Sort" : "TopN", shown(order, input) + limits, List.of(input),
-                sort.getRowType(), rows, RowOrdering.NONE, new Spilling(new Sort(first, order, offset, fetch),
+                sort.getRowType(), rows, RowOrdering.REQUESTED, new Spilling(new Sort(first, order, offset, fetch),
                         RowOperators.limit(new ExternalSort(input.operator(), order), offset, fetch)));
     }
 
@@ -323,7 +329,7 @@ final class Lowering {
                 ? new LimitWithTies(RowOperators.limit(sorted, offset, null), order, rows)
                 : RowOperators.limit(sorted, offset, rows);
         return new PlanNode("TopN", detail, List.of(input), sort.getRowType(), Math.min(input.rows(), 100),
-                RowOrdering.NONE, new Spilling(chosen, external));
+                RowOrdering.REQUESTED, new Spilling(chosen, external));
     }
 
     private PlanNode lateral(Lateral lateral, ImmutableBitSet needed) {
@@ -350,7 +356,10 @@ final class Lowering {
     private PlanNode union(LogicalUnion union) {
         List<PlanNode> inputs = union.getInputs().stream().map(this::lower).toList();
         PlanNode all = new PlanNode("UnionAll", "", inputs, union.getRowType(),
-                inputs.stream().mapToDouble(PlanNode::rows).sum(), RowOrdering.NONE,
+                inputs.stream().mapToDouble(PlanNode::rows).sum(),
+                inputs.stream().anyMatch(input -> input.ordering().requested())
+                        ? RowOrdering.REQUESTED
+                        : RowOrdering.NONE,
                 RowOperators.unionAll(inputs.stream().map(PlanNode::operator).toList()));
         ImmutableBitSet fields = ImmutableBitSet.range(all.fields());
         return union.all ? all : AggregateLowering.lower(List.of(), fields, List.of(fields), all, union.getRowType());
@@ -382,7 +391,7 @@ final class Lowering {
             PlanNode right = lower(input);
             boolean intersect = operation.kind == SqlKind.INTERSECT;
             ExternalSetOperation external = new ExternalSetOperation(result.fields(), intersect, operation.all,
-                    !result.ordering().ascending().isEmpty());
+                    result.ordering().mustBeKept());
             Operator inMemory = new SetOperation(result.operator(), right.operator(), intersect, operation.all,
                     external::over);
             result = new PlanNode(name + (operation.all ? "All" : ""), "", List.of(result, right),

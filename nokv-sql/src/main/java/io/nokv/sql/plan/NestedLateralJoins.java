@@ -1,5 +1,6 @@
 package io.nokv.sql.plan;
 
+import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.OuterValue;
 import java.util.ArrayDeque;
@@ -171,8 +172,7 @@ final class NestedLateralJoins {
             return null;
         }
         if (type.generatesNullsOnLeft()) {
-            throw SqlState.INVALID_COLUMN_REFERENCE
-                    .failure("a lateral item cannot refer to the left side of a right or full join");
+            throw referenceToOptionalSide();
         }
         int width = left.getRowType().getFieldCount();
         RexNode onRight = condition.accept(new RexShuttle() {
@@ -194,6 +194,11 @@ final class NestedLateralJoins {
         });
         return LogicalCorrelate.create(left, onRight.isAlwaysTrue() ? right : LogicalFilter.create(right, onRight),
                 List.of(), variable, at.usedColumns.build(), type);
+    }
+
+    static SqlFailure referenceToOptionalSide() {
+        return SqlState.INVALID_COLUMN_REFERENCE
+                .failure("a lateral item cannot refer to the left side of a right or full join");
     }
 
     /** Returns the converted statement with each reference replaced by a field of its join's correlation variable. */

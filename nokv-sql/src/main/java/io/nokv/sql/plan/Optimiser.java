@@ -27,9 +27,8 @@ final class Optimiser {
         this.plain = plain;
     }
 
-    RelNode optimise(RelNode given) {
-        RelNode rel = RandomColumns.extract(given);
-        RelNode joined = plain ? rel : rel.accept(new SubQueryJoins(cluster.getRexBuilder()));
+    RelNode optimise(RelNode rel) {
+        RelNode joined = plain ? rel : InnerOrders.place(rel.accept(new SubQueryJoins(cluster.getRexBuilder())), true);
         Shape shape = new Shape();
         joined.accept(shape);
         RelNode optimised = plain

@@ -17,7 +17,7 @@ final class Portability {
     /** The functions that read the namespace with the user's rights, or use the session's random numbers. */
     private static final Set<String> READING = Set.of("PATH_OF", "INODE_OF", "NOKV_INODE_IN", "NOKV_INODE_BESIDE",
             "NOKV_INODE_FOR", "NOKV_VERSION_AT",
-            "NOKV_ONLY_MOUNT", "VERSION_OF", "VERSION", "SNAPSHOT_EXPIRY", "RANDOM", "SETSEED",
+            "NOKV_ONLY_MOUNT", "VERSION_OF", "VERSION", "SNAPSHOT_EXPIRY",
             DatasetFunctions.SAMPLED);
 
     private Portability() {}
@@ -27,7 +27,7 @@ final class Portability {
             case null -> true;
             case RexInputRef _,RexLiteral _ -> true;
             case RexDynamicParam parameter -> !(parameter instanceof OuterValue);
-            case RexCall call -> !(call.getOperator() instanceof SubPlan)
+            case RexCall call -> !(call.getOperator() instanceof SubPlan) && call.getOperator().isDeterministic()
                     && !(call.getOperator() instanceof Computed computed && computed.readsCatalog())
                     && !READING.contains(call.getOperator().getName()) && arePortable(call.getOperands());
             default -> false;

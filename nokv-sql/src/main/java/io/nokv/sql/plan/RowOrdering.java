@@ -10,9 +10,24 @@ import org.apache.calcite.util.ImmutableBitSet;
  *
  * @param ascending fields by which the rows ascend; none of them is ever NULL
  * @param constant fields with one value in all rows
+ * @param requested whether an ORDER BY determined the order, which operators must then keep even when they spill
  */
-record RowOrdering(List<Integer> ascending, ImmutableBitSet constant) {
+record RowOrdering(List<Integer> ascending, ImmutableBitSet constant, boolean requested) {
     static final RowOrdering NONE = new RowOrdering(List.of(), ImmutableBitSet.of());
+    static final RowOrdering REQUESTED = NONE.asRequested();
+
+    RowOrdering(List<Integer> ascending, ImmutableBitSet constant) {
+        this(ascending, constant, false);
+    }
+
+    RowOrdering asRequested() {
+        return new RowOrdering(ascending, constant, true);
+    }
+
+    /** Returns whether a later operator or the user may rely on the order. */
+    boolean mustBeKept() {
+        return requested || !ascending.isEmpty();
+    }
 
     /** Whether rows in this order need no sort. */
     boolean satisfies(RowOrder wanted) {
@@ -67,7 +82,7 @@ record RowOrdering(List<Integer> ascending, ImmutableBitSet constant) {
                 constants.set(i);
             }
         }
-        return new RowOrdering(List.copyOf(out), constants.build());
+        return new RowOrdering(List.copyOf(out), constants.build(), requested);
     }
 
     private static int indexOf(int[] source, int field) {

@@ -306,12 +306,13 @@ public final class SqlPlanner {
             MountScope.Scoped scoped = rewritten.change() != null && rewritten.change().temporary() != null
                     ? MountScope.apply(converted.rel, null, null, grammar.catalog())
                     : MountScope.apply(converted.rel, rewritten.change(), rewritten.rows(), grammar.catalog());
-            RelRoot root = converted.withRel(scoped.rel());
+            RelRoot root = converted.withRel(converter.withQueries.share(scoped.rel(), plain));
             deadline.check();
             Optimiser optimiser = new Optimiser(cluster, this::run, plain);
             Lowering lowering = new Lowering(grammar.types(), optimiser::optimise, plain);
             RelNode lifted = new SubPlans(lowering, cluster.getRexBuilder()).lift(root.rel);
-            RelNode optimised = optimiser.optimise(root.withRel(lifted).project());
+            RelNode optimised = optimiser.optimise(
+                    root.withRel(lifted).project().accept(new VolatileExtraction(lowering, cluster.getRexBuilder())));
             PlanNode plan = lowering.lower(optimised).guardedBy(ExprCompiler.plain().compileAll(scoped.guards()));
             deadline.check();
             return new Converted(plan, lowering, type, origins, parameters,

@@ -6,6 +6,7 @@ import io.nokv.sql.exec.SubQueryAnswer;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.SelfCompiled;
 import io.nokv.sql.spill.SortedRows;
+import io.nokv.sql.typing.VolatileCall;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -24,18 +25,31 @@ import org.apache.calcite.sql.type.ReturnTypes;
  * copies expressions it is a call like any other.
  */
 final class SubPlan extends SqlFunction implements SelfCompiled {
+    /** How often the subquery must run. */
+    enum Runs {
+        /** It is not volatile, so its results may be cached or computed again. */
+        ANY,
+        /** It is volatile and reads no outer row. */
+        ONCE,
+        /** The same, inside a query that runs for each row of another. As a part of a join, it would run again each time. */
+        ONCE_IN_LOOP,
+        /** It is volatile and reads an outer row. */
+        EVERY_ROW
+    }
+
     private final Lowering lowering;
     private final int number;
     private final SqlOperator form;
     private final RelNode rel;
     private final int slot;
     private final int compared;
+    private final Runs runs;
 
     /**
      * @param form EXISTS, IN, SOME with a comparison, UNIQUE or the scalar subquery
      * @param compared how many operands are compared with the rows
      */
-    SubPlan(Lowering lowering, int number, SqlOperator form, RelNode rel, int slot, int compared) {
+    SubPlan(Lowering lowering, int number, SqlOperator form, RelNode rel, int slot, int compared, Runs runs) {
         super("SUBPLAN " + number, SqlKind.OTHER_FUNCTION, ReturnTypes.BOOLEAN_NULLABLE, null, OperandTypes.VARIADIC,
                 SqlFunctionCategory.SYSTEM);
         this.lowering = lowering;
@@ -44,6 +58,7 @@ final class SubPlan extends SqlFunction implements SelfCompiled {
         this.rel = rel;
         this.slot = slot;
         this.compared = compared;
+        this.runs = runs;
     }
 
     int number() {
@@ -80,6 +95,16 @@ final class SubPlan extends SqlFunction implements SelfCompiled {
         return compared;
     }
 
+    /** Returns whether a join may replace the subquery. */
+    boolean mayJoin() {
+        return runs == Runs.ANY || runs == Runs.ONCE;
+    }
+
+    @Override
+    public boolean isDeterministic() {
+        return runs != Runs.EVERY_ROW;
+    }
+
     /** It reads tables: nobody may compute it while planning. */
     @Override
     public boolean isDynamicFunction() {
@@ -93,9 +118,10 @@ final class SubPlan extends SqlFunction implements SelfCompiled {
         SubQuery.SortedPlan onDisk = form() == SqlKind.IN && operands.size() == compared
                 ? new SubQuery.SortedPlan(SortedRows.firstOfEach(plans.single().operator(), order, compared), order)
                 : null;
-        return new SubQuery(plans.single().operator(), slot, collector(), operands.subList(0, compared),
-                operands.subList(compared, operands.size()), !lowering.isPlain(),
+        Expr value = new SubQuery(plans.single().operator(), slot, collector(), operands.subList(0, compared),
+                operands.subList(compared, operands.size()), runs == Runs.ANY ? !lowering.isPlain() : isDeterministic(),
                 plans.groups() == null ? null : plans.groups().groups(), onDisk);
+        return isDeterministic() ? value : VolatileCall.oncePerRow(this, value);
     }
 
     private Supplier<SubQueryAnswer.Collector> collector() {

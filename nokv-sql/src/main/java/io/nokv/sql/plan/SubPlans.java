@@ -57,9 +57,17 @@ final class SubPlans {
             return LockingRel.of(sort, locking);
         }
         return withoutVariables(lifted.accept(new RexShuttle() {
+            /** CASE, BETWEEN and NULLIF copy their operand. The copies of a volatile subquery become one call. */
+            private final Map<List<Object>, RexNode> calls = new HashMap<>();
+
             @Override
-            public RexNode visitSubQuery(RexSubQuery subQuery) {
-                return call((RexSubQuery) super.visitSubQuery(subQuery), lifted, outer);
+            public RexNode visitSubQuery(RexSubQuery written) {
+                RexSubQuery subQuery = (RexSubQuery) super.visitSubQuery(written);
+                List<Object> sources = Volatility.writtenIn(subQuery.rel);
+                return sources.isEmpty()
+                        ? call(subQuery, lifted, outer)
+                        : calls.computeIfAbsent(List.of(subQuery.getOperator(), subQuery.getOperands(), sources),
+                                _ -> call(subQuery, lifted, outer));
             }
         }));
     }
@@ -101,7 +109,14 @@ final class SubPlans {
             // It looks at no field.
             bound = LogicalProject.create(bound, List.of(), List.of(rex.makeLiteral(true)), List.of("found"), Set.of());
         }
-        SubPlan plan = new SubPlan(lowering, ++made, subQuery.getOperator(), bound, slot, compared);
+        SubPlan.Runs runs = !Volatility.differsBetweenRuns(subQuery.rel)
+                ? SubPlan.Runs.ANY
+                : operands.size() > compared
+                        ? SubPlan.Runs.EVERY_ROW
+                        : outer.isEmpty() ? SubPlan.Runs.ONCE : SubPlan.Runs.ONCE_IN_LOOP;
+        bound = bound.accept(new VolatileExtraction(lowering, rex));
+        SubPlan plan = new SubPlan(lowering, ++made, subQuery.getOperator(),
+                lowering.isPlain() ? bound : InnerOrders.place(bound, false), slot, compared, runs);
         return rex.makeCall(subQuery.getType(), plan, operands);
     }
 

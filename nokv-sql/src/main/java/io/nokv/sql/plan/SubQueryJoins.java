@@ -58,7 +58,7 @@ final class SubQueryJoins extends RelHomogeneousShuttle {
     private RelNode join(RelNode left, RexNode term) {
         boolean negated = term.getKind() == SqlKind.NOT;
         RexNode condition = negated ? ((RexCall) term).getOperands().getFirst() : term;
-        if (!(condition instanceof RexCall call) || !(call.getOperator() instanceof SubPlan plan)) {
+        if (!(condition instanceof RexCall call) || !(call.getOperator() instanceof SubPlan plan) || !plan.mayJoin()) {
             return null;
         }
         boolean in = plan.form() == SqlKind.IN && !(negated && call.getType().isNullable());

@@ -20,6 +20,7 @@ import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.prepare.CalciteCatalogReader;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelRoot;
+import org.apache.calcite.rel.core.Correlate;
 import org.apache.calcite.rel.core.JoinRelType;
 import org.apache.calcite.rel.core.RepeatUnion;
 import org.apache.calcite.rel.core.SetOp;
@@ -42,6 +43,8 @@ import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlUtil;
+import org.apache.calcite.sql.SqlWith;
+import org.apache.calcite.sql.SqlWithItem;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql.parser.SqlParserPos;
 import org.apache.calcite.sql.type.SqlTypeName;
@@ -55,7 +58,7 @@ import org.apache.calcite.tools.RelBuilderFactory;
  */
 final class TimedConverter extends SqlToRelConverter {
     private static final Config CONFIG = config().withExpand(false).withTrimUnusedFields(true)
-            .withInSubQueryThreshold(Integer.MAX_VALUE);
+            .withInSubQueryThreshold(Integer.MAX_VALUE).withRemoveSortInSubQuery(false);
 
     private static final Set<SqlKind> QUANTIFIED = Set.of(SqlKind.IN, SqlKind.NOT_IN, SqlKind.SOME, SqlKind.ALL);
 
@@ -65,6 +68,7 @@ final class TimedConverter extends SqlToRelConverter {
     private final ParameterTypes parameters;
     private final LockedTables lockedTables;
     private final NestedLateralJoins nestedLaterals;
+    final WithQueries withQueries = new WithQueries();
     /** The lock for the item of FROM that is being converted, or null. */
     private LockedTables.Table lockOfItem;
     private int choices;
@@ -103,12 +107,31 @@ final class TimedConverter extends SqlToRelConverter {
     protected void convertFrom(Blackboard blackboard, SqlNode from, List<String> fieldNames) {
         lockOfItem = lockedTables.named(from);
         nestedLaterals.convert(from, () -> super.convertFrom(blackboard, from, fieldNames));
+        RelNode rows = switch (from) {
+            case SqlWithItem item -> withQueries.use(item, blackboard.root);
+            case SqlWith with -> withQueries.scope(with, blackboard.root);
+            case null, default -> blackboard.root;
+        };
+        if (!rows.equals(blackboard.root)) {
+            blackboard.setRoot(rows, true);
+        }
+    }
+
+    @Override
+    public RelRoot convertWith(SqlWith with, boolean top) {
+        RelRoot root = super.convertWith(with, top);
+        return top ? root : root.withRel(withQueries.scope(with, root.rel));
     }
 
     @Override
     protected RelNode createJoin(Blackboard blackboard, RelNode left, RelNode right, RexNode condition,
             JoinRelType type) {
         RelNode lateral = nestedLaterals.join(left, right, condition, type);
+        if (lateral == null && type.generatesNullsOnLeft() && !RelOptUtil.getVariablesUsed(right).isEmpty()
+                && super.createJoin(blackboard, left, right, rexBuilder.makeLiteral(true),
+                        JoinRelType.INNER) instanceof Correlate) {
+            throw NestedLateralJoins.referenceToOptionalSide();
+        }
         return lateral != null ? lateral : super.createJoin(blackboard, left, right, condition, type);
     }
 
@@ -172,7 +195,9 @@ final class TimedConverter extends SqlToRelConverter {
     @Override
     public RexNode convertExpression(SqlNode node) {
         if (node instanceof SqlCall count && count.getOperator() == RowCounts.COMPUTED) {
-            return new ComputedCount(choices++, super.convertExpression(count.operand(0)));
+            RexNode value = super.convertExpression(count.operand(0));
+            return new ComputedCount(choices++,
+                    RexUtil.isDeterministic(value) ? value : rexBuilder.makeCall(VolatileColumns.NEW_ROW, value));
         }
         if (!LockingClauses.of(node).isEmpty()) {
             SqlNode count = LockingClauses.rows(node);

@@ -44,7 +44,13 @@ record Uncorrelated(RelNode rel, List<RexNode> conditions) {
             case LogicalFilter filter -> filter(filter, of(filter.getInput(), slot, rex), slot, rex);
             case LogicalProject project -> project(project, of(project.getInput(), slot, rex), slot);
             case LogicalJoin join -> join(join, slot, rex);
-            case LogicalSort sort when sort.fetch == null && sort.offset == null -> of(sort.getInput(), slot, rex);
+            case LogicalSort sort when sort.fetch == null && sort.offset == null -> {
+                Uncorrelated input = of(sort.getInput(), slot, rex);
+                yield input == null
+                        ? null
+                        : new Uncorrelated(LogicalSort.create(input.rel, sort.getCollation(), null, null),
+                                input.conditions);
+            }
             default -> null;
         };
     }

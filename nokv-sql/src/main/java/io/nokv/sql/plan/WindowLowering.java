@@ -57,8 +57,11 @@ final class WindowLowering {
         Operator inMemory = new Window(rows, groups);
         // Each partition must fit into memory, so a window over all rows gains nothing from a file.
         boolean maySpill = window.groups.stream().noneMatch(group -> group.keys.isEmpty());
+        boolean ordered = input.ordering().requested();
+        Operator external = ordered ? ExternalWindow.inOrder(rows, fields, groups) : ExternalWindow.of(rows, groups);
         return new PlanNode("Window", String.join(", ", shown), List.of(input), window.getRowType(), input.rows(),
-                RowOrdering.NONE, maySpill ? new Spilling(inMemory, ExternalWindow.of(rows, groups)) : inMemory);
+                ordered ? RowOrdering.REQUESTED : RowOrdering.NONE,
+                maySpill ? new Spilling(inMemory, external) : inMemory);
     }
 
     /** The fields of the input that it or anybody above looks at. */

@@ -66,6 +66,15 @@ final class WorkTables {
 
     /** A subquery is answered once for all rounds, so that it cannot look at one; as in PostgreSQL. */
     static void refuseIn(RelNode subQuery) {
+        Set<String> read = outerIn(subQuery);
+        if (!read.isEmpty()) {
+            throw SqlState.NOT_SUPPORTED.failure("recursive reference to query '" + read.iterator().next()
+                    + "' must not appear within a subquery");
+        }
+    }
+
+    /** Returns the names of the enclosing recursive queries whose rows a query reads. */
+    static Set<String> outerIn(RelNode subQuery) {
         Set<String> read = new HashSet<>();
         Set<String> own = new HashSet<>();
         subQuery.accept(new RelHomogeneousShuttle() {
@@ -80,9 +89,6 @@ final class WorkTables {
             }
         });
         read.removeAll(own);
-        if (!read.isEmpty()) {
-            throw SqlState.NOT_SUPPORTED.failure("recursive reference to query '" + read.iterator().next()
-                    + "' must not appear within a subquery");
-        }
+        return read;
     }
 }

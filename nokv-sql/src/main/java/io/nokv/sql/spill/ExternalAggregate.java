@@ -5,6 +5,7 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
+import io.nokv.sql.exec.SharedRows;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
@@ -19,12 +20,20 @@ public final class ExternalAggregate {
      * Returns an operator with the rows of {@link Aggregate}, in another order.
      *
      * @param width the number of fields of the input
+     * @param keepsOrder whether each group must receive its rows in the order of the input
      */
     public static Operator of(Operator input, int width, int[] group, List<boolean[]> sets,
-            List<Aggregate.Call> calls) {
+            List<Aggregate.Call> calls, boolean keepsOrder) {
+        // A volatile input would give each grouping set other rows.
+        SharedRows shared = new SharedRows();
+        Operator rows = sets.size() > 1 ? shared.reader(input) : input;
         // Few executions spill, so the operators are built only then.
-        return x -> RowOperators.unionAll(IntStream.range(0, sets.size())
-                .mapToObj(set -> ofSet(input, width, group, sets.get(set), forSet(calls, set))).toList()).open(x);
+        return x -> {
+            shared.discard(x);
+            return RowOperators.unionAll(IntStream.range(0, sets.size())
+                    .mapToObj(set -> ofSet(rows, width, group, sets.get(set), forSet(calls, set), keepsOrder)).toList())
+                    .open(x);
+        };
     }
 
     private static List<Aggregate.Call> forSet(List<Aggregate.Call> calls, int set) {
@@ -35,10 +44,12 @@ public final class ExternalAggregate {
                 .toList();
     }
 
-    private static Operator ofSet(Operator input, int width, int[] group, boolean[] set, List<Aggregate.Call> calls) {
+    private static Operator ofSet(Operator input, int width, int[] group, boolean[] set, List<Aggregate.Call> calls,
+            boolean keepsOrder) {
         int[] present = IntStream.range(0, group.length).filter(i -> set[i]).map(i -> group[i]).toArray();
         // The values of one DISTINCT aggregate are sorted too, so that it need not remember them.
-        int[] distinct = calls.stream().filter(ExternalAggregate::isPlainDistinct).map(Aggregate.Call::arguments)
+        int[] distinct = calls.stream().filter(call -> !keepsOrder && isPlainDistinct(call))
+                .map(Aggregate.Call::arguments)
                 .findFirst().orElse(new int[0]);
         RowOrder order = SortedRows.byFields(IntStream.concat(Arrays.stream(present), Arrays.stream(distinct)));
         // Two fields are added: whether the row is the first of its values, and a NULL for the keys outside the set.

@@ -3,8 +3,11 @@ package io.nokv.sql.spill;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.RowOperators;
+import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.Window;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Window functions over an external sort. Only one partition has to fit into memory. */
@@ -19,6 +22,21 @@ public final class ExternalWindow {
             rows = x -> new Partitions(sorted.open(x), group, x);
         }
         return rows;
+    }
+
+    /**
+     * Returns an operator with the rows of {@link Window} in the order of the input, which also decides the ties in each window.
+     *
+     * @param width the number of fields of the input
+     */
+    public static Operator inOrder(Operator input, int width, List<Window.Group> groups) {
+        RowOrder byNumber = SortedRows.byFields(IntStream.of(width));
+        Operator rows = SortedRows.numbered(input);
+        for (Window.Group group : groups) {
+            rows = new ExternalSort(of(rows, List.of(group)), byNumber);
+        }
+        int total = width + 1 + groups.stream().mapToInt(group -> group.calls().size()).sum();
+        return RowOperators.fields(rows, IntStream.range(0, total).filter(field -> field != width).toArray());
     }
 
     private static final class Partitions implements Cursor {

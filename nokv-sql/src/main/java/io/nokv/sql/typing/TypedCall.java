@@ -109,7 +109,8 @@ public final class TypedCall extends SqlSpecialOperator implements SqlRexConvert
         for (int i = 0; i < values.size(); i++) {
             values.set(i, Coercions.coerce(rex, values.get(i), resolution.operands().get(i)));
         }
-        RexNode converted = resolution.builder().build(rex, resolution.result(), values);
+        RexNode converted = ((TypedValidator) context.getValidator()).volatileCalls.identify(rex, call,
+                resolution.builder().build(rex, resolution.result(), values));
         // Calcite requires the validated type, whose nullability can differ in a grouped query.
         RelDataType validated = context.getValidator().getValidatedNodeTypeIfKnown(call);
         RelDataType type = validated != null && validated.isNullable() ? validated : resolution.result();

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** A validator that types scalar calls by the rules of a {@link FunctionTable}. */
 public abstract class TypedValidator extends SqlValidatorImpl {
     private final FunctionTable functions;
+    final VolatileCall.Registry volatileCalls = new VolatileCall.Registry();
 
     protected TypedValidator(SqlOperatorTable operators, SqlValidatorCatalogReader catalog, RelDataTypeFactory types,
             SqlValidator.Config config, FunctionTable functions) {

@@ -20,6 +20,7 @@ import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexOver;
+import org.apache.calcite.rex.RexSubQuery;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.util.ImmutableBitSet;
@@ -88,8 +89,16 @@ public final class SetProjections {
         }
     }
 
+    /** Returns whether an expression is computed for each row of the join: it has a set, or a volatile call outside a window or a subquery. */
+    private static boolean isAbove(RexNode node) {
+        return hasSet(node)
+                || (node instanceof RexCall call && !(call instanceof RexOver || call instanceof RexSubQuery)
+                        && (!call.getOperator().isDeterministic()
+                                || call.getOperands().stream().anyMatch(SetProjections::isAbove)));
+    }
+
     private void collectScalars(RexNode node) {
-        if (!hasSet(node)) {
+        if (!isAbove(node)) {
             if (!(node instanceof RexLiteral) && !computed.contains(node)) {
                 computed.add(node);
             }
@@ -99,7 +108,7 @@ public final class SetProjections {
     }
 
     private RexNode above(RexNode node, RelNode joined) {
-        if (!hasSet(node)) {
+        if (!isAbove(node)) {
             return node instanceof RexLiteral ? node : rex.makeInputRef(joined, computed.indexOf(node));
         }
         RexCall call = (RexCall) node;

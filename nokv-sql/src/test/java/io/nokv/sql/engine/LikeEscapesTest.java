@@ -26,9 +26,11 @@ final class LikeEscapesTest {
     @BeforeAll
     static void start() {
         sql = SqlUnderTest.open(TestStore.KV);
-        postgres = sql.engine.open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester", null, ZoneOffset.UTC, true));
+        postgres = sql.engine
+                .open(new SqlEngine.SessionOptions(NamespaceUnderTest.MOUNT, "tester", null, ZoneOffset.UTC, true));
         postgres.setSettings(Map.of());
-        NAMES.forEach(name -> sql.update("INSERT INTO files (path, type, size) VALUES (?, 'FILE', 1)", "/s/" + name + "/" + name));
+        NAMES.forEach(name -> sql.update("INSERT INTO files (path, type, size) VALUES (?, 'FILE', 1)",
+                "/s/" + name + "/" + name));
         sql.update("INSERT INTO files (path, type) SELECT '/other/' || i, 'FIFO' FROM generate_series(1, 300) i");
         sql.update("CREATE INDEX by_name ON entries (name)");
     }
@@ -63,7 +65,8 @@ final class LikeEscapesTest {
         List<String> expected = Stream.of(matches.split(" ")).filter(name -> !name.isEmpty()).toList();
         String files = "SELECT name FROM files WHERE type = 'FILE' AND ";
         for (String condition : List.of("name LIKE ?", "upper(name) ILIKE ?", "name ~~ ?", "NOT (name NOT LIKE ?)",
-                "(name NOT ILIKE ?) IS FALSE", "name LIKE ANY (ARRAY[?::text])", "NOT name NOT ILIKE ALL (ARRAY[?::text])",
+                "(name NOT ILIKE ?) IS FALSE", "name LIKE ANY (ARRAY[?::text])",
+                "NOT name NOT ILIKE ALL (ARRAY[?::text])",
                 "name LIKE substr(name, 1, 0) || ?", "path LIKE '/s/' || ? || '/%'")) {
             assertEquals(expected, names(postgres, files + condition, pattern), condition);
             assertEquals(expected, names(postgres, files + condition.replace("?", "'" + pattern + "'")), condition);
@@ -74,7 +77,8 @@ final class LikeEscapesTest {
             assertEquals(expected, names(postgres, query.replace("#", pattern)), query);
         }
         assertEquals(List.of(Integer.toString(NAMES.size() - expected.size())),
-                names(postgres, "SELECT count(*) FROM files WHERE type = 'FILE' AND path NOT LIKE ?", "/s/" + pattern + "/%"));
+                names(postgres, "SELECT count(*) FROM files WHERE type = 'FILE' AND path NOT LIKE ?",
+                        "/s/" + pattern + "/%"));
     }
 
     @Test
@@ -89,7 +93,8 @@ final class LikeEscapesTest {
     @Test
     void sessionsDoNotShareAPlanOrTheMeaningOfAView() {
         sql.update("CREATE VIEW escaped AS SELECT name FROM READDIRPLUS('/s') WHERE name LIKE 'a\\%'");
-        for (String query : List.of("SELECT * FROM escaped", "SELECT name FROM READDIRPLUS('/s') WHERE name LIKE 'a\\%'")) {
+        for (String query : List.of("SELECT * FROM escaped",
+                "SELECT name FROM READDIRPLUS('/s') WHERE name LIKE 'a\\%'")) {
             assertEquals(List.of("a\\x5c_b", "a\\x5cb", "a\\xff"), names(sql.session, query));
             assertEquals(List.of(), names(postgres, query));
         }

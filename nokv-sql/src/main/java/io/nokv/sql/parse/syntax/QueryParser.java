@@ -1,5 +1,6 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.parse.MaterializedName;
 import java.util.List;
 import java.util.Set;
 import org.apache.calcite.sql.SqlCall;
@@ -114,8 +115,9 @@ final class QueryParser {
         SqlIdentifier name = in.is("AS") ? in.label() : in.identifier();
         SqlNodeList columns = in.is("(") ? in.nameList() : null;
         in.expect("AS");
-        // The hint changes no result.
-        if (!in.acceptUnlisted("MATERIALIZED")) {
+        if (in.acceptUnlisted("MATERIALIZED")) {
+            name = new MaterializedName(name.getSimple(), name.getParserPosition());
+        } else {
             in.acceptUnlisted("NOT", "MATERIALIZED");
         }
         if (in.is("(") && CHANGES.contains(in.peek(1).key())) {

@@ -34,10 +34,12 @@ import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -237,6 +239,32 @@ class RegionScansTest {
             assertEquals(1, measured(run(found, "EXPLAIN ANALYZE SELECT name FROM entries LIMIT 2"), "fragments"));
             String past = "SELECT count(*), sum(size) FROM TABLE(SUBTREE('/', 0, " + snapshot + "))";
             assertEquals(run(expected, past), run(found, past));
+        }
+    }
+
+    @Test
+    void anInnerOrderHoldsAcrossRegions() {
+        String sorted = "SELECT inode FROM entries ORDER BY size DESC, parent, name";
+        try (SqlSession expected = open(plain, MOUNT); SqlSession found = open(cluster.gateway().sql(), MOUNT)) {
+            String first = "WITH s AS (" + sorted + ") SELECT * FROM s LIMIT 9";
+            assertEquals(run(expected, sorted + " LIMIT 9"), run(found, first));
+            assertTrue(measured(run(found, "EXPLAIN ANALYZE " + first), "fragments") >= 4);
+            assertEquals(run(expected, sorted), run(found, "SELECT unnest(array_agg(inode)) FROM (" + sorted + ") s"));
+            assertEquals(List.of(), run(found,
+                    "WITH s AS (SELECT inode FROM entries WHERE size > 9 ORDER BY random() LIMIT 50) TABLE s EXCEPT TABLE s"));
+        }
+    }
+
+    @Test
+    void regionsEscapeInLikeAsTheSessionDoes() {
+        String sql = "SELECT count(*) FROM entries WHERE name || '_' LIKE ?";
+        try (SqlSession jdbc = open(cluster.gateway().sql(), MOUNT);
+                SqlSession postgres = cluster.gateway().sql()
+                        .open(new SqlEngine.SessionOptions(MOUNT, "tester", null, ZoneOffset.UTC, true))) {
+            postgres.setSettings(Map.of());
+            assertEquals(List.of("[0][Long]"), run(jdbc, sql, "f3é\\_"));
+            assertEquals(run(jdbc, sql, "f3é_"), run(postgres, sql, "f3é\\_"));
+            assertTrue(measured(run(postgres, "EXPLAIN ANALYZE " + sql, "f3é\\_"), "fragments") >= 4);
         }
     }
 

@@ -58,7 +58,7 @@ final class RandomExpressionsTest {
                 (16777216, 'a', 'FILE', 0, 420, 1, '2026-03-08 07:00:00Z'), (16777216, 'abc', 'FILE', 7, 1, 1, '2026-11-01 05:30:00.5Z'),
                 (16777216, 'B.log', 'FIFO', 0, 0, 2, '2025-01-31 00:00:00Z'), (16777216, '日本', 'FILE', 5000000000, 3, 2, '2024-02-29 12:00:00Z')""";
     /** Strong references, because a logger that is garbage-collected loses its level. */
-    private static final List<Logger> QUIET = Stream.of("org.apache.calcite", "io.zonky.test", "Iterator")
+    static final List<Logger> QUIET = Stream.of("org.apache.calcite", "io.zonky.test", "Iterator")
             .map(Logger::getLogger).toList();
 
     private final Map<Dialect, ExpressionGrammar> grammars = Map.of(Dialect.NOKV, new ExpressionGrammar(Dialect.NOKV),

@@ -1,0 +1,95 @@
+package io.nokv.sql.plan;
+
+import io.nokv.sql.exec.SharedRows;
+import io.nokv.sql.mount.SameRows;
+import java.util.List;
+import org.apache.calcite.plan.RelTraitSet;
+import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.RelWriter;
+import org.apache.calcite.rel.SingleRel;
+import org.apache.calcite.util.ImmutableBitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One use of a WITH query that runs once. Every use has a copy of the query as its input, and no rule moves anything past the node. The use that is
+ * read first runs its copy for all of them.
+ */
+final class WithQuery extends SingleRel implements SameRows {
+    /** The state that the uses of one WITH query share. */
+    static final class Item {
+        private final String name;
+        private final int number;
+        private final boolean isCorrelated;
+        private final boolean isVolatile;
+        private final SharedRows rows = new SharedRows();
+        private boolean isReread;
+
+        /**
+         * @param number unique within the statement
+         * @param isCorrelated whether the query reads a row from outside its WITH clause
+         */
+        Item(String name, int number, boolean isCorrelated, boolean isVolatile) {
+            this.name = name;
+            this.number = number;
+            this.isCorrelated = isCorrelated;
+            this.isVolatile = isVolatile;
+        }
+
+        String name() {
+            return name;
+        }
+
+        int number() {
+            return number;
+        }
+
+        boolean isCorrelated() {
+            return isCorrelated;
+        }
+
+        boolean isVolatile() {
+            return isVolatile;
+        }
+
+        SharedRows rows() {
+            return rows;
+        }
+
+        /** Notes that the rows can be read more than once, and so must be stored. */
+        void markReread() {
+            isReread = true;
+        }
+    }
+
+    private final Item item;
+
+    WithQuery(RelNode input, Item item) {
+        super(input.getCluster(), input.getCluster().traitSet(), input);
+        this.item = item;
+    }
+
+    Item item() {
+        return item;
+    }
+
+    @Override
+    public RelNode copy(RelTraitSet traits, List<RelNode> inputs) {
+        return new WithQuery(sole(inputs), item);
+    }
+
+    @Override
+    public RelWriter explainTerms(RelWriter writer) {
+        return super.explainTerms(writer).item("item", item.number);
+    }
+
+    PlanNode lower(Lowering lowering, @Nullable ImmutableBitSet needed) {
+        if (!item.isReread) {
+            return lowering.lower(input, needed);
+        }
+        // A plan with a slot is not divided between threads, each of which would run the query.
+        lowering.newSlot();
+        PlanNode query = lowering.lower(input);
+        return new PlanNode("Materialize", item.name, List.of(query), getRowType(), query.rows(), query.ordering(),
+                item.rows.reader(query.operator()));
+    }
+}
