@@ -11,9 +11,10 @@ package io.nokv.base.memory;
  * @param responses the responses, from their encoding until the client has read them
  * @param transactions write buffers, savepoints and row locks
  * @param sessions temporary tables, prepared statements, cached plans, cursors and settings
+ * @param prefetches the rows that open queries and transactions have fetched from other nodes
  */
 public record ServerMemory(MemoryPool total, MemoryPool operators, MemoryPool rows, MemoryPool requests,
-        MemoryPool responses, MemoryPool transactions, MemoryPool sessions) {
+        MemoryPool responses, MemoryPool transactions, MemoryPool sessions, MemoryPool prefetches) {
 
     /** Returns a budget of three eighths of the heap. The rest is for caches, memtables and the program. */
     public static ServerMemory ofHeap(long heapBytes) {
@@ -23,7 +24,8 @@ public record ServerMemory(MemoryPool total, MemoryPool operators, MemoryPool ro
         return new ServerMemory(total, total.child("sorting, grouping and joining", quarter),
                 total.child("the rows and values of running statements", quarter), total.child("requests", quarter),
                 total.child("responses", quarter), idle.child("the writes and locks of open transactions", quarter),
-                idle.child("temporary tables, prepared statements, cursors and settings", heapBytes / 16 * 3));
+                idle.child("temporary tables, prepared statements, cursors and settings", heapBytes / 16 * 3),
+                idle.child("prefetched rows", heapBytes / 8));
     }
 
     /** Returns the budget for the heap of this process. */

@@ -69,6 +69,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
         this.changes = changeSets.begin(txn);
         this.memory = new Reservation(changes.memoryPool(), ALLOWANCE_BYTES);
         changes.usage.setInteractive();
+        chargeCache();
     }
 
     /** Sets a check that runs before the commit, unless the transaction is read-only. */
@@ -163,6 +164,7 @@ final class ExecutorTxn extends ExecutorView implements NamespaceTxn {
                 locks.restartAt(marks.get(mark).locks);
             }
             changes.advance();
+            chargeCache();
             return null;
         });
     }

@@ -50,6 +50,7 @@ import io.nokv.fsmeta.exec.session.FileLocks;
 import io.nokv.fsmeta.exec.session.Sessions;
 import io.nokv.fsmeta.exec.totals.PendingDeltas;
 import io.nokv.fsmeta.record.DirectoryTotals;
+import io.nokv.fsmeta.txn.RemoteReads;
 import io.nokv.fsmeta.txn.TxnRunner.Retention;
 import io.nokv.fsmeta.txn.View;
 import java.util.List;
@@ -64,6 +65,8 @@ class ExecutorView implements NamespaceView {
     private final View view;
     private final Retention retention;
     private final ColumnReader columns;
+    private RemoteReads charged;
+    private Runnable releaseCache = () -> {};
     private boolean closed;
 
     /** @param retention closed with the view; null when the view holds its version by itself */
@@ -72,6 +75,19 @@ class ExecutorView implements NamespaceView {
         this.view = view;
         this.retention = retention;
         this.columns = new ColumnReader(sources == null ? null : sources.columns());
+        if (retention != null) {
+            chargeCache();
+        }
+    }
+
+    /** Charges the view's cache of remote rows to the memory budget until {@link #close}. A transaction calls it for each of its versions. */
+    final void chargeCache() {
+        RemoteReads remote = view.remote();
+        if (remote != null && remote != charged) {
+            releaseCache.run();
+            releaseCache = remote.chargeCacheTo(sources.prefetchMemory());
+            charged = remote;
+        }
     }
 
     /** Creates a view whose subclass overrides {@link #reads}, and which supports only the calls that need nothing else. */
@@ -363,6 +379,7 @@ class ExecutorView implements NamespaceView {
     public void close() {
         if (!closed) {
             closed = true;
+            releaseCache.run();
             if (retention != null) {
                 retention.close();
             }

@@ -115,7 +115,8 @@ final class NamespaceParts {
         viewSources = new ViewSources(mounts, quotas, snapshots, trash,
                 new PathHints(runner, options.ancestorCacheBytes()),
                 new AncestorCache(runner), changeSets.liveSessions, changeSets.horizons, totals,
-                ColumnCache.open(runner, ports.clock(), options.columnCacheBytes(), options.columnPageRows()));
+                ColumnCache.open(runner, ports.clock(), options.columnCacheBytes(), options.columnPageRows()),
+                ports.memory().prefetches());
         transactions = new Transactions(runner, options, asyncLeader, counters, attempts, mounts, earlierAnswers,
                 asynchronous, changeSets, view -> new ExecutorView(viewSources, view, null), viewSources.hints());
         reclaimer = new Reclaimer(runner, ports, expiry, options, attempts, mounts, led, leases, changeSets,

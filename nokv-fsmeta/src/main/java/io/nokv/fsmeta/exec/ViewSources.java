@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.fsmeta.exec.change.LiveSessions;
 import io.nokv.fsmeta.exec.change.TrashKnowledge;
 import io.nokv.fsmeta.exec.column.ColumnCache;
@@ -15,4 +16,4 @@ import org.jspecify.annotations.Nullable;
 /** The tables through which an {@link ExecutorView} reads the state of mounts. */
 record ViewSources(Mounts mounts, Quotas quotas, Snapshots snapshots, TrashKnowledge trash, PathHints hints,
         AncestorCache ancestors, LiveSessions sessions, Horizons horizons, SubtreeTotals totals,
-        @Nullable ColumnCache columns) {}
+        @Nullable ColumnCache columns, MemoryPool prefetchMemory) {}

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.runtime;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.runtime.RowCache.Known;
@@ -33,6 +34,8 @@ final class ClusterView extends ForwardingView implements RemoteReads {
     private final ClusterKv kv;
     private final View stored;
     private volatile @Nullable RowCache cache;
+    /** Null while the cache is not charged. Guarded by this. */
+    private @Nullable MemoryPool pool;
 
     ClusterView(ClusterKv kv, RowReader reader) {
         this.kv = kv;
@@ -66,10 +69,26 @@ final class ClusterView extends ForwardingView implements RemoteReads {
         return this;
     }
 
+    @Override
+    public Runnable chargeCacheTo(MemoryPool to) {
+        setPool(to);
+        return () -> setPool(null);
+    }
+
+    private synchronized void setPool(@Nullable MemoryPool to) {
+        pool = to;
+        RowCache existing = cache;
+        if (existing != null) {
+            existing.chargeTo(to);
+            cache = to == null ? null : existing;
+        }
+    }
+
     private synchronized RowCache cache() {
         RowCache existing = cache;
         if (existing == null) {
             existing = new RowCache();
+            existing.chargeTo(pool);
             cache = existing;
         }
         return existing;

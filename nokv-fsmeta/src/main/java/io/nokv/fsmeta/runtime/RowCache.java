@@ -1,6 +1,8 @@
 package io.nokv.fsmeta.runtime;
 
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.Reservation;
 import io.nokv.fsmeta.txn.View.Versioned;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -14,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** The prefetched rows of one view: single keys, and segments of keys that are known completely. It evicts the oldest first. Thread-safe. */
 final class RowCache {
     private static final long MAX_BYTES = 16 << 20;
+    /** The limit while the memory budget is under pressure. */
+    private static final long MIN_BYTES = 32 << 10;
     /** The estimated heap size of a row or a segment, without its keys and values. */
     private static final long OVERHEAD_BYTES = 96;
 
@@ -37,6 +41,15 @@ final class RowCache {
     private final NavigableMap<byte[], Segment> segments = new TreeMap<>(Bytes.ORDER);
     private final Deque<Eviction> oldestFirst = new ArrayDeque<>();
     private long bytes;
+    private @Nullable Reservation memory;
+
+    /** Moves the cache's reservation to {@code pool}, or releases it if that is null. */
+    synchronized void chargeTo(@Nullable MemoryPool pool) {
+        if (memory != null) {
+            memory.close();
+        }
+        memory = pool == null ? null : new Reservation(pool, MIN_BYTES);
+    }
 
     synchronized void put(byte[] key, @Nullable Versioned row) {
         charge(() -> points.remove(key), OVERHEAD_BYTES + key.length + (row == null ? 0 : row.value().length));
@@ -54,12 +67,16 @@ final class RowCache {
 
     private void charge(Runnable evict, long size) {
         bytes += size;
-        while (bytes > MAX_BYTES && !oldestFirst.isEmpty()) {
+        long maxBytes = memory != null && memory.pool().isUnderPressure() ? MIN_BYTES : MAX_BYTES;
+        while (bytes > maxBytes && !oldestFirst.isEmpty()) {
             Eviction oldest = oldestFirst.remove();
             oldest.action.run();
             bytes -= oldest.bytes;
         }
         oldestFirst.add(new Eviction(evict, size));
+        if (memory != null) {
+            memory.overdraw(bytes);
+        }
     }
 
     /** Returns null if the key is not cached. */

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.txn;
 
+import io.nokv.base.memory.MemoryPool;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,13 @@ public interface RemoteReads {
 
     /** Returns the end of the cached keys that start at {@code from}, or {@code from} itself if there are none. */
     byte[] cachedUpTo(byte[] from);
+
+    /**
+     * Charges the cache to {@code pool}, for a view that a client can keep open. The cache shrinks while the pool is under pressure.
+     *
+     * @return empties the cache and releases its memory
+     */
+    Runnable chargeCacheTo(MemoryPool pool);
 
     /** Caches that the store has no rows in {@code span}. */
     void assumeEmpty(Span span);

@@ -19,7 +19,7 @@ public record MemoryPlan(long heapBytes, long directBytes, long memtableBytes, l
     /** Classes, compiled code, threads and the virtual machine. */
     private static final long FIXED = 224 * MIB;
     /** What the heap has besides caches, memtables and the rows of statements, with room to work. */
-    private static final long PROGRAM = 96 * MIB;
+    public static final long PROGRAM = 96 * MIB;
     private static final long MOST_CACHE = 64L << 30;
     private static final int CODE_CACHE_MIB = 64;
 

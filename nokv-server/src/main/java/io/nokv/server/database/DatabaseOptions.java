@@ -7,6 +7,7 @@ import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.event.EngineListener;
 import io.nokv.lsm.point.PrefixRule;
+import io.nokv.server.config.MemoryPlan;
 import io.nokv.server.config.NokvConfig;
 
 /**
@@ -82,11 +83,11 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
                 ExecutorOptions.DEFAULT.columnPageRows());
     }
 
-    /** Returns a third of the heap that the engine's caches and memtables leave, and at least a 32nd of the whole heap. */
+    /** Returns a third of the heap that the engine's caches, the memtables and the program leave, and at least a 32nd of the whole heap. */
     private long columnCacheBytes() {
         long heap = Runtime.getRuntime().maxMemory();
         long ofEngine = engine.blockCacheBytes() + engine.rowCacheBytes() + 4 * engine.memtableBytes();
-        return Math.max(heap / 32, (heap - ofEngine) / 3);
+        return Math.max(heap / 32, (heap - ofEngine - MemoryPlan.PROGRAM) / 3);
     }
 
     public static DatabaseOptions defaults() {

@@ -7,15 +7,16 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.type.Datum;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A source row of the table {@code files}.
  *
- * @param xattrs the {@code jsonb} object of its extended attributes; null until they have been read
+ * @param xattrs returns the {@code jsonb} object of its extended attributes; null unless they were requested
  */
-public record FileRow(String path, Entry entry, @Nullable Datum xattrs) {
+public record FileRow(String path, Entry entry, @Nullable Supplier<Datum> xattrs) {
     /** Returns the number of names in a path. */
     public static int depth(String path) {
         int slashes = 0;
@@ -36,6 +37,10 @@ public record FileRow(String path, Entry entry, @Nullable Datum xattrs) {
         return entry.attributes().isDirectory() || dot <= path.lastIndexOf('/') + 1 || dot == path.length() - 1
                 ? null
                 : path.substring(dot + 1);
+    }
+
+    private @Nullable Datum readXattrs() {
+        return xattrs == null ? null : xattrs.get();
     }
 
     private @Nullable String target() {
@@ -65,6 +70,6 @@ public record FileRow(String path, Entry entry, @Nullable Datum xattrs) {
                         .asNullable(),
                         new TableColumn("xattrs", SqlTypeName.OTHER, 0, false,
                                 "Extended attributes as an object of strings; a value that is not valid text is a JSON null",
-                                (_, row) -> ((FileRow) row).xattrs, Column.Type.JSONB, 0)));
+                                (_, row) -> ((FileRow) row).readXattrs(), Column.Type.JSONB, 0)));
     }
 }

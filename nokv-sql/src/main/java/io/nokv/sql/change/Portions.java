@@ -13,9 +13,12 @@ import java.util.Map;
 /** Hands the changes of a statement to its transaction in portions, for their store may be led by another machine. */
 final class Portions {
     private static final int SIZE = 1_000;
+    /** A portion ends when its attribute values and symlink targets reach this size. */
+    private static final long MAX_VALUE_BYTES = 256L << 10;
 
     private final NamespaceTxn txn;
     private List<Mutation> waiting = new ArrayList<>();
+    private long valueBytes;
     /** The inodes to {@linkplain NamespaceTxn#rewrite rewrite} after the waiting mutations. */
     private final Map<Rewrite, List<Long>> rewrites = new LinkedHashMap<>();
 
@@ -27,7 +30,12 @@ final class Portions {
 
     void add(Mutation mutation) {
         waiting.add(mutation);
-        if (waiting.size() == SIZE) {
+        valueBytes += switch (mutation) {
+            case Mutation.SetXattr set when set.value() != null -> set.value().length;
+            case Mutation.Create create when create.inode().target() != null -> create.inode().target().length;
+            default -> 0;
+        };
+        if (waiting.size() == SIZE || valueBytes >= MAX_VALUE_BYTES) {
             flush();
         }
     }
@@ -66,6 +74,7 @@ final class Portions {
     }
 
     private void flush() {
+        valueBytes = 0;
         List<Mutation> portion = waiting;
         waiting = new ArrayList<>();
         Map<Rewrite, List<Long>> unchanged = rewrites.isEmpty() ? Map.of() : new LinkedHashMap<>(rewrites);

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /** Rows of a running query. */
 final class QueryResult implements SqlResult {
     /** The estimated size of the scan buffers of a result that waits for its client. */
-    private static final long PAUSED_BYTES = 48L << 10;
+    private static final long PAUSED_BYTES = 160L << 10;
 
     private final Execution execution;
     /** Null until the result first waits for its client. */

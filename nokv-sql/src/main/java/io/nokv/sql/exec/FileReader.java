@@ -11,7 +11,9 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.FileRow;
+import io.nokv.sql.expr.Values;
 import io.nokv.sql.json.Jsonb;
+import io.nokv.sql.limit.RowMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -26,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Batched reads of the table {@code files} in one mount at one version. It caches the paths of directories. Used by one thread. */
 final class FileReader {
-    private static final int MAX_CACHED_DIRECTORIES = 32_768;
+    /** The limit for each of the two caches of directories. */
+    private static final long MAX_CACHED_BYTES = 6L << 20;
+    private static final int CACHE_ENTRY_BYTES = 120;
+    static final long MAX_BATCH_BYTES = 1 << 20;
     /** Inodes whose numbers differ by at most this much have their extended attributes read in one scan. */
     private static final int MAX_GAP = 256;
     private static final long ABSENT = 0;
@@ -42,8 +47,14 @@ final class FileReader {
     private final Map<String, Long> roots = new HashMap<>();
     private final Map<String, Long> inodes = new HashMap<>();
     private final Map<Long, String> paths = new HashMap<>();
+    private final RowMemory.Slot xattrMemory;
+    private final RowMemory.Slot pathMemory;
+    private final RowMemory.Slot inodeMemory;
 
-    private FileReader(NamespaceView view, String mount) {
+    private FileReader(NamespaceView view, String mount, RowMemory memory) {
+        this.xattrMemory = memory.newSlot();
+        this.pathMemory = memory.newSlot();
+        this.inodeMemory = memory.newSlot();
         this.view = view;
         this.mount = mount;
         Set<Long> granted = view.grantedDirectories(mount);
@@ -59,7 +70,7 @@ final class FileReader {
     /** Returns the reader that an operator uses for the rest of an execution. */
     static FileReader of(Operator owner, Execution x, NamespaceView view, String mount) {
         return x.<Map<Key, FileReader>>stateOf(owner, HashMap::new).computeIfAbsent(new Key(view.version(), mount),
-                _ -> new FileReader(view, mount));
+                _ -> new FileReader(view, mount, x.rowMemory()));
     }
 
     Map<String, Long> roots() {
@@ -72,11 +83,16 @@ final class FileReader {
         if (directory == Namespace.ROOT_INODE) {
             return "";
         }
-        if (paths.size() > MAX_CACHED_DIRECTORIES) {
+        if (pathMemory.isTooLargeForCache(MAX_CACHED_BYTES)) {
             paths.clear();
+            pathMemory.set(0);
         }
         try {
-            return paths.computeIfAbsent(directory, _ -> NameEscapes.escape(view.pathOf(mount, directory)));
+            return paths.computeIfAbsent(directory, _ -> {
+                String path = NameEscapes.escape(view.pathOf(mount, directory));
+                pathMemory.add(CACHE_ENTRY_BYTES + path.length());
+                return path;
+            });
         } catch (NamespaceException e) {
             if (e.reason() != Reason.NOT_FOUND) {
                 throw e;
@@ -101,8 +117,9 @@ final class FileReader {
 
     /** Returns the row of each path, or null where there is none. Each round reads one more name of all paths. */
     List<@Nullable FileRow> lookUp(List<String> wanted, FileColumns columns) {
-        if (inodes.size() > MAX_CACHED_DIRECTORIES) {
+        if (inodeMemory.isTooLargeForCache(MAX_CACHED_BYTES)) {
             inodes.clear();
+            inodeMemory.set(0);
         }
         List<Lookup> lookups = wanted.stream().map(Lookup::new).toList();
         for (List<Lookup> open = lookups; !open.isEmpty();) {
@@ -187,42 +204,74 @@ final class FileReader {
         void enter(@Nullable Entry entry) {
             long directory = entry != null && entry.attributes().isDirectory() ? entry.inode() : ABSENT;
             if (isFirst) {
+                inodeMemory.add(CACHE_ENTRY_BYTES + end);
                 inodes.put(path.substring(0, end), directory);
             }
             continueIn(directory);
         }
     }
 
-    /** Adds the extended attributes to the rows that are not null, and returns their approximate size in bytes. */
+    /**
+     * Adds the extended attributes to the rows that are not null. Returns the approximate size in bytes of those that it has read at once. The
+     * attributes beyond {@link #MAX_BATCH_BYTES} are read when their row is used.
+     */
     long addXattrs(List<@Nullable FileRow> rows) {
         long[] wanted = rows.stream().filter(Objects::nonNull).mapToLong(row -> row.entry().inode()).sorted().distinct()
                 .toArray();
-        Map<Long, Map<String, @Nullable String>> found = new HashMap<>();
-        // A restricted view walks all granted directories before it scans a range of inodes.
-        int gap = restricted ? 0 : MAX_GAP;
-        for (int first = 0, last = 0; first < wanted.length; first = ++last) {
-            while (last + 1 < wanted.length && wanted[last + 1] - wanted[last] <= gap) {
-                last++;
+        xattrMemory.set(0);
+        XattrBatch batch = new XattrBatch(wanted);
+        xattrMemory.set(batch.bytes);
+        for (int i = 0; i < rows.size(); i++) {
+            FileRow row = rows.get(i);
+            if (row != null) {
+                long inode = row.entry().inode();
+                Jsonb xattrs = inode < batch.end ? batch.of(inode) : null;
+                rows.set(i, new FileRow(row.path(), row.entry(),
+                        xattrs != null ? () -> xattrs : () -> new XattrBatch(new long[]{inode}).of(inode)));
             }
-            try (Rows<NamespaceView.InodeXattr> scan = view.scanXattrs(mount, wanted[first], wanted[last] + 1)) {
+        }
+        return batch.bytes;
+    }
+
+    /** The extended attributes of the first of some inodes. It has those of at least one inode. */
+    private final class XattrBatch {
+        private final Map<Long, Map<String, @Nullable String>> found = new HashMap<>();
+        private long bytes;
+        /** The first inode that was not read. */
+        private long end = Long.MAX_VALUE;
+
+        /** @param wanted in ascending order */
+        XattrBatch(long[] wanted) {
+            // A restricted view walks all granted directories before it scans a range of inodes.
+            int gap = restricted ? 0 : MAX_GAP;
+            for (int first = 0, last = 0; first < wanted.length && end == Long.MAX_VALUE; first = ++last) {
+                while (last + 1 < wanted.length && wanted[last + 1] - wanted[last] <= gap) {
+                    last++;
+                }
+                read(wanted, wanted[first], wanted[last] + 1);
+            }
+        }
+
+        private void read(long[] wanted, long from, long to) {
+            try (Rows<NamespaceView.InodeXattr> scan = view.scanXattrs(mount, from, to)) {
                 for (NamespaceView.InodeXattr next = scan.next(); next != null; next = scan.next()) {
+                    if (bytes > MAX_BATCH_BYTES && !found.containsKey(next.inode())) {
+                        end = next.inode();
+                        return;
+                    }
                     if (Arrays.binarySearch(wanted, next.inode()) >= 0) {
-                        found.computeIfAbsent(next.inode(), _ -> new HashMap<>()).put(next.xattr().name().escaped(),
-                                FileRow.textOf(next.xattr().value()));
+                        String name = next.xattr().name().escaped();
+                        String text = FileRow.textOf(next.xattr().value());
+                        found.computeIfAbsent(next.inode(), _ -> new HashMap<>()).put(name, text);
+                        bytes += Values.weight(name) + Values.weight(text);
                     }
                 }
             }
         }
-        long bytes = 0;
-        for (int i = 0; i < rows.size(); i++) {
-            FileRow row = rows.get(i);
-            if (row != null) {
-                Map<String, @Nullable String> own = found.get(row.entry().inode());
-                Jsonb xattrs = own == null ? NO_XATTRS : Jsonb.ofTexts(own);
-                rows.set(i, new FileRow(row.path(), row.entry(), xattrs));
-                bytes += xattrs.weight();
-            }
+
+        Jsonb of(long inode) {
+            Map<String, @Nullable String> own = found.get(inode);
+            return own == null ? NO_XATTRS : Jsonb.ofTexts(own);
         }
-        return bytes;
     }
 }

@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class FileScan implements Operator {
     private static final int FIRST_BATCH = 16;
     private static final int MAX_BATCH = 512;
-    /** A batch stops growing once its extended attributes take this much memory. */
-    private static final long MAX_BATCH_BYTES = 1 << 20;
+
     private static final int XATTRS = NamespaceTable.FILES.column("xattrs");
 
     /**
@@ -198,7 +197,9 @@ public final class FileScan implements Operator {
                     files.add(file);
                 }
                 if (!files.isEmpty()) {
-                    batch = reader().addXattrs(files) > MAX_BATCH_BYTES ? FIRST_BATCH : Math.min(2 * batch, MAX_BATCH);
+                    batch = reader().addXattrs(files) > FileReader.MAX_BATCH_BYTES
+                            ? FIRST_BATCH
+                            : Math.min(2 * batch, MAX_BATCH);
                     ready.addAll(files);
                 }
             }

@@ -7,6 +7,7 @@ import io.nokv.sql.catalog.FileRow;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.expr.Expr;
+import io.nokv.sql.limit.RowMemory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -69,9 +70,12 @@ public final class IndexedRows {
         }
         if (withXattrs) {
             source.files().addXattrs(files);
+            RowMemory.Slot memory = x.stateOf(this, x.rowMemory()::newSlot);
+            memory.set(0);
             for (int i = 0; i < rows.size(); i++) {
                 if (rows.get(i).matches) {
                     Object[] values = RowReader.read(readers, source.mount(), Objects.requireNonNull(files.get(i)));
+                    memory.add(MemoryBudget.weight(values));
                     rows.set(i, new Row(rows.get(i).key, values, late == null || late.holds(values, x)));
                 }
             }

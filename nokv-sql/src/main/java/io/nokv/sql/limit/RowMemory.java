@@ -25,7 +25,7 @@ public final class RowMemory implements AutoCloseable {
         peak = new Reservation(pool, ALLOWANCE_BYTES);
     }
 
-    /** The memory of one cursor's current row. */
+    /** The memory of one cursor's current row, or of one of its buffers. */
     public final class Slot {
         private long bytes;
 
@@ -35,6 +35,11 @@ public final class RowMemory implements AutoCloseable {
             if (newBytes != bytes) {
                 add(newBytes - bytes);
             }
+        }
+
+        /** Returns whether a cache of this size should be emptied, because it exceeds {@code maxBytes} or because memory is short. */
+        public boolean isTooLargeForCache(long maxBytes) {
+            return bytes > ALLOWANCE_BYTES / 4 && (bytes > maxBytes || peak.pool().isUnderPressure());
         }
 
         public void add(long delta) {

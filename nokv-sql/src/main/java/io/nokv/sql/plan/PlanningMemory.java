@@ -7,7 +7,7 @@ import io.nokv.sql.limit.RowMemory;
 public final class PlanningMemory implements AutoCloseable {
     /** The syntax tree, the validator's tables and the relational expressions. */
     private static final int PLANNING_BYTES_PER_TOKEN = 300;
-    private static final int PLAN_BYTES_PER_TOKEN = 40;
+    private static final int PLAN_BYTES_PER_TOKEN = 100;
     /** Constant folding may make a plan this much larger. Further constants are computed when the statement runs. */
     private static final long MAX_FOLDED_BYTES = 256L << 10;
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class CopyBatches {
     private static final int BATCH = 500;
     /** A batch stays in memory while the server waits for more rows. */
-    private static final long MAX_BATCH_BYTES = 64L << 10;
+    private static final long MAX_BATCH_BYTES = 256L << 10;
     private static final Pattern PARAMETER = Pattern.compile("parameter (\\d+): ");
 
     private final List<String> columns;
@@ -21,7 +21,7 @@ final class CopyBatches {
     private final String unit;
     private final List<List<Object>> rows = new ArrayList<>();
     private final long[] numbers = new long[BATCH];
-    private long largeBytes;
+    private long bytes;
     private long inserted;
 
     /**
@@ -38,11 +38,15 @@ final class CopyBatches {
         numbers[rows.size()] = number;
         rows.add(values);
         for (Object value : values) {
-            largeBytes += Values.weightIfLarge(value);
+            bytes += Values.weight(value);
         }
-        if (rows.size() == BATCH || largeBytes >= MAX_BATCH_BYTES) {
+        if (rows.size() == BATCH || bytes >= MAX_BATCH_BYTES) {
             flush();
         }
+    }
+
+    long bufferedBytes() {
+        return bytes;
     }
 
     /** Inserts the waiting rows, and returns the number of all rows. */
@@ -53,7 +57,7 @@ final class CopyBatches {
             throw e.batchRow() < 0 ? e : at(numbers[e.batchRow()], null, e);
         }
         rows.clear();
-        largeBytes = 0;
+        bytes = 0;
         return inserted;
     }
 

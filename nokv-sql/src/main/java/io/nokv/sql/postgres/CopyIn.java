@@ -76,6 +76,11 @@ final class CopyIn implements CopyReceiver {
         rows.add(data);
     }
 
+    @Override
+    public long bufferedBytes() {
+        return rows.bufferedBytes() + batches.bufferedBytes();
+    }
+
     /** The client must know the types of the columns. */
     private void tuple(List<byte[]> fields) {
         add(fields.size(),

@@ -25,6 +25,7 @@ final class CopyLines implements CopyRows {
     private List<String> expectedHeader;
     private boolean ended;
     private long number;
+    private int longestLine;
 
     /** @param rows gets each with null for NULL; @param mostBytes of a line */
     CopyLines(CopyFormat format, Consumer<List<String>> rows, int mostBytes) {
@@ -51,6 +52,12 @@ final class CopyLines implements CopyRows {
         for (byte c : data) {
             take(c);
         }
+    }
+
+    @Override
+    public long bufferedBytes() {
+        // The buffer doubles when it grows, and never shrinks.
+        return 2L * Math.max(longestLine, line.size());
     }
 
     /** The last line may have no end. */
@@ -101,6 +108,7 @@ final class CopyLines implements CopyRows {
 
     private void line() {
         byte[] bytes = line.toByteArray();
+        longestLine = Math.max(longestLine, bytes.length);
         line.reset();
         String text;
         try {

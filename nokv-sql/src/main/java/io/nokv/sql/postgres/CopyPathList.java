@@ -123,6 +123,11 @@ final class CopyPathList implements CopyReceiver {
     }
 
     @Override
+    public long workBytes() {
+        return spool.workBytes(2L * SORT_BYTES);
+    }
+
+    @Override
     public long end() {
         return execute.applyAsLong(new DirectChange() {
             @Override

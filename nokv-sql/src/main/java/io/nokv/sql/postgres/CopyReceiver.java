@@ -10,6 +10,16 @@ interface CopyReceiver extends AutoCloseable {
 
     void add(byte[] data);
 
+    /** Returns the size of the data that waits in memory for more. */
+    default long bufferedBytes() {
+        return 0;
+    }
+
+    /** Returns the memory that {@link #end} needs to read and sort spooled data. */
+    default long workBytes() {
+        return 0;
+    }
+
     /** Processes the rest of the data, and returns the number of rows. */
     long end();
 

@@ -10,6 +10,7 @@ import io.nokv.sql.input.InputOptions;
 import io.nokv.sql.input.KnownColumns;
 import io.nokv.sql.input.Row;
 import io.nokv.sql.input.RowSource;
+import io.nokv.sql.parse.syntax.StatementParser;
 import java.io.IOException;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
@@ -59,6 +60,11 @@ final class CopyRecords implements CopyReceiver {
     @Override
     public void add(byte[] data) {
         spool.add(data);
+    }
+
+    @Override
+    public long workBytes() {
+        return spool.workBytes(StatementParser.MAX_BYTES);
     }
 
     @Override

@@ -4,6 +4,9 @@ package io.nokv.sql.postgres;
 interface CopyRows {
     void add(byte[] data);
 
+    /** Returns the size of the buffer for incomplete rows. */
+    long bufferedBytes();
+
     /** Nothing more comes. */
     void end();
 

@@ -1,5 +1,6 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.base.system.DescriptorBudget;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.input.InputException;
@@ -24,19 +25,41 @@ final class CopySpool implements AutoCloseable {
     private static final Pattern END_MARKER = Pattern.compile("(?:\\A|\\n)(\\\\\\.\\r?\\n?)\\z");
     private static final int END_MARKER_BYTES = 5;
 
+    /** Reading may need a decompressed copy and two sort files. */
+    private static final int DESCRIPTORS_FOR_READING = 3;
+    /** Decompressing and parsing make the data about this much larger. */
+    private static final int EXPANSION = 16;
+
     private @Nullable FileChannel file;
+    private long spooledBytes;
+    private int descriptors;
 
     FileChannel file() throws IOException {
         if (file == null) {
+            acquire(1);
             file = DIRECTORY.create();
         }
         return file;
+    }
+
+    private void acquire(int count) {
+        DescriptorBudget budget = DescriptorBudget.ofProcess();
+        if (!budget.temporaryFiles().tryAcquire(count)) {
+            throw SqlState.OVERLOADED.failure(budget.tooManyTemporaryFiles());
+        }
+        descriptors += count;
+    }
+
+    /** Returns the memory that a reader with buffers of at most {@code maxBytes} needs for the data. */
+    long workBytes(long maxBytes) {
+        return Math.min(maxBytes, EXPANSION * spooledBytes);
     }
 
     void add(byte[] data) {
         try {
             DIRECTORY.checkSize(file().position() + data.length);
             Channels.newOutputStream(file()).write(data);
+            spooledBytes += data.length;
         } catch (IOException e) {
             throw failure(e);
         }
@@ -45,6 +68,7 @@ final class CopySpool implements AutoCloseable {
     /** Opens the data. Parquet needs an administrator, because a damaged file can make the library allocate any amount of memory. */
     InputFile open(InputOptions options, boolean binary, boolean administrator) throws IOException {
         long size = file().size();
+        acquire(DESCRIPTORS_FOR_READING);
         ByteBuffer tail = ByteBuffer.allocate(END_MARKER_BYTES);
         int length = Math.max(0, file().read(tail, Math.max(0, size - END_MARKER_BYTES)));
         Matcher marker = END_MARKER.matcher(new String(tail.array(), 0, length, StandardCharsets.ISO_8859_1));
@@ -78,5 +102,7 @@ final class CopySpool implements AutoCloseable {
         } catch (IOException _) {
             // The file has no name and is no longer needed.
         }
+        DescriptorBudget.ofProcess().temporaryFiles().release(descriptors);
+        descriptors = 0;
     }
 }

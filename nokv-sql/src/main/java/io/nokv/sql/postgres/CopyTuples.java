@@ -34,6 +34,11 @@ final class CopyTuples implements CopyRows {
         return number + 1;
     }
 
+    @Override
+    public long bufferedBytes() {
+        return data.length;
+    }
+
     private static SqlFailure bad(String what) {
         return new SqlFailure("22P04", "BAD_COPY_FORMAT", what, null);
     }

@@ -1,6 +1,7 @@
 package io.nokv.sql.postgres;
 
 import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.memory.Reservation;
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
 import io.nokv.base.system.WaitFree;
@@ -12,6 +13,7 @@ import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.expr.ParameterValues;
+import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
@@ -33,6 +35,7 @@ final class PostgresSession implements AutoCloseable {
     private final Preparer preparer;
     private final PortalRunner runner;
     private final SessionMemory memory;
+    private final SessionMemory.Charge copyMemory;
     private final MemoryPool rowPool;
     private final PreparedStatements statements;
     private final Portals portals;
@@ -56,6 +59,7 @@ final class PostgresSession implements AutoCloseable {
 
     PostgresSession(SqlSession sql, Settings settings, Output out, Clock clock, ServerMemory budget) {
         this.memory = new SessionMemory(budget.sessions());
+        this.copyMemory = memory.newCharge();
         this.rowPool = budget.rows();
         this.statements = new PreparedStatements(memory);
         this.portals = new Portals(memory);
@@ -386,16 +390,27 @@ final class PostgresSession implements AutoCloseable {
         CopyReceiver ended = copying;
         copying = null;
         if (ended != null) {
+            copyMemory.close();
             ended.close();
+        }
+    }
+
+    private long finishCopy() {
+        try (Reservation work = new Reservation(rowPool, RowMemory.ALLOWANCE_BYTES)) {
+            work.resize(copying.workBytes());
+            return copying.end();
         }
     }
 
     private void copy(Request request) {
         try {
             switch (request) {
-                case Request.CopyData r -> copying.add(r.data());
+                case Request.CopyData r -> {
+                    copying.add(r.data());
+                    copyMemory.set(copying.bufferedBytes());
+                }
                 case Request.CopyDone _ -> {
-                    String tag = "COPY " + copying.end();
+                    String tag = "COPY " + finishCopy();
                     endCopy();
                     if (copyOfScript) {
                         completeSimple(tag);

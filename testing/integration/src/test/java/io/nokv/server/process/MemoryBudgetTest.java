@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.spill.SharedTemporaryFiles;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.Namespace;
@@ -93,9 +94,13 @@ class MemoryBudgetTest {
                 && gauge("session") < MAX_IDLE_SESSION_BYTES);
     }
 
-    private static long gauge(String name) {
+    private static long gauge(String pool) {
+        return metric("nokv_memory_" + pool + "_bytes");
+    }
+
+    private static long metric(String name) {
         try (InputStream in = URI.create("http://" + server.address("http") + "/metrics").toURL().openStream()) {
-            String prefix = "nokv_memory_" + name + "_bytes ";
+            String prefix = name + " ";
             return (long) Double.parseDouble(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines()
                     .filter(line -> line.startsWith(prefix)).findFirst().orElseThrow().substring(prefix.length()));
         } catch (IOException e) {
@@ -195,6 +200,17 @@ class MemoryBudgetTest {
             assertTrue(rows.next());
             assertEquals("x".repeat(15_000), rows.getString(1));
         }
+    }
+
+    @Test
+    void temporaryTablesShareAFewDescriptors() throws Exception {
+        Connection connection = connect(POSTGRES);
+        long before = metric("process_files_open_files");
+        for (int i = 0; i < 60; i++) {
+            execute(connection, "CREATE TEMP TABLE t" + i + " AS SELECT repeat('x', 17000) AS v");
+        }
+        long added = metric("process_files_open_files") - before;
+        assertTrue(added < 2 * SharedTemporaryFiles.MAX_DESCRIPTORS, added + " descriptors");
     }
 
     @Test
