@@ -36,7 +36,7 @@ public final class ControlNode implements AutoCloseable {
      * The machine of a node.
      *
      * @param zone empty if none is configured
-     * @param isWritable false after a failure of the storage engine
+     * @param isWritable false while the node cannot commit
      * @param capacityBytes of the disk; 0 if unknown
      */
     public record Machine(String zone, boolean isWritable, long capacityBytes, long freeBytes, IdleCpu cpu) {}

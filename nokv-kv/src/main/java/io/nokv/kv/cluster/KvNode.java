@@ -93,6 +93,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     private final GarbageCollection garbage;
     private final Upgrade upgrade;
     private final Leaderships leaderships;
+    private final ProgressWatch progress;
     private final ClusterKv kv;
     /** The transactions whose locks the last sweep found. */
     private Set<Timestamp> lockers = Set.of();
@@ -134,6 +135,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         this.leaderships = new Leaderships(new RegionContext(engine, filter, options, ports, timestamps,
                 new LatchTable(ports.scheduler(), options.latchStripes()), activity, log::logged, staging,
                 new FairMutex(ports.scheduler())), this::lead);
+        this.progress = new ProgressWatch(engine, leaderships, ports.clock());
     }
 
     /** Begins to work. {@code opened} has had this for its observer; it is null on a node without replicas. */
@@ -143,6 +145,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
             opened.regions().stream().filter(status -> status.region() != null)
                     .forEach(status -> routes.learn(Route.of(status, opened.storeId())));
             leaderships.start(opened);
+            repeat("progress", ProgressWatch.PERIOD_NANOS, ProgressWatch.PERIOD_NANOS, () -> progress.check(opened));
         }
         long collectNanos = options.safePointIntervalMillis() * 1_000_000L;
         repeat("topics", 0, POLL_NANOS, () -> timestamps.poll(regions.patience(REPORT_NANOS)));
@@ -290,6 +293,11 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     /** Returns a region while this node leads it, else null. */
     public @Nullable LedRegion led(long regionId) {
         return leaderships.open(regionId);
+    }
+
+    /** Returns why this node cannot commit, or null if it can. The caller should then hand over its leaderships. Does not wait. */
+    public @Nullable String commitProblem() {
+        return progress.problem();
     }
 
     /** Whether this node issues the cluster's timestamps. */

@@ -52,6 +52,7 @@ final class CommitQueue {
     private final ArrayDeque<Appended> appended = new ArrayDeque<>();
     private List<Queued> queue = new ArrayList<>();
     private boolean working;
+    private volatile long handled;
     /** Settled when the batch whose timestamps are being fetched is in the log; null if there is none. */
     private @Nullable Promise<Void> batch;
     /** Every commit up to here has its place in the log. */
@@ -110,6 +111,7 @@ final class CommitQueue {
         guard.lock();
         try {
             batch = null;
+            handled = Math.incrementExact(handled);
             more = !queue.isEmpty();
             working = more;
         } finally {
@@ -209,6 +211,11 @@ final class CommitQueue {
         if (last != null) {
             last.awaitDurable();
         }
+    }
+
+    /** Returns how many batches of commits have left the queue. */
+    long handledBatches() {
+        return handled;
     }
 
     /** Returns whether no commit is queued or being placed. */

@@ -57,6 +57,7 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
     private final Engine engine;
     private final Ports ports;
     private final Duty duty;
+    private final LeaderProgress progress;
 
     /** Guards the fields below; nobody waits in it. */
     private final ReentrantLock guard = new ReentrantLock();
@@ -78,6 +79,7 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         this.engine = node.engine();
         this.ports = node.ports();
         this.duty = duty;
+        this.progress = new LeaderProgress(ports.clock());
     }
 
     /** Begins to work: {@code regions} is open, and has had this for its observer. */
@@ -277,8 +279,8 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         }
         stop(led);
         RegionDescriptor region;
-        ReplicatedEngine writes = ReplicatedEngine.begin(engine, store, led.term.region, ports.scheduler(),
-                ports.entropy().nextLong(), () -> {});
+        ReplicatedEngine writes = progress.watch(ReplicatedEngine.begin(engine, store, led.term.region,
+                ports.scheduler(), ports.entropy().nextLong(), () -> {}));
         try {
             region = stillLed(led.term);
             if (region == null) {
@@ -299,16 +301,18 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
     private boolean begin(Term term) {
         LedRegion led = null;
         try {
-            ReplicatedEngine leading = ReplicatedEngine.begin(engine, store, term.region, ports.scheduler(),
-                    ports.entropy().nextLong(), this::onLost);
+            ReplicatedEngine leading = progress.watch(ReplicatedEngine.begin(engine, store, term.region,
+                    ports.scheduler(), ports.entropy().nextLong(), this::onLost));
             MergedRegions.of(engine, leading.layout).takeFences(leading);
             led = new LedRegion(node, term.region, term.term, leading,
                     new LeaderLease(store, term.region.header(), term.term));
             open = led;
             holding = new Holding(term, leading, led, duty.begin(led));
             told = "";
+            progress.opened(null);
             return true;
         } catch (RuntimeException e) {
+            progress.opened(String.valueOf(e.getMessage()));
             // Layers above have exceptions of their own for the same failures.
             if (!e.toString().equals(told)) {
                 told = e.toString();
@@ -344,6 +348,26 @@ public final class Leadership implements ApplyObserver, AutoCloseable {
         } finally {
             guard.unlock();
         }
+    }
+
+    /** Returns why the region cannot commit although this node leads it, or null. See {@link LeaderProgress#check}. */
+    String checkProgress() {
+        Term elected;
+        RaftStore hosted;
+        guard.lock();
+        try {
+            elected = wanted;
+            hosted = store;
+        } finally {
+            guard.unlock();
+        }
+        LedRegion region = open;
+        // A region that is frozen for a merge waits for other nodes.
+        RegionStatus status = elected == null || hosted == null || region != null
+                ? null
+                : hosted.status(elected.region.id());
+        return progress.check(elected != null && (status == null || status.state() != RegionStatus.State.FROZEN),
+                region);
     }
 
     /** The region while this node leads it; else null. */

@@ -69,6 +69,18 @@ public final class Leaderships implements ApplyObserver, AutoCloseable {
         return regions.values().stream().map(Leadership::open).filter(Objects::nonNull).toList();
     }
 
+    /** Checks the progress of all regions, and returns why one of those that this node leads cannot commit, or null. One task calls this periodically. */
+    public String checkProgress() {
+        String problem = null;
+        for (Map.Entry<Long, Leadership> region : regions.entrySet()) {
+            String found = region.getValue().checkProgress();
+            if (found != null && problem == null) {
+                problem = "region " + region.getKey() + " is unavailable, because " + found;
+            }
+        }
+        return problem;
+    }
+
     /** As {@link Leadership#cut}, of a region that this node leads. */
     public TopologyOutcome cut(long regionId, List<byte[]> userPrefixes) {
         Leadership known = regions.get(regionId);

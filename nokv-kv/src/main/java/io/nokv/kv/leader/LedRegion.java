@@ -168,6 +168,10 @@ public final class LedRegion implements AutoCloseable {
                 && engine.visibleSequence() == engine.durableSequence();
     }
 
+    CommitQueue queue() {
+        return queue;
+    }
+
     /** Returns how many read requests this leadership has served. */
     public long reads() {
         return reads.sum();

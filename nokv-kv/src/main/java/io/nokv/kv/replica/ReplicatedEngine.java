@@ -4,9 +4,11 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
+import io.nokv.control.rpc.Patience;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.mvcc.WriteObserver;
 import io.nokv.kv.store.NeverWritten;
+import io.nokv.kv.store.StallTimer;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;
@@ -93,7 +95,10 @@ public final class ReplicatedEngine extends RegionEngine {
      */
     public static ReplicatedEngine begin(Engine engine, RaftStore store, RegionDescriptor region, Scheduler scheduler,
             long token, Runnable onLost) {
-        ProposalOutcome outcome = store.propose(region.header(), WriteCommand.begin(token)).await();
+        Promise<ProposalOutcome> proposed = store.propose(region.header(), WriteCommand.begin(token));
+        ProposalOutcome outcome = Patience.await(scheduler, proposed, StallTimer.LIMIT_NANOS)
+                ? proposed.await()
+                : new ProposalOutcome.Unknown("this node has not applied it in time");
         if (!(outcome instanceof ProposalOutcome.Applied(long index, byte[] _))) {
             throw new NokvException(FailureCode.OVERLOADED, "this node cannot take over as leader of region "
                     + region.id() + ", because its first Raft proposal was not applied: " + describe(outcome));
@@ -197,7 +202,10 @@ public final class ReplicatedEngine extends RegionEngine {
         }
     }
 
-    /** Waits until Raft has room for a batch. A refusal would end this leadership, and the next one could repeat the same writes. */
+    /**
+     * Waits until Raft has room for a batch. A refusal would end this leadership, and the next one could repeat the same writes. Like every wait for a
+     * write, it ends at the latest with {@link #abandon}.
+     */
     private void awaitRoom(long payloadBytes) {
         // The rest is for the encoding, and for the proposals of Raft itself.
         long budget = store.maxUncommittedBytes() / 4 * 3;
@@ -317,6 +325,16 @@ public final class ReplicatedEngine extends RegionEngine {
         } finally {
             guard.unlock();
         }
+    }
+
+    /** Returns whether this leadership accepts no more writes. */
+    public boolean isEnded() {
+        return lost != null;
+    }
+
+    /** Ends a leadership whose writes have stalled. Every wait for a write fails; the outcome of the writes in flight is unknown. */
+    public void abandon() {
+        lose("its writes have stalled");
     }
 
     /** Takes no more writes. */

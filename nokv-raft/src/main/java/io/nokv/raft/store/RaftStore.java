@@ -67,6 +67,9 @@ public interface RaftStore extends AutoCloseable {
     /** Has the others hear at once how far the log of a region that this store leads is committed; else they do with the next entries or tick. */
     void tellCommit(long regionId);
 
+    /** Returns the progress of the log syncs and of the apply thread. Does not wait. */
+    StoreProgress progress();
+
     /** Returns how many bytes of uncommitted proposals a leader accepts. It accepts one proposal of any size. */
     long maxUncommittedBytes();
 

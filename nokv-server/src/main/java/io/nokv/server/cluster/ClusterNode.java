@@ -236,7 +236,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         control = new ControlPlane(new ControlNode(rpc, kv.router().routes(), follower, checkedClock,
                 CoordinatorOptions.DEFAULT.withReplaceAfterNanos(config.cluster().replaceAfterMillis() * 1_000_000L),
                 ports,
-                new NodeControl(membership, engine, directory.toFile(),
+                new NodeControl(membership, engine, kv, directory.toFile(),
                         Objects.requireNonNullElse(config.cluster().zone(), ""), this::end)),
                 kv, engine, ports);
         namespace = new NodeNamespace(kv, config, membership, nodes,
@@ -360,7 +360,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         ReplicaSync sync = ReplicaSync.start(regions, opening, engine, nodes, ports);
         opened.register(sync);
         namespace.start(Database.copiesOfNode(engine, ports, sync::catchUp), regions::isCutOffFromRoot);
-        opened.register(StorageWatch.start(engine, opening, scheduler, this::handOver));
+        opened.register(StorageWatch.start(kv, opening, scheduler, this::handOver));
         opened.register(LeaderWatch.start(membership.id(), regions::rootLeader, scheduler));
         if (clients.areListening()) {
             replica = ReplicaServer.start(regions, engine, topology, ports, config, tls, health);
@@ -672,7 +672,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         }
         String problem = status != null && status.state() != RegionStatus.State.SERVING && !isEndedByFullDisk()
                 ? status.state().name()
-                : regions.hasSpace() && !isEndedByFullDisk() ? this.regions.recentLayout().problem() : DISK_FULL;
+                : regions.hasSpace() && !isEndedByFullDisk() ? health.replicaProblem() : DISK_FULL;
         node.setLeaderId(this.regions.rootLeader()).setProblem(problem);
         return status == null
                 ? node.setTerm(control.node().tenure()).build()

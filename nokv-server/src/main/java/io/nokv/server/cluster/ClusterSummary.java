@@ -27,8 +27,12 @@ import java.util.stream.Collectors;
  * @param serves whether a node serves clients
  * @param answering of those that vote; while the cluster serves those that take part, for the others help nobody when one fails
  * @param needed for a majority
+ * @param unavailable the number of regions without a leader that can commit
  */
-public record ClusterSummary(boolean serves, long answering, long needed) {
+public record ClusterSummary(boolean serves, long answering, long needed, long unavailable) {
+    /** Starts the problem of a node that cannot commit. */
+    static final String CANNOT_COMMIT = "cannot commit: ";
+
     private static final String FOREIGN = "belongs to another cluster: ";
     private static final int MAX_NAMED = 3;
 
@@ -40,11 +44,32 @@ public record ClusterSummary(boolean serves, long answering, long needed) {
         boolean serves = nodes.values().stream().anyMatch(node -> node != null && node.getServes());
         return new ClusterSummary(serves, voters.stream().map(nodes::get)
                 .filter(node -> node != null && (serves ? takesPart(node) : mayVote(node))).count(),
-                voters.size() / 2 + 1);
+                voters.size() / 2 + 1, 0);
     }
 
     /** As {@link #of(Map, Set)}. With a replication factor, the region with the fewest answering voters decides, or the root while none serves. */
     public static <I extends Number> ClusterSummary of(Map<I, Node> nodes, Set<I> voters, ListRegionsResponse regions) {
+        ClusterSummary weakest = weakest(nodes, voters, regions);
+        return new ClusterSummary(weakest.serves, weakest.answering, weakest.needed,
+                regions.getRegionsList().stream().filter(isUnavailable(nodes)).count());
+    }
+
+    private static Predicate<Region> isUnavailable(Map<?, Node> nodes) {
+        Set<Long> stalled = nodes.values().stream()
+                .filter(node -> node != null && node.getProblem().startsWith(CANNOT_COMMIT)).map(Node::getId)
+                .collect(Collectors.toSet());
+        boolean serves = nodes.values().stream().anyMatch(node -> node != null && node.getServes());
+        return region -> region.getHealth() == RegionHealth.REGION_HEALTH_UNAVAILABLE
+                || (serves && region.getLeaderId() == 0) || stalled.contains(region.getLeaderId());
+    }
+
+    /** Returns whether the cluster serves all regions. */
+    public boolean isAvailable() {
+        return serves && answering >= needed && unavailable == 0;
+    }
+
+    private static <I extends Number> ClusterSummary weakest(Map<I, Node> nodes, Set<I> voters,
+            ListRegionsResponse regions) {
         ClusterSummary all = of(nodes, voters);
         if (regions.getReplicas() == 0) {
             return all;
@@ -67,7 +92,7 @@ public record ClusterSummary(boolean serves, long answering, long needed) {
     /** Returns sentences about the regions, and about nodes that take part and still need attention. */
     public static <I> List<String> findings(Map<I, Node> nodes, ListRegionsResponse regions) {
         List<String> lines = new ArrayList<>();
-        list(regions, region -> region.getHealth() == RegionHealth.REGION_HEALTH_UNAVAILABLE, _ -> "")
+        list(regions, isUnavailable(nodes), _ -> "")
                 .ifPresent(list -> lines.add("Unavailable regions: " + list + "."));
         list(regions, region -> region.getHealth() == RegionHealth.REGION_HEALTH_UNDER_REPLICATED, _ -> "")
                 .ifPresent(list -> lines.add("Under-replicated regions: " + list + "."));
@@ -153,6 +178,10 @@ public record ClusterSummary(boolean serves, long answering, long needed) {
         if (serves && answering < needed) {
             return "The cluster is partly available: a region needs " + needed + " of its nodes, and " + answering
                     + " answer.";
+        }
+        if (serves && unavailable > 0) {
+            return "The cluster is partly available: " + unavailable
+                    + (unavailable == 1 ? " region has" : " regions have") + " no leader that can commit.";
         }
         if (serves) {
             return "The cluster serves. " + (answering > needed

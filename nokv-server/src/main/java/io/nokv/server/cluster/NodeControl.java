@@ -3,6 +3,7 @@ package io.nokv.server.cluster;
 import io.nokv.control.members.MemberList;
 import io.nokv.control.node.ControlNode;
 import io.nokv.control.schedule.Operator;
+import io.nokv.kv.cluster.KvNode;
 import io.nokv.lsm.Engine;
 import io.nokv.server.metrics.ClusterMetrics;
 import java.io.File;
@@ -14,15 +15,17 @@ import java.util.function.Consumer;
 final class NodeControl implements ControlNode.Host {
     private final Membership membership;
     private final Engine engine;
+    private final KvNode kv;
     private final File disk;
     private final String zone;
     private final Consumer<String> end;
     private final CpuMeter cpu = new CpuMeter();
 
     /** @param end ends the node with a reason */
-    NodeControl(Membership membership, Engine engine, File disk, String zone, Consumer<String> end) {
+    NodeControl(Membership membership, Engine engine, KvNode kv, File disk, String zone, Consumer<String> end) {
         this.membership = membership;
         this.engine = engine;
+        this.kv = kv;
         this.disk = disk;
         this.zone = zone;
         this.end = end;
@@ -30,7 +33,7 @@ final class NodeControl implements ControlNode.Host {
 
     @Override
     public ControlNode.Machine machine() {
-        return new ControlNode.Machine(zone, !engine.isEndedByFullDevice() && !engine.hasFailed(),
+        return new ControlNode.Machine(zone, !engine.isEndedByFullDevice() && kv.commitProblem() == null,
                 disk.getTotalSpace(), disk.getUsableSpace(), cpu.idle());
     }
 

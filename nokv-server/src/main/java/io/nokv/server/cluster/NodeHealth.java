@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node can serve clients. It is <i>ready</i> while it can reach the leader of every region; with a replication factor, regions that no node can use do not count. It is <i>isolated</i> once it has been
+ * Decides whether a node can serve clients. It is <i>ready</i> while it can commit and reach the leader of every region; with a replication factor, regions that no node can use do not count. It is <i>isolated</i> once it has been
  * cut off from the cluster for longer than an election takes; requests then fail at once, so that clients move to another node. Thread-safe.
  */
 final class NodeHealth implements AutoCloseable {
@@ -99,6 +99,9 @@ final class NodeHealth implements AutoCloseable {
     @Nullable
     String reasonNotReady() {
         Joined now = joined;
+        if (commitProblem() instanceof String problem) {
+            return problem;
+        }
         if (now == null || !isServed(now, NodeRegions.FIRST, regions.rootLeader())) {
             return "the cluster has no leader";
         }
@@ -121,6 +124,17 @@ final class NodeHealth implements AutoCloseable {
             }
         }
         return null;
+    }
+
+    /** Returns the problem of a node that cannot commit, or null. Does not block. */
+    @Nullable
+    String commitProblem() {
+        return regions.kv().commitProblem() instanceof String why ? ClusterSummary.CANNOT_COMMIT + why : null;
+    }
+
+    /** Returns why the replicas of this node do not count towards a majority; empty if they do. Does not block. */
+    String replicaProblem() {
+        return commitProblem() instanceof String problem ? problem : regions.recentLayout().problem();
     }
 
     private @Nullable String firstUnserved(Joined now, ReplicaLayout own) {

@@ -1,9 +1,15 @@
 package io.nokv.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.proto.cluster.v1.ListRegionsResponse;
 import io.nokv.proto.cluster.v1.Node;
+import io.nokv.proto.cluster.v1.Region;
+import io.nokv.proto.cluster.v1.RegionHealth;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -29,6 +35,24 @@ class ClusterSummaryTest {
         assertEquals(last, summary(LEADS, FOLLOWS, Node.newBuilder().setProblem("starting").build()));
         assertEquals(last, summary(LEADS, FOLLOWS, FOLLOWS.toBuilder().setProblem("its disk is full").build()));
         assertEquals(last, summary(LEADS, FOLLOWS, Node.getDefaultInstance()));
+    }
+
+    private static ClusterSummary withRegion(Node leader, RegionHealth health) {
+        return ClusterSummary.of(Map.of(1, LEADS, 2, leader, 3, FOLLOWS), Set.of(1, 2, 3), ListRegionsResponse
+                .newBuilder().addRegions(Region.newBuilder().setId(7).setLeaderId(2).setHealth(health)).build());
+    }
+
+    @Test
+    void aRegionNeedsALeaderThatCanCommit() {
+        Node second = FOLLOWS.toBuilder().setId(2).build();
+        Node stalled = second.toBuilder().setProblem(ClusterSummary.CANNOT_COMMIT + "its disk hangs").build();
+        assertTrue(withRegion(second, RegionHealth.REGION_HEALTH_UNDER_REPLICATED).isAvailable());
+        for (ClusterSummary summary : List.of(withRegion(second, RegionHealth.REGION_HEALTH_UNAVAILABLE),
+                withRegion(stalled, RegionHealth.REGION_HEALTH_HEALTHY))) {
+            assertFalse(summary.isAvailable());
+            assertEquals("The cluster is partly available: 1 region has no leader that can commit.",
+                    summary.toString());
+        }
     }
 
     @Test

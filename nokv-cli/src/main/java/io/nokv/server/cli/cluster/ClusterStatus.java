@@ -20,15 +20,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** {@code nokv cluster status}: what the nodes say of themselves, and what follows for those who depend on the cluster. */
 @Command(name = "status", description = {
         "Shows the state of each node, and the regions that need attention.",
-        "Exits with 3 if the cluster is not serving requests."}, footer = {
+        "Exits with 3 while any region is unavailable."}, footer = {
                 "", "Example: nokv cluster status"})
 final class ClusterStatus extends MemberCommands.OnMembers {
+    /** A region is briefly without a leader after each split or election, so the command waits this long before it reports one. */
+    private static final long SETTLE_NANOS = 3_000_000_000L;
+    private static final long POLL_NANOS = 200_000_000L;
+
     @Option(names = "--json", description = "Prints JSON instead of a table.")
     private boolean json;
 
@@ -59,16 +64,33 @@ final class ClusterStatus extends MemberCommands.OnMembers {
                     throw e;
                 }
             }
-            boolean serves = print(terminal.out(),
-                    ClusterSummary.markForeign(nodes.askAll(addresses), members.getClusterId()), voters,
-                    members.getMembersCount() == 0
-                            ? ListRegionsResponse.getDefaultInstance()
-                            : regions(known(config), nodes),
-                    json);
+            Map<Long, Node> all;
+            ListRegionsResponse regions;
+            ClusterSummary summary;
+            long deadline = System.nanoTime() + SETTLE_NANOS;
+            while (true) {
+                all = ClusterSummary.markForeign(nodes.askAll(addresses), members.getClusterId());
+                regions = members.getMembersCount() == 0
+                        ? ListRegionsResponse.getDefaultInstance()
+                        : regions(known(config), nodes);
+                summary = ClusterSummary.of(all, voters, regions);
+                if (!summary.serves() || (summary.isAvailable() && regions.getRegionsCount() > 0) || System.nanoTime() - deadline > 0) {
+                    break;
+                }
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+            print(terminal.out(), all, voters, regions, json);
             if (!json) {
                 MemberCommands.printNotes(members, terminal);
             }
-            return serves ? ExitCode.OK : ExitCode.UNAVAILABLE;
+            if (summary.isAvailable() && regions.getRegionsCount() == 0) {
+                terminal.err().println("cannot check the regions: no node has listed them; try again");
+                return ExitCode.UNAVAILABLE;
+            }
+            if (json && !summary.isAvailable()) {
+                terminal.err().println(summary);
+            }
+            return summary.isAvailable() ? ExitCode.OK : ExitCode.UNAVAILABLE;
         });
     }
 

@@ -114,6 +114,16 @@ public final class ApplyFlow {
         }
     }
 
+    /** Returns whether submitted work is not complete yet. */
+    public boolean isRunning() {
+        guard.lock();
+        try {
+            return running;
+        } finally {
+            guard.unlock();
+        }
+    }
+
     /** Runs {@code what} on the flow, after everything handed in before. */
     public void step(Runnable what) {
         submit(List.of(new ApplyWork.Step(what)));

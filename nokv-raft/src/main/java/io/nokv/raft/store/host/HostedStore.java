@@ -23,6 +23,7 @@ import io.nokv.raft.store.ReadPermission;
 import io.nokv.raft.store.RegionImport;
 import io.nokv.raft.store.RegionStatus;
 import io.nokv.raft.store.RegionStatus.State;
+import io.nokv.raft.store.StoreProgress;
 import io.nokv.raft.store.TopologyOutcome;
 import io.nokv.raft.store.apply.ApplyFlow;
 import io.nokv.raft.store.install.Archives;
@@ -265,6 +266,12 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
         Promise<ProposalOutcome> promise = health.promise();
         region.loop.request(() -> region.requestHandler().propose(header.epoch().version(), command, promise));
         return promise;
+    }
+
+    @Override
+    public StoreProgress progress() {
+        return new StoreProgress(health.hasFailed(), sync.isRunning(), counters.syncs.sum(), apply.isRunning(),
+                counters.applyBatches.sum());
     }
 
     @Override

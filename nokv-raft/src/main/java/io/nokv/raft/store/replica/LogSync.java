@@ -48,6 +48,16 @@ public final class LogSync {
         }
     }
 
+    /** Returns whether a requested sync is not complete yet. */
+    public boolean isRunning() {
+        guard.lock();
+        try {
+            return running;
+        } finally {
+            guard.unlock();
+        }
+    }
+
     private void run() {
         long done = 0;
         while (true) {

@@ -48,6 +48,10 @@ public final class StoreHealth {
         }
     }
 
+    public boolean hasFailed() {
+        return failed;
+    }
+
     public void markClosed() {
         closed = true;
     }

@@ -205,7 +205,7 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
 
     @Override
     public ControlNode.Machine machine() {
-        return new ControlNode.Machine("", true, 0, 0, IdleCpu.UNKNOWN);
+        return new ControlNode.Machine("", kv.commitProblem() == null, 0, 0, IdleCpu.UNKNOWN);
     }
 
     @Override

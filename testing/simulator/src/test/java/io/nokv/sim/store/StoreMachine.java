@@ -74,6 +74,10 @@ public final class StoreMachine {
         return disk.bytes();
     }
 
+    public SimDisk disk() {
+        return disk;
+    }
+
     /** It is gone with its disk, and never comes back. */
     public void lose() {
         crash();
