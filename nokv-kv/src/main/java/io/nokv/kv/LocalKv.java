@@ -61,6 +61,7 @@ public final class LocalKv implements TransactionalStore {
     private final GarbageSweeper sweeper;
     private final BackgroundWork background;
     private final Committer committer;
+    private final CommitProgress progress;
     private final LocalStaging large;
     private final WrittenKeys written;
     private final Staging staging;
@@ -72,6 +73,7 @@ public final class LocalKv implements TransactionalStore {
         this.ports = ports;
         this.options = options;
         this.engine = engine;
+        this.progress = new CommitProgress(ports.clock());
         DeadRows dead = new DeadRows(options.deadRunRows(), this::scanLater);
         TimestampFence fence = new TimestampFence(engine, ports.clock());
         Timestamp before = new Timestamp(fence.load());
@@ -264,7 +266,17 @@ public final class LocalKv implements TransactionalStore {
     @Override
     public CommitAnswer commit(WriteSet writes, Consumer<Timestamp> ordered) {
         requireOpen();
-        return committer.commit(writes, ordered);
+        progress.begin();
+        try {
+            return committer.commit(writes, ordered);
+        } finally {
+            progress.end();
+        }
+    }
+
+    /** Returns why commits have stalled, or null. It compares successive calls, so call it at least every two seconds. Does not wait. */
+    public String commitProblem() {
+        return progress.check();
     }
 
     @Override

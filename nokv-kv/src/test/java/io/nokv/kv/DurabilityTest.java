@@ -209,4 +209,22 @@ class DurabilityTest {
         assertEquals(written, world.kv.engine().visibleSequence());
         assertTrue(world.commit(put("a", "2")).isAfter(after));
     }
+
+    @Test
+    void aCommitThatHangsIsReportedUntilItEnds() {
+        disk.hold();
+        Promise<CommitAnswer> commit = startCommit(World.put("a", "1"));
+        assertNull(world.kv.commitProblem());
+        world.pass(3_600_000);
+        assertNull(world.kv.commitProblem(), "a pause of the process is no stall");
+        for (int second = 0; second < 15; second++) {
+            world.pass(1_000);
+            world.kv.commitProblem();
+        }
+        assertEquals("no commit has completed for 15 seconds; check the disk", world.kv.commitProblem());
+
+        disk.release();
+        World.committed(commit.await());
+        assertNull(world.kv.commitProblem());
+    }
 }

@@ -407,7 +407,10 @@ public final class Database implements ServedDatabase, AutoCloseable {
     /** Returns why the store cannot serve all requests now, or null if it can. Does not block. */
     public String reasonNotReady() {
         if (hasFiles()) {
-            return engine.hasFailed() && engine.stats().failure() instanceof String why ? "cannot write: " + why : null;
+            if (engine.hasFailed() && engine.stats().failure() instanceof String why) {
+                return "cannot write: " + why;
+            }
+            return transactions instanceof KvTxnRunner local ? local.kv().commitProblem() : null;
         }
         return postgres == null ? null : postgres.reasonNotReady();
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The reports of the probes and of {@code nokv cluster status} about a region that cannot commit. */
-@Tag(Tier.INTEGRATION)
+@Tag(Tier.SLOW)
 class StalledLeaderTest {
     @TempDir
     private Path directory;
@@ -79,29 +79,36 @@ class StalledLeaderTest {
         }
     }
 
+    /** Returns two nodes that have replicas of one region and none of the root; none if there are no such nodes. */
+    private static List<Long> majorityApartFromRoot(List<Region> regions) {
+        return regions.stream()
+                .map(region -> region.getMembersList().stream()
+                        .filter(id -> !regions.getFirst().getMembersList().contains(id)).toList())
+                .filter(ids -> ids.size() == 2).findFirst().orElse(List.of());
+    }
+
     @Test
     void theStatusFailsWhileOneRegionIsUnavailable() {
         try (TestCluster cluster = new TestCluster(directory)) {
-            String address = cluster.address(cluster.leader());
-            CapturedRun.of("cluster", "split", "default", "--addr", address).expect(0);
-            CapturedRun.of("cluster", "operators", "--replicas", "1", "--addr", address).expect(0);
-            List<Region> regions = Await.value("two regions on different nodes",
+            int leader = cluster.leader();
+            CapturedRun.of("cluster", "split", "default", "--addr", cluster.address(leader)).expect(0);
+            cluster.join();
+            cluster.join();
+            List<Region> regions = Await.value("a region with two replicas on nodes without the root",
                     () -> cluster.ask(node -> node.listRegions(ListRegionsRequest.getDefaultInstance()))
                             .getRegionsList(),
-                    all -> all.size() == 2 && all.stream().allMatch(region -> region.getMembersCount() == 1)
-                            && all.getFirst().getMembers(0) != all.getLast().getMembers(0));
-            int root = (int) regions.getFirst().getMembers(0);
-            int data = (int) regions.getLast().getMembers(0);
-            status(cluster, root).expect(0);
+                    all -> all.stream().allMatch(region -> region.getMembersCount() == 3)
+                            && !majorityApartFromRoot(all).isEmpty());
+            status(cluster, cluster.leader()).expect(0);
 
-            cluster.stop(data);
-            String out = status(cluster, root).expect(3).out();
-            assertTrue(out.contains("The cluster is partly available") && out.contains("Unavailable regions: "), out);
+            majorityApartFromRoot(regions).forEach(id -> cluster.stop(id.intValue()));
+            CapturedRun run = Await.value("the status to name the region", () -> status(cluster, cluster.leader()),
+                    status -> status.out().contains("Unavailable regions: "));
+            assertTrue(run.expect(3).out().contains("The cluster is partly available"), run::out);
         }
     }
 
     @Test
-    @Tag(Tier.SLOW)
     void aStalledLeaderIsNotReadyAndHandsOver() throws Exception {
         CompletableFuture<Void> released = new CompletableFuture<>();
         try (TestCluster cluster = new TestCluster(directory)) {
