@@ -4,7 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.control.time.Timestamp;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
-import io.nokv.kv.store.BatchCutter;
+import io.nokv.lsm.BatchCutter;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;

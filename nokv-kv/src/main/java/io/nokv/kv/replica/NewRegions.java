@@ -9,7 +9,7 @@ import io.nokv.kv.layout.LockRecord;
 import io.nokv.kv.layout.SegmentRecord;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.percolator.ResolveLock;
-import io.nokv.kv.store.BatchCutter;
+import io.nokv.lsm.BatchCutter;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Durability;
 import io.nokv.lsm.Engine;

@@ -7,7 +7,7 @@ import io.nokv.kv.layout.ChangeKey;
 import io.nokv.kv.layout.FenceKey;
 import io.nokv.kv.layout.VersionedKey;
 import io.nokv.kv.layout.WriteRecord;
-import io.nokv.kv.store.BatchCutter;
+import io.nokv.lsm.BatchCutter;
 import io.nokv.lsm.Cursor;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;

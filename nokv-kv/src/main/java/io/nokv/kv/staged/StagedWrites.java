@@ -16,7 +16,7 @@ import io.nokv.kv.layout.WriteRecord;
 import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.percolator.Prewrite;
 import io.nokv.kv.percolator.SegmentBody;
-import io.nokv.kv.store.BatchCutter;
+import io.nokv.lsm.BatchCutter;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.Family;
 import io.nokv.lsm.Range;

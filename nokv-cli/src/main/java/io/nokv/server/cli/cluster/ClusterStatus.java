@@ -74,7 +74,8 @@ final class ClusterStatus extends MemberCommands.OnMembers {
                         ? ListRegionsResponse.getDefaultInstance()
                         : regions(known(config), nodes);
                 summary = ClusterSummary.of(all, voters, regions);
-                if (!summary.serves() || (summary.isAvailable() && regions.getRegionsCount() > 0) || System.nanoTime() - deadline > 0) {
+                if (!summary.serves() || (summary.isAvailable() && regions.getRegionsCount() > 0)
+                        || System.nanoTime() - deadline > 0) {
                     break;
                 }
                 LockSupport.parkNanos(POLL_NANOS);

@@ -75,7 +75,8 @@ class StalledLeaderTest {
         try (NamespaceClient client = NamespaceClient.connect(NamespaceClientOptions.of(node.grpcAddress(), 1))) {
             client.apply(new Mutation.Create("default", Namespace.ROOT_INODE, FileName.of(name), NewInode.file(0644)),
                     null);
-            assertEquals(FileName.of(name), client.lookup("default", Namespace.ROOT_INODE, FileName.of(name), 0).name());
+            assertEquals(FileName.of(name),
+                    client.lookup("default", Namespace.ROOT_INODE, FileName.of(name), 0).name());
         }
     }
 

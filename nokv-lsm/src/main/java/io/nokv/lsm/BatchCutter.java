@@ -1,8 +1,5 @@
-package io.nokv.kv.store;
+package io.nokv.lsm;
 
-import io.nokv.lsm.Engine;
-import io.nokv.lsm.WriteBatch;
-import io.nokv.lsm.WriteTicket;
 import org.jspecify.annotations.Nullable;
 
 /**
