@@ -58,7 +58,8 @@ final class ProgressWatch {
     private @Nullable String checkStore(StoreProgress now) {
         long syncingNanos = syncing.sample(now.isSyncing(), now.syncs());
         long applyingNanos = applying.sample(now.isApplying(), now.applyBatches());
-        if (engine.hasFailed() && engine.stats().failure() instanceof String failure) {
+        String failure = engine.hasFailed() ? engine.stats().failure() : null;
+        if (failure != null) {
             return "its storage engine rejects writes: " + failure;
         }
         if (now.hasFailed()) {

@@ -99,7 +99,8 @@ final class NodeHealth implements AutoCloseable {
     @Nullable
     String reasonNotReady() {
         Joined now = joined;
-        if (commitProblem() instanceof String problem) {
+        String problem = commitProblem();
+        if (problem != null) {
             return problem;
         }
         if (now == null || !isServed(now, NodeRegions.FIRST, regions.rootLeader())) {
@@ -127,14 +128,14 @@ final class NodeHealth implements AutoCloseable {
     }
 
     /** Returns the problem of a node that cannot commit, or null. Does not block. */
-    @Nullable
-    String commitProblem() {
-        return regions.kv().commitProblem() instanceof String why ? ClusterSummary.CANNOT_COMMIT + why : null;
+    private @Nullable String commitProblem() {
+        String why = regions.kv().commitProblem();
+        return why == null ? null : ClusterSummary.CANNOT_COMMIT + why;
     }
 
     /** Returns why the replicas of this node do not count towards a majority; empty if they do. Does not block. */
     String replicaProblem() {
-        return commitProblem() instanceof String problem ? problem : regions.recentLayout().problem();
+        return Objects.requireNonNullElse(commitProblem(), regions.recentLayout().problem());
     }
 
     private @Nullable String firstUnserved(Joined now, ReplicaLayout own) {
