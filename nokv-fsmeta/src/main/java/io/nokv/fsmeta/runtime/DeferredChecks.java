@@ -4,6 +4,7 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.txn.View.Versioned;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,12 +77,12 @@ final class DeferredChecks {
         var own = buffer.up(Bytes.EMPTY, true);
         while (own != null) {
             List<byte[]> keys = new ArrayList<>();
+            BitSet counters = new BitSet();
             for (; own != null && keys.size() < BATCH; own = buffer.up(own.getKey(), false)) {
-                if (isGuarded(own.getValue())) {
-                    keys.add(own.getKey());
-                }
+                counters.set(keys.size(), !isGuarded(own.getValue()));
+                keys.add(own.getKey());
             }
-            byte[] changed = findChanged(keys, view);
+            byte[] changed = findChanged(keys, counters, view);
             if (changed != null) {
                 return changed;
             }
@@ -92,12 +93,18 @@ final class DeferredChecks {
         return null;
     }
 
-    private byte @Nullable [] findChanged(List<byte[]> keys, View view) {
+    /** @param counters the positions of the keys that only have deltas */
+    private byte @Nullable [] findChanged(List<byte[]> keys, BitSet counters, View view) {
         List<Versioned> rows = view.multiGetVersioned(keys);
         Map<Long, List<byte[]>> absent = new HashMap<>();
         for (int i = 0; i < keys.size(); i++) {
             long since = firstWritten.getOrDefault(keys.get(i), checkedVersion);
-            if (rows.get(i) == null) {
+            if (counters.get(i)) {
+                // The row may change, but not disappear: the transaction would see its new entries in a directory that has been removed.
+                if (rows.get(i) == null) {
+                    return keys.get(i);
+                }
+            } else if (rows.get(i) == null) {
                 absent.computeIfAbsent(since, _ -> new ArrayList<>()).add(keys.get(i));
             } else if (rows.get(i).version() > since) {
                 return keys.get(i);

@@ -163,6 +163,14 @@ final class RowLocksTest {
     }
 
     @Test
+    void movingToTheLatestVersionFailsIfTheDirectoryOfANewEntryIsGone() {
+        run(other, "INSERT INTO files (path, type) VALUES ('/q/gone', 'DIRECTORY')");
+        assertEquals("changed 1", run(a, "INSERT INTO files (path) VALUES ('/q/gone/new')"));
+        assertEquals("changed 1", run(other, "DELETE FROM files WHERE path = '/q/gone'"));
+        assertEquals("40001", run(a, file(2, "FOR UPDATE")));
+    }
+
+    @Test
     void anExplicitRepeatableReadKeepsItsSnapshot() {
         run(a, "BEGIN ISOLATION LEVEL REPEATABLE READ");
         run(a, QUEUE);

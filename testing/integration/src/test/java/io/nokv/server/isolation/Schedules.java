@@ -57,8 +57,8 @@ public final class Schedules {
             });
             e.running.result();
         } catch (RuntimeException | AssertionError e) {
-            throw new AssertionError(e.getMessage() + "\nrun only this schedule with -Dnokv.schedule=" + seed + "\n"
-                    + schedule.log(), e);
+            System.out.println("the steps of schedule " + seed + ":\n" + schedule.log());
+            throw new AssertionError(e.getMessage() + "; run only this schedule with -Dnokv.schedule=" + seed, e);
         }
     }
 }
