@@ -18,6 +18,12 @@ SELECT i, s.path FROM generate_series(0, 1) i, LATERAL (SELECT path FROM files W
 SELECT path, generate_series(1, 2) FROM oldest_first LIMIT 5
 SELECT 100 / size FROM (SELECT size FROM files WHERE type = 'FILE' ORDER BY size DESC) s LIMIT 2
 SELECT string_agg(name, ',' ORDER BY name DESC) FILTER (WHERE uid = 1), string_agg(DISTINCT type, ',' ORDER BY type) FILTER (WHERE uid = 5), array_agg(size ORDER BY mtime) FILTER (WHERE uid = 2)::text FROM files
+SELECT path FROM oldest_first LIMIT 2 FOR UPDATE
+DELETE FROM files f USING (SELECT path, row_number() OVER () AS n FROM oldest_first) o WHERE o.path = f.path AND o.n > 3; SELECT path FROM oldest_first
+SELECT path, size FROM oldest_first WHERE path = ANY (ARRAY(SELECT path FROM oldest_first LIMIT 4)) ORDER BY path
+SELECT * FROM (SELECT uid, count(*) FROM files WHERE type = 'FILE' GROUP BY uid ORDER BY max(mtime)) g LIMIT 3
+SELECT * FROM (SELECT uid FROM files WHERE type = 'FILE' UNION SELECT 9 ORDER BY 1 DESC) u LIMIT 3
+SELECT * FROM (VALUES (1), (3), (2) ORDER BY 1 DESC) v LIMIT 2
 
 -- WITH
 WITH val AS (SELECT path FROM files WHERE type = 'FILE' ORDER BY random() LIMIT 8), train AS (SELECT path FROM files WHERE type = 'FILE' AND path NOT IN (SELECT path FROM val)) SELECT 'val', path FROM val UNION ALL SELECT 'train', path FROM train
@@ -55,6 +61,10 @@ SELECT (SELECT floor(random() * 1000)::int + i) FROM (VALUES (1), (1), (1)) v (i
 SELECT (SELECT floor(random() * 1000)::int), (SELECT floor(random() * 1000)::int) FROM generate_series(1, 3)
 SELECT i FROM generate_series(1, 12) i WHERE EXISTS (SELECT 1 FROM files WHERE path = '/d/f1' AND uid + random() * 2 > 2 + i * 0)
 SELECT (SELECT path FROM files WHERE type = 'FILE' AND uid = i ORDER BY random() LIMIT 1) FROM (VALUES (1), (1), (1)) v (i)
+SELECT uid FROM (SELECT uid FROM files WHERE type = 'FILE' GROUP BY uid ORDER BY uid) g GROUP BY uid HAVING CASE floor(random() * 2) WHEN 0 THEN true WHEN 1 THEN count(*) > 0 END ORDER BY uid
+SELECT sum(i + 1) FILTER (WHERE random() < 0.5) FROM generate_series(1, 20) i
+SELECT i FROM generate_series(1, 20) i WHERE floor(random() * 4)::int IN (SELECT uid FROM files WHERE uid < 2)
+SELECT i, (SELECT count(*) FROM generate_series(1, 9) j WHERE j > i AND j IN (SELECT floor(random() * 9)::int + 1 FROM generate_series(1, 5)) OR false) FROM generate_series(0, 3) i
 SELECT count(*) FROM generate_series(1, 9) a JOIN generate_series(1, 9) b ON random() < 0.5
 SELECT count(b) FROM generate_series(1, 9) a LEFT JOIN generate_series(1, 9) b ON CASE floor(random() * 2) WHEN 0 THEN true WHEN 1 THEN a = b OR a <> b END
 -- PostgreSQL draws one more number at the end of the set.

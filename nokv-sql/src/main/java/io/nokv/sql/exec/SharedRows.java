@@ -1,5 +1,6 @@
 package io.nokv.sql.exec;
 
+import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.scratch.RowLog;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,7 @@ public final class SharedRows {
 
         Cursor reader(Operator query) {
             return new Cursor() {
+                private final RowMemory.Slot slot = x.rowMemory().newSlot();
                 private RowLog.@Nullable Reader stored;
                 private int position;
 
@@ -53,7 +55,7 @@ public final class SharedRows {
                         throw failure;
                     }
                     if (position < log.size()) {
-                        stored = stored == null ? log.reader(null) : stored;
+                        stored = stored == null ? log.reader(null, slot) : stored;
                         return stored.get(position++);
                     }
                     Object[] row = ended ? null : produce(query);
@@ -62,7 +64,9 @@ public final class SharedRows {
                 }
 
                 @Override
-                public void close() {}
+                public void close() {
+                    slot.set(0);
+                }
             };
         }
 

@@ -1,11 +1,13 @@
 package io.nokv.sql.plan;
 
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.SelfCompiled;
 import io.nokv.sql.spill.SortedRows;
 import io.nokv.sql.typing.VolatileCall;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.plan.RelTraitSet;
@@ -67,15 +69,13 @@ final class VolatileColumns extends SingleRel {
         int width = input.getRowType().getFieldCount();
         PlanNode rows = lowering.lower(input,
                 needed == null ? null : needed.get(0, width).union(RelOptUtil.InputFinder.bits(expressions, null)));
-        Expr[] values = ExprCompiler.plain().compileAll(expressions).toArray(Expr[]::new);
+        List<RexNode> fields = new ArrayList<>(getCluster().getRexBuilder().identityProjects(input.getRowType()));
+        fields.addAll(expressions);
+        // An input may return one array several times, and the calls recognize a row by its array.
+        Operator copies = SortedRows.mapped(rows.operator(), _ -> Object[]::clone);
         return new PlanNode("Volatile", ExprText.of(rows.type().getFieldNames()).all(expressions, ", "), List.of(rows),
-                getRowType(), rows.rows(), rows.ordering(), SortedRows.mapped(rows.operator(), x -> row -> {
-                    Object[] longer = Arrays.copyOf(row, width + values.length);
-                    for (int i = 0; i < values.length; i++) {
-                        longer[width + i] = values[i].eval(longer, x);
-                    }
-                    return longer;
-                }));
+                getRowType(), rows.rows(), rows.ordering(),
+                RowOperators.project(copies, ExprCompiler.plain().compileAll(fields)));
     }
 
     private static final class NewRow extends SqlFunction implements SelfCompiled {

@@ -51,6 +51,7 @@ public final class StatementRelations implements RelationResolver {
     private final Function<String, @Nullable ViewDefinition> stored;
     private final Map<String, ViewDefinition> used = new HashMap<>();
     private int expanded;
+    private int samples;
     private boolean usesTemporary;
     private final BitSet versionParameters = new BitSet();
 
@@ -228,7 +229,7 @@ public final class StatementRelations implements RelationResolver {
             }
             case SqlCall sample when TableSamples.isSample(sample) -> {
                 sample.getOperandList().stream().skip(1).forEach(argument -> visit(argument, scope));
-                return TableSamples.expand(sample, source(sample.operand(0), scope), temporary);
+                return TableSamples.expand(sample, source(sample.operand(0), scope), samples++, temporary);
             }
             case SqlCall call when call.getKind() == SqlKind.AS -> call.setOperand(0, source(call.operand(0), scope));
             case SqlCall call when call.isA(Set.of(SqlKind.PIVOT, SqlKind.UNPIVOT)) ->

@@ -29,8 +29,13 @@ final class TableSamples {
         return node instanceof SqlCall call && call.getOperator().getName().equals(DatasetFunctions.SAMPLED);
     }
 
-    /** @param source the resolved table, with or without AS OF */
-    static SqlNode expand(SqlCall sample, SqlNode source, TempDefinitions temporary) {
+    /**
+     * Returns the subquery of a sample.
+     *
+     * @param source the resolved table, with or without AS OF
+     * @param number unique within the statement
+     */
+    static SqlNode expand(SqlCall sample, SqlNode source, int number, TempDefinitions temporary) {
         SqlParserPos position = sample.getParserPosition();
         SqlNode table = source instanceof SqlSnapshot snapshot ? snapshot.getTableRef() : source;
         List<String> names = table instanceof SqlIdentifier name ? name.names : List.of("");
@@ -52,6 +57,10 @@ final class TableSamples {
                     .map(TableColumn::name).toList();
         }
         List<SqlNode> parts = new ArrayList<>(List.of(SqlLiteral.createCharString("/", position)));
+        if (sample.operandCount() == 2) {
+            // The samples without REPEATABLE share one seed, and must still be independent.
+            parts.add(SqlLiteral.createCharString(Integer.toString(number), position));
+        }
         key.forEach(column -> parts.add(new SqlIdentifier(column, position)));
         List<SqlNode> arguments = new ArrayList<>(sample.getOperandList());
         arguments.set(0, Trees.call("concat_ws", position, parts));

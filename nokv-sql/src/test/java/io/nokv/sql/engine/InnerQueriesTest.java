@@ -84,10 +84,11 @@ final class InnerQueriesTest {
     }
 
     @Test
-    void allUsesSeeTheSameSample() {
+    void eachWrittenSampleIsDrawnOnceAndIndependently() {
         sql.update("INSERT INTO files (path, type) SELECT '/e/' || i, 'FILE' FROM generate_series(1, 100) i");
-        assertEquals(List.of(),
-                sql.lines("WITH s AS (SELECT path FROM files TABLESAMPLE BERNOULLI (50)) TABLE s EXCEPT TABLE s"));
+        String sample = "SELECT path FROM files TABLESAMPLE BERNOULLI (50)";
+        assertEquals(List.of(), sql.lines("WITH s AS (" + sample + ") TABLE s EXCEPT TABLE s"));
+        assertFalse(sql.lines(sample + " EXCEPT " + sample).isEmpty());
     }
 
     @Test
@@ -138,8 +139,6 @@ final class InnerQueriesTest {
                     "SELECT k, array_agg(i)::text, count(DISTINCT t) FROM " + WIDE + " s GROUP BY k ORDER BY k",
                     "SELECT DISTINCT ON (i % 8000) t FROM " + WIDE + " s",
                     "WITH r AS (SELECT t, random() AS x FROM " + WIDE
-                            + " s) SELECT count(*) FROM r a JOIN r b ON a.t = b.t AND a.x = b.x",
-                    "WITH r AS (SELECT t, random() AS x FROM " + WIDE
                             + " s), again AS (SELECT t, random() AS y FROM r ORDER BY t)"
                             + " SELECT count(*) FROM (SELECT * FROM again OFFSET 1) a WHERE y IN (SELECT x FROM r)",
                     "SELECT sum(CASE WHEN t IS NULL THEN -n ELSE n END) FROM (SELECT t, sum(floor(random() * 100)::int) AS n FROM "
@@ -148,6 +147,8 @@ final class InnerQueriesTest {
                 assertEquals(sql.rows(query), sql.rows(session, query), query);
                 assertEquals(0, small.scratch().usedBytes(), query);
             }
+            assertEquals(List.of(List.of(9000L)), sql.rows(session, "WITH r AS (SELECT t, random() AS x FROM " + WIDE
+                    + " s) SELECT count(*) FROM r a JOIN r b ON a.t = b.t AND a.x = b.x"));
             try (SqlResult abandoned = sql.run(session,
                     "WITH m AS MATERIALIZED " + WIDE + " TABLE m UNION ALL TABLE m")) {
                 abandoned.next();
