@@ -152,8 +152,9 @@ public final class FsmetaGrpcServer implements AutoCloseable {
         CallThreads threads = CallThreads.start(requests);
         EventLoopGroup acceptor = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("nokv-grpc-accept", true),
                 NioIoHandler.newFactory());
-        EventLoopGroup workers = new MultiThreadIoEventLoopGroup(Runtime.getRuntime().availableProcessors(),
-                new LoopThreads("nokv-grpc"), NioIoHandler.newFactory());
+        LegacyJavaClients legacy = new LegacyJavaClients();
+        EventLoopGroup workers = LegacyJavaClients.newEventLoops(Runtime.getRuntime().availableProcessors(),
+                new LoopThreads("nokv-grpc"));
         NettyServerBuilder builder = NettyServerBuilder
                 .forAddress(new InetSocketAddress(options.host(), options.port()), credentials)
                 .bossEventLoopGroup(acceptor)
@@ -165,6 +166,7 @@ public final class FsmetaGrpcServer implements AutoCloseable {
                 .permitKeepAliveTime(options.minKeepAliveMillis(), TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .keepAliveTime(options.keepAliveMillis(), TimeUnit.MILLISECONDS)
+                .addTransportFilter(legacy).intercept(legacy)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .maxConnectionIdle(options.maxConnectionIdleMillis(), TimeUnit.MILLISECONDS)
                 .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS).addTransportFilter(counting(metrics))

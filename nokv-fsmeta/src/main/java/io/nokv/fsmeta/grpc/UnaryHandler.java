@@ -13,6 +13,7 @@ import io.nokv.fsmeta.grpc.Failures.Failure;
 import io.nokv.fsmeta.grpc.wire.WireContext;
 import io.nokv.fsmeta.grpc.wire.WireErrors;
 import io.nokv.fsmeta.grpc.wire.WireResponseLimit;
+import io.nokv.proto.fsmeta.v1.TransactRequest;
 
 /**
  * One request, one answer. The event loop parses, admits, and answers point reads that need no wait; everything else gets
@@ -44,6 +45,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         try {
             exchange.context = WireContext.of(headers);
             exchange.limit = WireResponseLimit.of(headers, bound.maxResponseBytes());
+            exchange.isLimitDeclared = headers.containsKey(WireResponseLimit.HEADER);
         } catch (NamespaceException e) {
             exchange.refuse(e.reason(), e.getMessage());
         }
@@ -51,11 +53,20 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
         return exchange;
     }
 
+    /** Lifts an assumed limit for a transaction that only reads. The client may accept more, and loses nothing if it does not. */
+    private static WireResponseLimit assumed(WireResponseLimit limit, Object request) {
+        return request instanceof TransactRequest transaction && transaction.getStepsList().stream()
+                .allMatch(step -> step.hasLookup() || step.hasGetAttr() || step.hasRequire())
+                        ? new WireResponseLimit(GrpcServerOptions.MAX_RESPONSE_BYTES)
+                        : limit;
+    }
+
     /** One call. The listener methods run on the event loop; {@link #run}, if need be, follows them on a thread of its own. */
     private final class Exchange extends ServerCall.Listener<Q> implements Runnable {
         private final ServerCall<Q, R> call;
         private CallContext context = CallContext.PLAIN;
         private WireResponseLimit limit;
+        private boolean isLimitDeclared;
         private Q request;
         private boolean closed;
         /** Null unless the answer is large. */
@@ -139,7 +150,7 @@ final class UnaryHandler<Q, R> implements ServerCallHandler<Q, R> {
                 if (call.isCancelled()) {
                     bound.recorder().failed(start, Reason.CANCELLED);
                 } else {
-                    R response = bound.handle(request, context, limit);
+                    R response = bound.handle(request, context, isLimitDeclared ? limit : assumed(limit, request));
                     if (charge != null) {
                         charge.settle(Calls.memoryOf(response));
                     }
