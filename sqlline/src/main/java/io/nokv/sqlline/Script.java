@@ -174,7 +174,7 @@ final class Script {
     private SqlLexer.Kind lex() {
         lexer.seek(at);
         SqlLexer.Kind kind = lexer.next();
-        if (!lexer.isTerminated()) {
+        if (!lexer.isTerminated() || lexer.mayContinue()) {
             open = kind.isString() ? Open.QUOTE : kind.isBlank() ? Open.COMMENT : Open.DOUBLE_QUOTE;
             openSince = at;
         }

@@ -41,6 +41,12 @@ class ScriptTest {
         assertEquals(Open.SEMICOLON, Script.unfinished("a -- b;"));
     }
 
+    @Test
+    void aCommentMayContainAPatternButNotAnOpenComment() throws ScriptException {
+        assertEquals(List.of("a /* of /data/* */;", "b;"), split("a /* of /data/* */; b"));
+        assertEquals(Open.COMMENT, Script.unfinished("/* disabled:\n/* all */ DELETE FROM files;"));
+    }
+
     /** sqlline leaves out, in silence, what its parser calls unfinished. */
     @Test
     void whatIsCutIsFinished() {

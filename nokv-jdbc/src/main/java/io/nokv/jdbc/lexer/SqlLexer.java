@@ -7,6 +7,10 @@ import java.util.Locale;
 /**
  * A lexer with PostgreSQL's rules: block comments nest, a line comment ends at LF or CR, and only an escape string treats a backslash as an
  * escape. It accepts any input: a literal or comment without an end extends to the end of the text. Not thread-safe.
+ *
+ * <p>
+ * Comments did not nest up to release 0.2.0. If nesting leaves a comment without an end, it and all later comments end at their first closing
+ * delimiter. A comment can therefore contain a pattern such as <code>/data/&#42;</code>.
  */
 public final class SqlLexer {
     /** The kinds of token. */
@@ -51,6 +55,8 @@ public final class SqlLexer {
     private int start;
     private int end;
     private boolean terminated = true;
+    /** The position from which comments do not nest. */
+    private int flatFrom = Integer.MAX_VALUE;
 
     public SqlLexer(String sql) {
         this.sql = sql;
@@ -123,6 +129,22 @@ public final class SqlLexer {
     /** Returns false for a literal, quoted name or block comment whose closing delimiter is missing. */
     public boolean isTerminated() {
         return terminated;
+    }
+
+    /**
+     * Returns whether the token is a comment that ends only because it does not nest, although a comment seems to begin in it: after white space. More
+     * text could close it, so a reader of incomplete input must not execute what follows.
+     */
+    public boolean mayContinue() {
+        if (kind != Kind.BLOCK_COMMENT || start < flatFrom) {
+            return false;
+        }
+        for (int at = start + 2; at < end; at++) {
+            if (sql.startsWith("/*", at) && (at == start + 2 || isSpace(sql.charAt(at - 1)))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns the token as it is written. */
@@ -215,17 +237,28 @@ public final class SqlLexer {
     }
 
     private Kind blockComment() {
-        end++;
+        int body = ++end;
+        if (start < flatFrom && skipNestedComment()) {
+            return Kind.BLOCK_COMMENT;
+        }
+        flatFrom = Math.min(flatFrom, start);
+        int close = sql.indexOf("*/", body);
+        if (close < 0) {
+            unterminated();
+        } else {
+            end = close + 2;
+        }
+        return Kind.BLOCK_COMMENT;
+    }
+
+    private boolean skipNestedComment() {
         int depth = 1;
         while (depth > 0 && end < sql.length()) {
             int change = sql.startsWith("/*", end) ? 1 : sql.startsWith("*/", end) ? -1 : 0;
             depth += change;
             end += change == 0 ? 1 : 2;
         }
-        if (depth > 0) {
-            unterminated();
-        }
-        return Kind.BLOCK_COMMENT;
+        return depth == 0;
     }
 
     private Kind dollar() {

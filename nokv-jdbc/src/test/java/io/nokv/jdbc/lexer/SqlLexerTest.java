@@ -18,12 +18,19 @@ class SqlLexerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/* /* */ ;", "/*/;", "'a'';", "\";", "E'\\';", "E'\\", "$a$ $$;", "$$"})
+    @ValueSource(strings = {"/* /* ;", "/*/;", "'a'';", "\";", "E'\\';", "E'\\", "$a$ $$;", "$$"})
     void anUnterminatedTokenIsKeptForTheParserToReject(String text) {
         assertEquals(List.of(text), SqlLexer.split(text));
         SqlLexer lexer = new SqlLexer(text);
         lexer.nextSignificant();
         assertFalse(lexer.isTerminated());
+    }
+
+    @Test
+    void commentsDoNotNestIfThatLeavesOneOpen() {
+        assertEquals(List.of("a /* /data/* */", " b /* /* ; */"), SqlLexer.split("a /* /data/* */; b /* /* ; */"));
+        assertEquals(List.of("a /* /data/* */; b */"), SqlLexer.split("a /* /data/* */; b */"));
+        assertEquals(List.of(), SqlLexer.split("/* /* */;".repeat(200_000)));
     }
 
     @Test

@@ -11,6 +11,7 @@ public final class Builtins {
     /** Returns a new table, to which the caller may add. */
     public static FunctionTable of(Dialect dialect) {
         FunctionTable table = new FunctionTable(dialect);
+        LegacyOverloads.register(table);
         NumberOperators.register(table);
         MathFunctions.register(table);
         TextFunctions.register(table);

@@ -184,6 +184,14 @@ final class ChangeTarget {
         return value.getKind() == SqlKind.DEFAULT ? defaultOf(column, value.getParserPosition()) : value;
     }
 
+    /** As {@link #value}, for an INSERT. A literal NULL also selects the default of {@code mount} and {@code scope}; a computed NULL is an error. */
+    SqlNode insertedValue(SqlNode value, TableColumn column) {
+        boolean selectsDefault = temporary == null && table != NamespaceTable.MOUNTS
+                && (column.name().equals("mount") || column.name().equals("scope"))
+                && SqlUtil.isNullLiteral(value, true);
+        return selectsDefault ? defaultOf(column, value.getParserPosition()) : value(value, column);
+    }
+
     /** Returns the default of a column. In the namespace, NULL leaves the value to the server. */
     SqlNode defaultOf(TableColumn column, SqlParserPos position) {
         String text = temporary != null ? temporary.defaults().get(column.name()) : switch (column.name()) {

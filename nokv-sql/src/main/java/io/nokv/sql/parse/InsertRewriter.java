@@ -26,6 +26,7 @@ import org.apache.calcite.sql.SqlOrderBy;
 import org.apache.calcite.sql.SqlSelect;
 import org.apache.calcite.sql.SqlStarExclude;
 import org.apache.calcite.sql.SqlStarReplace;
+import org.apache.calcite.sql.SqlUtil;
 import org.apache.calcite.sql.SqlWith;
 import org.apache.calcite.sql.fun.SqlCase;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -76,7 +77,7 @@ final class InsertRewriter {
             query = values(source.getParserPosition(), rows, written);
             query = complete ? query : selected(query, written, columns);
         } else {
-            typeParameters(source, written);
+            adaptConstants(source, written);
             query = selected(source, written, columns);
         }
         return new ChangeRewriter.Rewritten(rewriter.apply(clause != null && conflict != null && updates
@@ -117,7 +118,8 @@ final class InsertRewriter {
                         "the row has " + operands.size() + " values, but there are " + columns.size()
                                 + " target columns" + TreeRewriter.at(row));
             }
-            rows.add(IntStream.range(0, operands.size()).mapToObj(i -> target.value(operands.get(i), columns.get(i)))
+            rows.add(IntStream.range(0, operands.size())
+                    .mapToObj(i -> target.insertedValue(operands.get(i), columns.get(i)))
                     .toList());
         }
         return rows;
@@ -152,19 +154,18 @@ final class InsertRewriter {
         return SqlStdOperatorTable.AS.createCall(at, operands);
     }
 
-    /** Gives a parameter that is a whole column of the source the type of its target. */
-    private static void typeParameters(SqlNode source, List<TableColumn> columns) {
+    /** Adapts the parameters and the literal NULLs that are whole columns of the source to their targets. */
+    private void adaptConstants(SqlNode source, List<TableColumn> columns) {
         switch (source) {
-            case SqlOrderBy ordered -> typeParameters(ordered.query, columns);
-            case SqlWith with -> typeParameters(with.body, columns);
+            case SqlOrderBy ordered -> adaptConstants(ordered.query, columns);
+            case SqlWith with -> adaptConstants(with.body, columns);
             case SqlSelect select -> {
                 SqlNodeList items = select.getSelectList();
                 for (int i = 0; i < Math.min(items.size(), columns.size()) && !ColumnName.isStar(items.get(i)); i++) {
-                    if (items.get(i) instanceof SqlDynamicParam parameter) {
-                        items.set(i, TreeRewriter.cast(parameter, columns.get(i)));
-                    } else if (items.get(i) instanceof SqlCall named && named.getKind() == SqlKind.AS
-                            && named.operand(0) instanceof SqlDynamicParam parameter) {
-                        named.setOperand(0, TreeRewriter.cast(parameter, columns.get(i)));
+                    if (items.get(i) instanceof SqlCall named && named.getKind() == SqlKind.AS) {
+                        named.setOperand(0, adapted(named.operand(0), columns.get(i)));
+                    } else {
+                        items.set(i, adapted(items.get(i), columns.get(i)));
                     }
                 }
             }
@@ -172,6 +173,13 @@ final class InsertRewriter {
                 // The operands of a set operation type each other.
             }
         }
+    }
+
+    private SqlNode adapted(SqlNode item, TableColumn column) {
+        if (item instanceof SqlDynamicParam) {
+            return TreeRewriter.cast(item, column);
+        }
+        return SqlUtil.isNullLiteral(item, true) ? target.insertedValue(item, column) : item;
     }
 
     private Change.Conflict conflict(ChangeClauses.OnConflict clause) {

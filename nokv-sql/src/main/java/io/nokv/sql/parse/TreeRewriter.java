@@ -254,12 +254,15 @@ final class TreeRewriter extends SqlShuttle {
                 .orElse(null);
         for (int i = 0; i < values.length; i++) {
             SqlTypeName type = parameters.get(i).type();
-            if (values[i] == null) {
+            String name = parameters.get(i).name();
+            boolean isOptionalVersion = VERSIONS.contains(name) && function.optional().contains(name);
+            if (values[i] == null || (isOptionalVersion && SqlUtil.isNullLiteral(values[i], true))) {
                 values[i] = cast(SqlLiteral.createNull(call.getParserPosition()), type, 0);
                 continue;
             }
-            boolean literal = values[i] instanceof SqlLiteral && !SqlUtil.isNullLiteral(values[i], false);
-            String name = parameters.get(i).name();
+            // A polling loop binds NULL as the cursor of its first call.
+            boolean computed = !(values[i] instanceof SqlLiteral)
+                    && !(name.equals("cursor") && isParameter(values[i]));
             if (NAMED_VERSIONS.contains(name)) {
                 values[i] = Trees.call(VersionFunctions.VERSION, values[i].getParserPosition(),
                         place == null ? List.of(values[i]) : List.of(values[i], Trees.copy(place)));
@@ -268,7 +271,7 @@ final class TreeRewriter extends SqlShuttle {
             } else if (values[i] instanceof SqlDynamicParam) {
                 values[i] = cast(values[i], type, 0);
             }
-            if (!literal && VERSIONS.contains(name) && function.optional().contains(name)) {
+            if (computed && isOptionalVersion) {
                 // An omitted argument is NULL too, and selects the latest version.
                 SqlParserPos pos = values[i].getParserPosition();
                 values[i] = FunctionOperator.REQUIRED.createCall(pos, values[i],
@@ -276,6 +279,11 @@ final class TreeRewriter extends SqlShuttle {
             }
         }
         return operator.createCall(call.getParserPosition(), values);
+    }
+
+    private static boolean isParameter(SqlNode node) {
+        return node instanceof SqlDynamicParam
+                || (node instanceof SqlCall cast && cast.getKind() == SqlKind.CAST && isParameter(cast.operand(0)));
     }
 
     private static List<String> shape(TableFunction function, int count, SqlCall call) {

@@ -15,6 +15,7 @@ import io.nokv.sql.exec.RegionScan;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.WholeAverage;
 import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.function.WithinDistinct;
 import io.nokv.sql.spill.ExternalAggregate;
 import io.nokv.sql.spill.Spilling;
 import io.nokv.sql.type.NamedType;
@@ -187,6 +188,11 @@ final class AggregateLowering {
                     call.isDistinct() && order == null), arguments, call.isDistinct(), call.filterArg, true, order,
                     null,
                     false);
+        }
+        if (call.getAggregation() instanceof WithinDistinct within) {
+            Supplier<Accumulator> values = function(within.function().getKind(), within.getName(), call.getType());
+            return new Aggregate.Call(() -> WithinDistinct.withoutKeys(values.get()), arguments, true, call.filterArg,
+                    true, null, null, false);
         }
         boolean takesNulls = call.getAggregation().getKind() == SqlKind.SINGLE_VALUE;
         if (call.getAggregation().getKind() == SqlKind.AVG && call.getType().getSqlTypeName() == SqlTypeName.DOUBLE

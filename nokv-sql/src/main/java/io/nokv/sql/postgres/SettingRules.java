@@ -23,7 +23,7 @@ final class SettingRules {
             Map.entry("h", 3_600_000L), Map.entry("min", 60_000L), Map.entry("s", 1_000L), Map.entry("ms", 1L));
     /** Entries of a search path that mean the session's tables. Tools send PostgreSQL's default path without being asked to. */
     private static final Set<String> OWN_SCHEMA = Set.of("nokv", "public", "$user");
-    private static final Set<String> IMPLICIT_SCHEMAS = Set.of("pg_catalog", "pg_temp", "");
+    private static final Set<String> QUALIFIED_SCHEMAS = Set.of("all_mounts", "information_schema");
 
     private SettingRules() {}
 
@@ -80,19 +80,23 @@ final class SettingRules {
                     ? onOrOff(name, text)
                     : oneOf(name, text, "local", "remote_write", "remote_apply");
             case "max_parallel_workers_per_gather" -> Long.toString(integer(name, text, 0, 1_024));
-            case "extra_float_digits" -> floatDigits(name, text);
+            // These have no effect. Floating-point numbers are always printed in their shortest exact form.
+            case "extra_float_digits" -> Long.toString(integer(name, text, -15, 3));
+            case "work_mem" -> matching(name, text, "\\d{1,10} *([kMGT]?B)?");
+            case "tcp_keepalives_idle" -> matching(name, text, "\\d{1,10} *(ms|s|min|h|d)?");
+            case "quote_all_identifiers" -> onOrOff(name, text);
+            case "password_encryption" -> oneOf(name, text, "md5", "scram-sha-256");
             case "datestyle" -> dateStyle(text, current);
             case "search_path" -> searchPath(text);
             case "client_encoding" -> encoding(name, text);
-            case "standard_conforming_strings", "quote_all_identifiers" -> only(name, onOrOff(name, text), current);
+            case "standard_conforming_strings" -> only(name, onOrOff(name, text), current);
             case "backslash_quote" -> bool(text) == null
                     ? oneOf(name, text, "safe_encoding")
                     : only(name, onOrOff(name, text), "on");
             case "bytea_output" -> only(name, oneOf(name, text, "hex", "escape"), current);
             case "intervalstyle" ->
                 only(name, oneOf(name, text, "postgres", "postgres_verbose", "sql_standard", "iso_8601"), current);
-            case "password_encryption" -> only(name, oneOf(name, text, "md5", "scram-sha-256"), current);
-            case "session_authorization", "role", "work_mem", "tcp_keepalives_idle" -> only(name, text, current);
+            case "session_authorization", "role" -> only(name, text, current);
             default -> throw cannotChange(name);
         };
     }
@@ -116,13 +120,11 @@ final class SettingRules {
         return level;
     }
 
-    /** Every positive value selects the shortest exact output. */
-    private static String floatDigits(String name, String text) {
-        long digits = integer(name, text, -15, 3);
-        if (digits < 1) {
-            throw unsupported(name, text, "1, 2 or 3");
+    private static String matching(String name, String text, String regex) {
+        if (!text.matches(regex)) {
+            throw invalid(name, text);
         }
-        return Long.toString(digits);
+        return text;
     }
 
     /** The field order has no effect on ISO dates, which are the only ones that NoKV reads. */
@@ -141,10 +143,10 @@ final class SettingRules {
         return "ISO, " + order;
     }
 
-    /** Unqualified names always resolve in the schema nokv, so no other schema may precede it. Tools that qualify all names set a path without it. */
+    /** Unqualified names always resolve in the schema nokv, so no schema with other tables may precede it. As in PostgreSQL, unknown schemas are skipped. */
     private static String searchPath(String text) {
-        if (names(text).stream().filter(schema -> !IMPLICIT_SCHEMAS.contains(schema)).findFirst()
-                .filter(first -> !OWN_SCHEMA.contains(first)).isPresent()) {
+        if (names(text).stream().takeWhile(schema -> !OWN_SCHEMA.contains(schema))
+                .anyMatch(QUALIFIED_SCHEMAS::contains)) {
             throw unsupported("search_path", text, "nokv, and qualify the tables of other schemas");
         }
         return text;

@@ -40,6 +40,8 @@ final class TimeZones {
         static {
             ZoneId.getAvailableZoneIds().forEach(name -> NAMES.put(name.toUpperCase(Locale.ROOT), name));
             OMITTED.keySet().forEach(name -> NAMES.put(name, name));
+            // Release 0.2.0 accepted Java's abbreviations, such as PST.
+            ZoneId.SHORT_IDS.forEach(NAMES::putIfAbsent);
         }
 
         private Database() {}

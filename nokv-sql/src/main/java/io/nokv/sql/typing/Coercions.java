@@ -9,11 +9,14 @@ import io.nokv.sql.expr.Literals;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.ZoneOffset;
 import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.rex.RexBuilder;
+import org.apache.calcite.rex.RexDynamicParam;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.sql.type.SqlTypeName;
@@ -105,11 +108,19 @@ public final class Coercions {
         }
         if (SqlTypeUtil.isIntType(to) && SqlTypeUtil.isNumeric(value.getType())
                 && !SqlTypeUtil.isIntType(value.getType())) {
-            // Only CAST rounds.
-            return Computed.strict("WHOLE", number -> Arithmetic.fit(to, Values.whole(number[0]))).build(rex,
-                    rex.getTypeFactory().createTypeWithNullability(to, value.getType().isNullable()), List.of(value));
+            // Only CAST rounds. A computed fraction is cut off, because sum(size) / 1024 was an integer division in release 0.2.0.
+            boolean truncates = !(value instanceof RexLiteral || value instanceof RexDynamicParam)
+                    && Dialect.of(rex.getTypeFactory()) == Dialect.NOKV;
+            return Computed.strict("WHOLE",
+                    number -> Arithmetic.fit(to, Values.whole(truncates ? truncated(number[0]) : number[0]))).build(rex,
+                            rex.getTypeFactory().createTypeWithNullability(to, value.getType().isNullable()),
+                            List.of(value));
         }
         return baseOf(id) == baseOf(target) && !dropsPadding(rex, value.getType(), to) ? value : cast(rex, value, to);
+    }
+
+    private static Object truncated(Object number) {
+        return number instanceof BigDecimal exact ? exact.setScale(0, RoundingMode.DOWN) : number;
     }
 
     private static boolean dropsPadding(RexBuilder rex, RelDataType from, RelDataType to) {

@@ -135,6 +135,10 @@ final class Overloads implements Rule {
         if (Coercions.isNumber(from) && Coercions.isNumber(to)) {
             return to == Column.Type.BIGINT ? 3 : 4;
         }
+        if (from.element() != null && to == Column.Type.VARCHAR) {
+            // Arrays were text in release 0.2.0. Any other conversion is preferred.
+            return 100;
+        }
         boolean scalar = from.element() == null && to.element() == null;
         return scalar && (from == Column.Type.VARCHAR || to == Column.Type.VARCHAR) ? 8 : IMPOSSIBLE;
     }

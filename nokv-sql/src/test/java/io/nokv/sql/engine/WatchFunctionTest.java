@@ -67,6 +67,14 @@ final class WatchFunctionTest {
     }
 
     @Test
+    void aPollingLoopCanStartWithNull() {
+        sql.fs.file(ROOT, "before");
+        cursor = (Long) sql.rows(EVENTS, (Object) null).getFirst().get(3);
+        sql.fs.file(ROOT, "after");
+        assertEquals("CREATED after", since().getFirst());
+    }
+
+    @Test
     void whatCannotBeIsRefused() {
         assertEquals("22023", sql.state("SELECT * FROM WATCH_SUBTREE('/', ?, 3601)", cursor));
         assertEquals("22023", sql.state("SELECT * FROM WATCH_SUBTREE('/', ?, -1)", cursor));

@@ -255,7 +255,7 @@ class PostgresSessionTest {
         assertEquals("T, D 1, C SELECT 1, Z I", query("SELECT 1 /* a /* b */ ; " + DELETE + "; -- */"));
         assertEquals("1 2", rows("SELECT 1; -- it's\rSELECT 2"));
         assertEquals("C DELETE 0, Z I", query("DELETE FROM entries /***/ WHERE name = 'other' /* x */"));
-        assertEquals("42601", rows(DELETE + "; /* a /* b */"));
+        assertEquals("42601", rows(DELETE + "; /* a /* b"));
         assertEquals("keep", rows(NAMES));
     }
 
@@ -312,12 +312,12 @@ class PostgresSessionTest {
     @ValueSource(strings = {"SET default_transaction_isolation = serializable",
             "SET transaction_isolation TO 'SERIALIZABLE'",
             "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL SERIALIZABLE",
-            "BEGIN READ ONLY, ISOLATION LEVEL SERIALIZABLE", "SET search_path = all_mounts, nokv", "SET SCHEMA 'other'",
+            "BEGIN READ ONLY, ISOLATION LEVEL SERIALIZABLE", "SET search_path = all_mounts, nokv",
+            "SET SCHEMA 'all_mounts'",
             "SET SESSION AUTHORIZATION ada", "SET session_authorization = ada", "SET ROLE ada",
-            "SET extra_float_digits = 0",
-            "SET work_mem = '1GB'", "SET quote_all_identifiers = on", "SET password_encryption = md5",
+            "SET search_path = myschema, information_schema, public",
             "SET backslash_quote = off",
-            "SET tcp_keepalives_idle = 5", "SET DateStyle = German", "SET TIME ZONE 'CET-1CEST,M3.5.0,M10.5.0/3'",
+            "SET DateStyle = German", "SET TIME ZONE 'CET-1CEST,M3.5.0,M10.5.0/3'",
             "SET TIME ZONE 20", "PREPARE TRANSACTION 't'", "NOTIFY c", "SET TRANSACTION SNAPSHOT '1'",
             "COPY entries (name) FROM STDIN (FREEZE)",
             "COPY entries (name) FROM STDIN (FORMAT csv, FORCE_QUOTE *)",

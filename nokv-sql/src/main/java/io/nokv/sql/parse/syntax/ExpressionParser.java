@@ -244,7 +244,7 @@ final class ExpressionParser {
             in.skip(2);
             terms.add(above(level));
         }
-        return Calls.chain(SqlStdOperatorTable.CONCAT, terms);
+        return Calls.chain(SqlStdOperatorTable.CONCAT, ArraysAsText.inConcatenation(terms));
     }
 
     private boolean isQuantifier() {

@@ -1,5 +1,6 @@
 package io.nokv.sql.parse.syntax;
 
+import io.nokv.sql.function.WithinDistinct;
 import io.nokv.sql.parse.ColumnName;
 import io.nokv.sql.parse.OperatorTable;
 import io.nokv.sql.parse.TypeNames;
@@ -8,9 +9,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import org.apache.calcite.sql.SqlAggFunction;
 import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlFunctionCategory;
 import org.apache.calcite.sql.SqlIdentifier;
+import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
@@ -125,7 +128,11 @@ final class FunctionParser {
         } else if (in.acceptUnlisted("RESPECT", "NULLS")) {
             call = SqlStdOperatorTable.RESPECT_NULLS.createCall(in.span(start), call);
         }
-        in.reject("WITHIN", "DISTINCT");
+        if (in.acceptUnlisted("WITHIN", "DISTINCT", "(")) {
+            List<SqlNode> keys = in.list(expressions::expression);
+            in.expect(")");
+            call = withinDistinct(function, keys, in.span(start));
+        }
         if (in.acceptUnlisted("WITHIN", "GROUP", "(")) {
             SqlNodeList order = queries.orderBy();
             in.expect(")");
@@ -144,6 +151,23 @@ final class FunctionParser {
             call = SqlStdOperatorTable.OVER.createCall(in.span(start), call, window);
         }
         return call;
+    }
+
+    private SqlNode withinDistinct(SqlCall call, List<SqlNode> keys, SqlParserPos pos) {
+        String name = call.getOperator().getName().toLowerCase(Locale.ROOT);
+        SqlOperator function = OperatorTable.named(name).stream().filter(SqlOperator::isAggregator).findFirst()
+                .orElse(null);
+        if (!(function instanceof SqlAggFunction aggregate) || call.operandCount() != 1 || !UNORDERED.contains(name)) {
+            throw in.unsupported("WITHIN DISTINCT with this function", pos);
+        }
+        if (call.getFunctionQuantifier() != null
+                && call.getFunctionQuantifier().getValue() == SqlSelectKeyword.DISTINCT) {
+            // Each value counts only once already.
+            return call;
+        }
+        boolean countsRows = aggregate.getKind() == SqlKind.COUNT && ColumnName.isStar(call.operand(0));
+        return WithinDistinct.call(aggregate, countsRows ? SqlLiteral.createExactNumeric("1", pos) : call.operand(0),
+                keys, pos);
     }
 
     /** Replaces the argument by NULL in the rows that fail {@code condition}. The planner has no filters for window functions. */

@@ -56,7 +56,7 @@ final class Tokenizer {
     private void requireTerminated() {
         if (!lexer.isTerminated()) {
             throw error(lexer.kind() == SqlLexer.Kind.BLOCK_COMMENT
-                    ? "a comment is not closed; comments nest, so each /* needs its own */"
+                    ? "a comment is not closed; add */"
                     : "a quote is not closed", lexer.start());
         }
     }

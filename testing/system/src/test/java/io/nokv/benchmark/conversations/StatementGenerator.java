@@ -19,7 +19,7 @@ final class StatementGenerator {
 
     private static final String[] ZONES = {"'UTC'", "'europe/berlin'", "'America/New_York'", "'ASIA/KOLKATA'",
             "'GMT-08:00'", "'UTC+3'", "'utc-3'", "'+05:30'", "'-05:30'", "'<+03>-03'", "5.5", "-8", "'+3'", "0",
-            "'-0.5'", "'Etc/GMT+5'", "'GMT'", "'EST'", "'GMT+0'", "\"Asia/Tokyo\"", "'Mars/Olympus'", "'PST'", "''",
+            "'-0.5'", "'Etc/GMT+5'", "'GMT'", "'EST'", "'GMT+0'", "\"Asia/Tokyo\"", "'Mars/Olympus'", "'PSX'", "''",
             "'PST8PDT'", "'abc2:30'", "DEFAULT"};
     private static final String[] SETTINGS = {"application_name", "TimeZone", "statement_timeout", "DateStyle",
             "default_transaction_read_only", "transaction_read_only", "transaction_deferrable", "extra_float_digits",
