@@ -7,6 +7,7 @@ import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.fsmeta.grpc.Served;
 import io.nokv.proto.fsmeta.v1.FsmetaProto;
 import io.nokv.server.Programs;
+import io.nokv.server.releases.Release;
 import io.nokv.server.tls.Certificates;
 import io.nokv.testing.Tier;
 import java.io.BufferedReader;
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** The Python package in {@code clients/python}: installed outside the source tree, it passes its tests against a cluster with users and TLS. */
 @Tag(Tier.INTEGRATION)
@@ -47,10 +50,10 @@ class PythonClientTest {
     }
 
     /** Installs a copy, because a build writes into its sources. */
-    private Path install() throws InterruptedException {
+    private Path install(Path project) throws InterruptedException {
         Path sources = directory.resolve("sources");
         Path installed = directory.resolve("installed");
-        run("cp", "-R", PACKAGE.toString(), sources.toString());
+        run("cp", "-R", project.toString(), sources.toString());
         run(PYTHON, "-m", "pip", "install", "--quiet", "--isolated", "--no-index", "--no-deps", "--no-build-isolation",
                 "--no-cache-dir", "--no-compile", "--disable-pip-version-check", "--target", installed.toString(),
                 sources.toString());
@@ -71,11 +74,33 @@ class PythonClientTest {
         runTests(Programs.installed("fsspec/bin/python").toString());
     }
 
+    /** The first release with a Python package is 0.3.0. */
+    static Stream<Release> releases() {
+        return Release.all().stream().dropWhile(release -> !release.version().equals("0.3.0"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    @Tag(Tier.SLOW)
+    void aReleasedPackagePassesItsOwnTests(Release release) throws Exception {
+        requireModules("grpc google.protobuf fsspec pandas pip setuptools wheel");
+        Path project = release.tree().resolve("clients/python");
+        // Its stubs are compared with the schema of its own release.
+        Path descriptor = directory.resolve("released-descriptor");
+        run(PYTHON, "-B", "-c", "import sys; sys.path.insert(0, sys.argv[1]); from nokv.fsmeta.v1 import fsmeta_pb2;"
+                + " open(sys.argv[2], 'wb').write(fsmeta_pb2.DESCRIPTOR.serialized_pb)",
+                project.resolve("src").toString(), descriptor.toString());
+        runTests(PYTHON, project, Files.readAllBytes(descriptor));
+    }
+
     private void runTests(String python) throws Exception {
+        runTests(python, PACKAGE, FsmetaProto.getDescriptor().toProto().toByteArray());
+    }
+
+    private void runTests(String python, Path project, byte[] schema) throws Exception {
         Path password = Files.writeString(directory.resolve("password"), "secret");
-        Path descriptor = Files.write(directory.resolve("descriptor"),
-                FsmetaProto.getDescriptor().toProto().toByteArray());
-        FutureTask<Path> installation = new FutureTask<>(this::install);
+        Path descriptor = Files.write(directory.resolve("descriptor"), schema);
+        FutureTask<Path> installation = new FutureTask<>(() -> install(project));
         Thread.ofVirtual().start(installation);
         try (TestCluster cluster = new TestCluster(directory,
                 config -> config.withTls(Certificates.withAuthority("server", false))
@@ -84,7 +109,7 @@ class PythonClientTest {
                 Served served = new Served(open.namespace())) {
             open.namespace().registerMount("default");
             ProcessBuilder tests = new ProcessBuilder(python, "-B", "-m", "unittest", "discover", "--verbose",
-                    "--start-directory", PACKAGE.resolve("tests").toString()).directory(directory.toFile())
+                    "--start-directory", project.resolve("tests").toString()).directory(directory.toFile())
                     .redirectErrorStream(true);
             tests.environment().putAll(Map.of("PYTHONPATH", installation.get().toString(), "NOKV_SERVERS",
                     cluster.grpcAddresses(), "NOKV_CA_FILE", Certificates.file("ca.crt").toString(), "NOKV_OPEN_SERVER",

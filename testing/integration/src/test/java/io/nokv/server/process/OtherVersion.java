@@ -12,9 +12,9 @@ import java.util.stream.Stream;
  *
  * @param classPath with {@link StormNode} as it is here
  */
-record OtherVersion(String classPath) {
+public record OtherVersion(String classPath) {
     /** What {@code TREE/nokv build} has made; null when {@code tree} is empty. */
-    static OtherVersion in(String tree) throws IOException {
+    public static OtherVersion in(String tree) throws IOException {
         if (tree.isEmpty()) {
             return null;
         }

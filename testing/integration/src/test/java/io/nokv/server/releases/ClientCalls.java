@@ -1,0 +1,244 @@
+package io.nokv.server.releases;
+
+import static io.nokv.fsmeta.api.Namespace.ROOT_INODE;
+
+import io.nokv.fsmeta.api.BlobId;
+import io.nokv.fsmeta.api.Change;
+import io.nokv.fsmeta.api.Content;
+import io.nokv.fsmeta.api.ContentChange;
+import io.nokv.fsmeta.api.EntryPath;
+import io.nokv.fsmeta.api.Extent;
+import io.nokv.fsmeta.api.FileLock;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.Mutation;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NewInode;
+import io.nokv.fsmeta.api.Query;
+import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.fsmeta.api.SubtreeAuthority;
+import io.nokv.fsmeta.api.TreeRange;
+import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.api.XattrValues;
+import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.testing.Await;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * A program that uses the Java client's calls, with the current classes or with those of a release. Each release adds a class of calls, which only
+ * that release and later ones load. The existing calls cannot change, because their results are recorded.
+ */
+final class ClientCalls {
+    static final String FILE = "calls.txt";
+    private static final long WAIT_MILLIS = 120_000;
+
+    private final Namespace client;
+    private final String mount;
+    private final Transcript calls;
+
+    private ClientCalls(Namespace client, String mount, Transcript calls) {
+        this.client = client;
+        this.mount = mount;
+        this.calls = calls;
+    }
+
+    /** Prints the transcript. The arguments are those of {@link #run}. */
+    public static void main(String[] arguments) {
+        run(arguments[0], arguments[1]).forEach(System.out::println);
+    }
+
+    /** Makes the calls that release {@code version} has, on a new database at the gRPC address. Uses both transports. */
+    static List<String> run(String version, String address) {
+        int colon = address.lastIndexOf(':');
+        NamespaceClientOptions options = NamespaceClientOptions.of(address.substring(0, colon),
+                Integer.parseInt(address.substring(colon + 1)));
+        List<List<String>> transcripts = new ArrayList<>();
+        for (boolean pipelined : List.of(true, false)) {
+            try (NamespaceClient client = NamespaceClient.connect(options.withPipelined(pipelined))) {
+                ClientCalls program = new ClientCalls(client, pipelined ? "pipelined" : "unary", new Transcript());
+                program.new Release1().run();
+                if (!version.equals("0.1.0")) {
+                    program.new Release2().run();
+                    if (!version.equals("0.2.0")) {
+                        program.new Release3().run();
+                    }
+                }
+                program.calls.add("retireMount", () -> client.retireMount(program.mount));
+                transcripts.add(program.calls.lines());
+            }
+        }
+        List<String> different = Transcript.missing(transcripts.get(0), transcripts.get(1));
+        if (!different.isEmpty()) {
+            throw new AssertionError("the transports return different results: " + different);
+        }
+        return transcripts.getFirst();
+    }
+
+    private static FileName name(String text) {
+        return FileName.of(text);
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private long inode(String path) {
+        return client.lookupPath(mount, bytes(path), false, 0).attributes().inode();
+    }
+
+    private void apply(String call, Mutation mutation) {
+        calls.add(call, () -> client.apply(mutation, null));
+    }
+
+    private final class Release1 {
+        void run() {
+            calls.add("registerMount", () -> client.registerMount(mount));
+            calls.add("mount", () -> client.mount(mount));
+            calls.add("unknownMount", () -> client.mount("missing"));
+            calls.add("mounts", () -> client.mounts().contains(client.mount(mount)));
+            apply("mkdir", new Mutation.Create(mount, ROOT_INODE, name("d"), NewInode.directory(0755)));
+            long d = inode("/d");
+            calls.add("setQuota", () -> client.setQuota(mount, d, 1_000, 20));
+            try (Namespace.Watch watch = client.watch(mount, d, 0, 100)) {
+                apply("create", new Mutation.Create(mount, d, name("f"), NewInode.file(0640)));
+                calls.add("watch", () -> watch.next(WAIT_MILLIS));
+            }
+            changes(d, inode("/d/f"));
+            reads(d, inode("/d/f"));
+        }
+
+        private void changes(long d, long f) {
+            apply("createExisting", new Mutation.Create(mount, d, name("f"), NewInode.file(0640)));
+            apply("setAttr", new Mutation.SetAttr(mount, f, 0600, 5, 6, 700L, null, null, null));
+            apply("exceedQuota", new Mutation.SetAttr(mount, f, null, null, null, 1_001L, null, null, null));
+            apply("symlink", new Mutation.Create(mount, d, name("s"), NewInode.symlink(bytes("f"))));
+            apply("link", new Mutation.Link(mount, f, d, name("l")));
+            apply("rename", new Mutation.Rename(mount, d, name("l"), mount, d, name("r"), Mutation.RenameMode.REPLACE));
+            apply("unlink", new Mutation.Unlink(mount, d, name("r")));
+            apply("removeFullDirectory", new Mutation.RemoveDir(mount, ROOT_INODE, name("d")));
+            Mutation once = new Mutation.Create(mount, ROOT_INODE, name("e"), NewInode.directory(0700));
+            calls.add("requestId", () -> client.apply(once, new RequestId(1, 2)));
+            calls.add("retry", () -> client.apply(once, new RequestId(1, 2)));
+            calls.add("renameSubtree", () -> client.renameSubtree(new Mutation.Rename(mount, ROOT_INODE, name("e"),
+                    mount, ROOT_INODE, name("g"), Mutation.RenameMode.NO_REPLACE), null));
+            calls.add("transact", () -> client.transact(List.of(new Query.GetAttr(mount, f),
+                    new Mutation.RemoveDir(mount, ROOT_INODE, name("g"))), null));
+        }
+
+        private void reads(long d, long f) {
+            calls.add("lookup", () -> client.lookup(mount, d, name("s"), client.readVersion()));
+            calls.add("lookupMissing", () -> client.lookup(mount, d, name("x"), 0));
+            calls.add("lookupPath", () -> client.lookupPath(mount, bytes("/d/s"), true, 0));
+            calls.add("getAttr", () -> client.getAttr(mount, f, 0));
+            calls.add("batchLookup", () -> client.batchLookup(mount, d, List.of(name("f"), name("x")), 0));
+            calls.add("batchGetAttr", () -> client.batchGetAttr(mount, List.of(f, d), 0));
+            calls.add("readDir", () -> client.readDir(mount, d, null, 1, 0));
+            calls.add("readDirPlus", () -> client.readDirPlus(mount, d, name("f"), 10, 0));
+            calls.add("quota", () -> client.quota(mount, d));
+            calls.add("quotas", () -> client.quotas(mount));
+            long version = client.snapshotSubtree(mount, d, "first").readVersion();
+            calls.add("snapshots", () -> client.snapshots(mount));
+            calls.add("retireSnapshot", () -> client.retireSnapshot(mount, d, version));
+        }
+    }
+
+    private final class Release2 {
+        private final long d = inode("/d");
+        private final long f = inode("/d/f");
+
+        void run() {
+            xattrs();
+            trees();
+            sessions();
+            largeResponses();
+            calls.add("acquire", () -> client.changeAuthority(mount, d, SubtreeAuthority.Action.ACQUIRE, "me", 0));
+            calls.add("authorities", () -> client.authorities(mount));
+            calls.add("release", () -> client.changeAuthority(mount, d, SubtreeAuthority.Action.RELEASE, "me",
+                    client.authorities(mount).getFirst().era()));
+            client.sync(mount);
+            calls.add("checkUsage", () -> client.checkUsage(mount, false, _ -> {}));
+            calls.add("purgeMount",
+                    () -> client.purgeMount(client.retireMount(client.registerMount(mount + "-gone").name()).name()));
+        }
+
+        private void xattrs() {
+            XattrName label = XattrName.of("user.label");
+            apply("setXattr", new Mutation.SetXattr(mount, f, label, bytes("cat"), Mutation.XattrMode.CREATE));
+            calls.add("getXattr", () -> client.getXattr(mount, f, label, 0));
+            calls.add("listXattrs", () -> client.listXattrs(mount, f, 0));
+            calls.add("createIndex", () -> client.createIndex(mount, "labels", label).name());
+            Await.until("the index is built", () -> client.indexes(mount).getFirst().ready());
+            calls.add("indexes", () -> client.indexes(mount));
+            calls.add("findByXattr", () -> client.findByXattr(mount, label, XattrValues.ALL, null, 10, 0));
+            calls.add("dropIndex", () -> client.dropIndex(mount, "labels"));
+            calls.add("listSubtree", () -> client.listSubtree(mount, d, TreeRange.ALL, List.of(label), 10, 0));
+            apply("removeXattr", new Mutation.RemoveXattr(mount, f, label));
+        }
+
+        private void trees() {
+            calls.add("lookupInode", () -> client.lookupInode(mount, f, 0));
+            calls.add("batchReadDir", () -> client.batchReadDir(mount, List.of(d), 10, 0));
+            calls.add("du", () -> client.du(mount, d, 0));
+            long version = client.snapshotSubtree(mount, d, "second").readVersion();
+            try (Namespace.Watch watch = client.watchSubtree(mount, ROOT_INODE, 0)) {
+                apply("truncate", new Mutation.SetAttr(mount, f, null, null, null, 1L, null, null, null));
+                calls.add("watchSubtree", () -> watch.next(WAIT_MILLIS));
+            }
+            try (Rows<?> differences = client.diff(mount, d, version, 0, _ -> {})) {
+                calls.add("diff", differences::next);
+            }
+            calls.add("restoreSubtree",
+                    () -> client.restoreSubtree(mount, d, version, RestoreResult.Missing.SKIP, _ -> {}));
+            calls.add("cloneSubtree",
+                    () -> client.du(mount, client.cloneSubtree(mount, d, 0, ROOT_INODE, name("copy"), _ -> {}), 0));
+            apply("removeSubtree", new Mutation.RemoveSubtree(mount, ROOT_INODE, name("copy")));
+        }
+
+        private void sessions() {
+            long session = client.createSession(mount, "corpus", WAIT_MILLIS).id();
+            calls.add("renewSession", () -> client.renewSession(mount, session));
+            calls.add("sessions", () -> client.sessions(mount));
+            apply("open", new Mutation.Open(mount, f, session));
+            calls.add("setLock",
+                    () -> client.setLock(mount, FileLock.posix(f, session, 1, FileLock.Type.WRITE, 0, 9), 0));
+            calls.add("getLock", () -> client.getLock(mount, FileLock.posix(f, session, 2, FileLock.Type.READ, 5, 6)));
+            apply("close", new Mutation.Close(mount, f, session));
+            calls.add("destroySession", () -> client.destroySession(mount, session));
+        }
+
+        /** Each response exceeds gRPC's default limit of 4 MiB. */
+        private void largeResponses() {
+            apply("longSymlink",
+                    new Mutation.Create(mount, ROOT_INODE, name("long"), NewInode.symlink(bytes("t".repeat(500)))));
+            Query lookup = new Query.Lookup(mount, ROOT_INODE, name("long"));
+            calls.add("manyReads", () -> client.transact(Collections.nCopies(10_000, lookup), null).size());
+            calls.add("manyReadsAndAChange", () -> client.transact(IntStream.range(0, 10_000)
+                    .mapToObj(i -> i < 9_999 ? lookup : new Mutation.Unlink(mount, ROOT_INODE, name("long"))).toList(),
+                    null).size());
+        }
+    }
+
+    private final class Release3 {
+        void run() {
+            EntryPath path = EntryPath.of("/d/p");
+            calls.add("createByPath", () -> client.apply(Change.create(mount, path, NewInode.file(0644)), null));
+            calls.add("stat", () -> client.stat(mount, path, 0));
+            calls.add("readDirByPath", () -> client.readDirPlus(mount, EntryPath.of("/d"), null, 10, 0));
+            calls.add("duByPath", () -> client.du(mount, EntryPath.of("/d"), 0));
+            long p = inode("/d/p");
+            BlobId blob = client.contents().beginUploads(mount, p, 1, 0).blobs().getFirst();
+            apply("writeContent", new Mutation.WriteContent(mount, p,
+                    new ContentChange.Replace(Content.ofExtents(9, List.of(new Extent(0, 9, blob, 0))))));
+            calls.add("readContent", () -> client.contents().read(mount, p, 0, 9, 10, 0));
+            calls.add("batchListXattrs", () -> client.batchListXattrs(mount, List.of(p), 0));
+            calls.add("snapshotWithTtl", () -> client.snapshotSubtree(mount, ROOT_INODE, "third", WAIT_MILLIS));
+            calls.add("unlinkByPath", () -> client.apply(Change.unlink(mount, path), null));
+        }
+    }
+}

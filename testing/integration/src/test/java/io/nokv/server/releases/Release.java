@@ -1,0 +1,118 @@
+package io.nokv.server.releases;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.nokv.server.Programs;
+import io.nokv.server.process.OtherVersion;
+import io.nokv.testing.Await;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** A released commit: its sources in the Git history, its build, and its records. */
+public record Release(String version, String commit) {
+    static final Path RECORDS = Path.of("src/test/resources/releases");
+    /** One line for each release, oldest first: the version and the commit. */
+    static final Path INDEX = RECORDS.resolve("releases.txt");
+
+    public static List<Release> all() {
+        return lines(INDEX).stream().map(line -> line.split(" ", -1)).map(words -> new Release(words[0], words[1]))
+                .toList();
+    }
+
+    static List<String> lines(Path file) {
+        try {
+            return Files.readAllLines(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns the file of one of this release's records. */
+    Path record(String name) {
+        return RECORDS.resolve(version).resolve(name);
+    }
+
+    /** Returns the releases before this one. */
+    List<Release> predecessors() {
+        return all().stream().takeWhile(release -> !release.version.equals(version)).toList();
+    }
+
+    /** Returns the paths of the commit's files that match {@code regex}. */
+    List<String> files(String regex) throws InterruptedException {
+        return run(Map.of(), "git", "ls-tree", "-r", "--name-only", commit).lines()
+                .filter(Pattern.compile(regex).asMatchPredicate()).toList();
+    }
+
+    String source(String file) throws IOException, InterruptedException {
+        return Files.readString(tree().resolve(file));
+    }
+
+    /** Returns the built source tree, from {@code -Dnokv.releases=DIR} or {@code .nokv-build/releases}. Builds it if it is missing. */
+    public Path tree() throws IOException, InterruptedException {
+        Path tree = Path.of(System.getProperty("nokv.releases", Programs.installed("releases").toString()), commit);
+        if (!Files.exists(tree.resolve(".nokv-build/class-path"))) {
+            Files.createDirectories(tree);
+            Path archive = tree.resolve("sources.tar");
+            run(Map.of(), "git", "archive", "--output", archive.toString(), commit);
+            run(Map.of(), "tar", "-xf", archive.toString(), "-C", tree.toString());
+            Files.delete(archive);
+            run(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_BUILD", "on", "NOKV_AOT", "off"),
+                    tree.resolve("nokv").toString(), "build");
+        }
+        return tree;
+    }
+
+    /** Returns a process that runs a test class with this release's classes and libraries. */
+    ProcessBuilder java(Class<?> main, String... arguments) throws IOException, InterruptedException {
+        String support = Await.class.getProtectionDomain().getCodeSource().getLocation().getPath();
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx1g", "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1", "-Dfile.encoding=UTF-8", "-Dstdout.encoding=UTF-8", "-Duser.timezone=UTC",
+                "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", "-cp",
+                OtherVersion.in(tree().toString()).classPath() + File.pathSeparator + support, main.getName()));
+        command.addAll(List.of(arguments));
+        return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+    }
+
+    /** Returns a process that runs this release's launcher. */
+    ProcessBuilder command(List<String> arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(tree().resolve("nokv").toString()));
+        command.addAll(arguments);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().putAll(Map.of("JAVA_HOME", System.getProperty("java.home"), "NOKV_BUILD", "off",
+                "NOKV_AOT", "off", "NOKV_JAVA_OPTS", "-Xmx1g -XX:TieredStopAtLevel=1"));
+        return builder;
+    }
+
+    /** Runs a process without input, and returns the lines of its output. Fails unless it exits with 0. */
+    static List<String> output(ProcessBuilder builder) throws IOException, InterruptedException {
+        Process process = builder.start();
+        try {
+            process.getOutputStream().close();
+            List<String> lines = process.inputReader(StandardCharsets.UTF_8).lines().toList();
+            assertEquals(0, process.waitFor(), () -> builder.command() + "\n" + String.join("\n", lines));
+            return lines;
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    private static String run(Map<String, String> environment, String... command) throws InterruptedException {
+        Programs.Ended ended = Programs.run(environment, command);
+        assertEquals(0, ended.code(), () -> String.join(" ", command) + "\n" + ended.out());
+        return ended.out();
+    }
+
+    @Override
+    public String toString() {
+        return version;
+    }
+}

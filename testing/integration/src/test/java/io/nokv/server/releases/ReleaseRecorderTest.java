@@ -1,0 +1,84 @@
+package io.nokv.server.releases;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.nokv.testing.Tier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Builds a release and writes its records: {@code ./nokv test --all ReleaseRecorderTest -Dnokv.record=VERSION:COMMIT}. */
+@Tag(Tier.SLOW)
+@EnabledIfSystemProperty(named = "nokv.record", matches = ".+:.+")
+class ReleaseRecorderTest {
+    static final String COMMANDS = "commands.txt";
+    private static final Pattern OPTION = Pattern.compile("`(--?[\\w-]+)");
+
+    @TempDir
+    private Path directory;
+
+    /** Returns the release to record, and adds it to the index if it is new. */
+    private static Release release() throws IOException {
+        String[] words = System.getProperty("nokv.record").split(":", -1);
+        Release release = new Release(words[0], words[1]);
+        if (!Release.all().contains(release)) {
+            Files.write(Release.INDEX, List.of(words[0] + " " + words[1]), StandardOpenOption.APPEND);
+        }
+        return release;
+    }
+
+    private static void write(Path file, List<String> lines) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.write(file, lines);
+    }
+
+    @Test
+    void recordsTheStatements() throws Exception {
+        Release release = release();
+        List<String> lines = SqlRecorder.record(release, directory);
+        assertFalse(lines.isEmpty(), "the release has no new statements");
+        write(release.record(SqlRecorder.FILE), lines);
+    }
+
+    @Test
+    void recordsTheCalls() throws Exception {
+        Release release = release();
+        try (ReleasedServer server = new ReleasedServer(release, directory)) {
+            write(release.record(ClientCalls.FILE),
+                    Release.output(release.java(ClientCalls.class, release.version(), server.endpoints().grpc())));
+        }
+    }
+
+    /** Writes a line for each command of the reference, with its options. */
+    @Test
+    void recordsTheCommands() throws Exception {
+        Release release = release();
+        List<String> lines = new ArrayList<>();
+        for (String page : release.files("docs/(commands|reference/commands/.*)\\.md")) {
+            for (String section : release.source(page).split("(?m)^#+ ", -1)) {
+                if (section.startsWith("`nokv ")) {
+                    String arguments = section.lines().filter(line -> line.matches("\\| `-.*|Also.*|Accepts.*"))
+                            .map(line -> line.replaceFirst(" \\| .*", "")).collect(Collectors.joining());
+                    lines.add(section.substring(1, section.indexOf('`', 1)) + OPTION.matcher(arguments).results()
+                            .map(option -> " " + option.group(1)).distinct().collect(Collectors.joining()));
+                }
+            }
+        }
+        write(release.record(COMMANDS), lines);
+    }
+
+    @Test
+    void recordsTheSignatures() throws Exception {
+        Release release = release();
+        write(release.record(ApiRecorder.FILE), ApiRecorder.record(release, directory));
+    }
+}
