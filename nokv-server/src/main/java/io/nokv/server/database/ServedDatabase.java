@@ -3,6 +3,8 @@ package io.nokv.server.database;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.sql.api.SqlEngine;
 import java.util.List;
@@ -17,7 +19,9 @@ public interface ServedDatabase {
     Ports ports();
 
     /** Returns the store below the namespace, for diagnostics. The caller must only read it. */
-    TxnRunner store();
+    default TxnRunner store() {
+        throw new NamespaceException(Reason.UNSUPPORTED, getClass().getName() + " does not expose its store");
+    }
 
     /** The directories that are read and changed most at present. */
     List<HotDirectory> hotDirectories();
