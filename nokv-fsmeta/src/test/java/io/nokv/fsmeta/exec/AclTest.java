@@ -17,15 +17,19 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.XattrName;
+import io.nokv.fsmeta.exec.read.AclMismatches;
+import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.PosixAcl;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.XattrRecord;
 import io.nokv.fsmeta.txn.CommitOutcome;
 import io.nokv.fsmeta.txn.Txn;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -168,6 +172,29 @@ class AclTest {
         assertNull(as(2000, this::list));
         fs.namespace().restoreSubtree(MOUNT, d, version, RestoreResult.Missing.REFUSE, _ -> {});
         assertEquals(Reason.PERMISSION_DENIED, as(2000, this::list));
+    }
+
+    @Test
+    void theSearchForDisagreeingAclsContinuesOverPages() {
+        long mount = fs.namespace().cachedMountNumber(MOUNT);
+        List<Long> disagreeing = new ArrayList<>();
+        for (int i = 0; i < 450; i++) {
+            long file = fs.file(d, "f" + i);
+            set(file, PosixAcl.ACCESS, ModelAcls.granting(9, 0644));
+            if (i % 2 == 0) {
+                disagreeing.add(file);
+            }
+        }
+        try (Txn txn = fs.runner.begin()) {
+            disagreeing.forEach(file -> txn.put(Keys.xattr(mount, file, PosixAcl.ACCESS),
+                    new XattrRecord(ModelAcls.granting(9, 0640)).encode()));
+            assertTrue(txn.commit() instanceof CommitOutcome.Committed);
+        }
+        NamespaceReads reads = new NamespaceReads(fs.runner.latest(), mount, MOUNT);
+        AclMismatches.Page first = AclMismatches.find(reads, 0);
+        AclMismatches.Page second = AclMismatches.find(reads, first.next());
+        assertEquals(0, second.next());
+        assertEquals(disagreeing, Stream.concat(first.inodes().stream(), second.inodes().stream()).toList());
     }
 
     @Test

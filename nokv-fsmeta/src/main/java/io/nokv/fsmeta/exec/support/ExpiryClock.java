@@ -97,6 +97,7 @@ public final class ExpiryClock implements Clock {
                 return Math.min(wall, now + step.offsetNanos);
             }
         }
-        return wall;
+        // A concurrent reading from before a step can have removed that step, until the next reading records it again.
+        return Math.min(wall, now + offsetNanos + TOLERANCE_NANOS);
     }
 }

@@ -170,6 +170,7 @@ class StoredRightsTest {
                 statement.execute("CREATE USER other PASSWORD 'p' UID 2000 GID 2000");
                 statement.execute("GRANT SELECT ON MOUNT \"default\" TO other");
             }
+            assertTrue(doctor("--http", server.httpAddress()).contains("not checked"), "the list needs a superuser");
             try (Connection other = DriverManager.getConnection(url, "other", "p");
                     ResultSet rows = other.createStatement().executeQuery("SELECT count(*), count(*) FILTER (WHERE path"
                             + " LIKE '%secret') FROM TABLE(SUBTREE('/t', snapshot => " + old.readVersion() + "))")) {
