@@ -16,6 +16,7 @@ import io.nokv.kv.client.SnapshotReader;
 import io.nokv.kv.gc.GarbageSweeper;
 import io.nokv.kv.gc.Lifetimes;
 import io.nokv.kv.gc.SafePoint;
+import io.nokv.kv.gc.SpaceRecovery;
 import io.nokv.kv.gc.TimestampFence;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.layout.VersionedKey;
@@ -30,6 +31,7 @@ import io.nokv.kv.store.CommitSequencer;
 import io.nokv.kv.store.KvStore;
 import io.nokv.kv.store.LatchTable;
 import io.nokv.kv.store.WriteSet;
+import io.nokv.lsm.DiskSpace;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
 import io.nokv.lsm.Family;
@@ -65,6 +67,7 @@ public final class LocalKv implements TransactionalStore {
     private final LocalStaging large;
     private final WrittenKeys written;
     private final Staging staging;
+    private final SpaceRecovery spaceRecovery;
     private volatile Scheduler.Timer safePointTimer;
     private volatile boolean closed;
 
@@ -96,6 +99,8 @@ public final class LocalKv implements TransactionalStore {
         this.committer = new Committer(engine, store, written, latches, sequencer, oracle, safePoint, large);
         this.staging = new Staging(options, ports,
                 readTs -> large.begin(oracle.next(), readTs, writes -> commit(writes, null)));
+        this.spaceRecovery = new SpaceRecovery(engine, ports, () -> engine.diskSpace() != DiskSpace.AMPLE,
+                this::sweepLater);
         this.filtering = filter.start(KeyRange.ALL, safePoint, sweeper, true);
     }
 
@@ -110,6 +115,7 @@ public final class LocalKv implements TransactionalStore {
             LocalKv kv = new LocalKv(engine, filter, options, ports);
             kv.scheduleSafePoint();
             kv.large.resolveLater();
+            kv.spaceRecovery.start();
             return kv;
         } catch (RuntimeException | Error e) {
             engine.close();
@@ -280,6 +286,14 @@ public final class LocalKv implements TransactionalStore {
     }
 
     @Override
+    public void requireSpace(DiskSpace tolerated, Iterable<byte[]> keys) {
+        DiskSpace space = engine.diskSpace();
+        if (space.isWorseThan(tolerated)) {
+            throw space.rejection("the disk");
+        }
+    }
+
+    @Override
     public Staging staging() {
         return staging;
     }
@@ -410,6 +424,7 @@ public final class LocalKv implements TransactionalStore {
             return;
         }
         closed = true;
+        spaceRecovery.close();
         filtering.stop();
         Scheduler.Timer timer = safePointTimer;
         if (timer != null) {

@@ -10,6 +10,7 @@ import io.nokv.kv.percolator.Mutation;
 import io.nokv.kv.store.CommitListener;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
+import io.nokv.lsm.DiskSpace;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,13 @@ public interface TransactionalStore extends AutoCloseable {
     default long largestBatchBytes(List<Mutation> mutations) {
         return Mutation.writtenBytes(mutations);
     }
+
+    /**
+     * Fails with NO_SPACE if the disks that would store {@code keys} are in a state worse than {@code tolerated}. Does not block.
+     *
+     * @param keys null for any key
+     */
+    default void requireSpace(DiskSpace tolerated, @Nullable Iterable<byte[]> keys) {}
 
     /** Returns null if every transaction must fit into one {@link WriteSet}. */
     default @Nullable Staging staging() {

@@ -79,7 +79,8 @@ final class Background {
         this.picker = new LevelPicker(levels.compactAt(), Math.max(1, levels.slowBytes() / 2), levels.baseBytes(),
                 levels.ratio());
         this.progress = new Progress(scheduler);
-        this.space = new SpaceGuard(scheduler, freeBytes, 2 * options.log().bufferBytes(), progress, onShortageChange);
+        this.space = new SpaceGuard(scheduler, freeBytes, options.floorBytes(), options.maxReserveBytes() > 0, progress,
+                onShortageChange);
         WriteThrottle throttle = new WriteThrottle(levels);
         WritePace pace = new WritePace(options.compactions(), levels);
         this.installer = new Installer(scheduler, shared, opened, picker, throttle, pace, obsolete::add,
@@ -241,19 +242,28 @@ final class Background {
         });
     }
 
-    /** Rewrites what tables hold of {@code range} down to its lowest level, and waits. */
-    void compact(Family family, Range range) {
-        Promise<Void> done = compactions.ask(family, range);
+    /**
+     * Rewrites what tables hold of {@code range} down to its lowest level, and waits. A failure abandons the remaining steps.
+     *
+     * @param smallSteps whether each step should need as little disk space as possible
+     */
+    void compact(Family family, Range range, boolean smallSteps) {
+        Promise<Void> done = compactions.ask(family, range, smallSteps);
         done.whenDone((_, _) -> progress.signal());
         wake();
-        progress.await(() -> {
-            if (!done.isDone()) {
-                log.check();
-                shared.checkOpen();
-                space.check();
-            }
-            return done.isDone();
-        });
+        try {
+            progress.await(() -> {
+                if (!done.isDone()) {
+                    log.check();
+                    shared.checkOpen();
+                    space.check();
+                }
+                return done.isDone();
+            });
+        } catch (NokvException e) {
+            compactions.abandon(done);
+            throw e;
+        }
     }
 
     /** See {@link Engine#collectValues}. */
@@ -277,7 +287,12 @@ final class Background {
 
     /** Why no writes are taken at present, or null. */
     NokvException spaceShortage() {
-        return space.refusal();
+        return space.writeRefusal();
+    }
+
+    /** Returns whether any work has found no space. */
+    boolean waitsForSpace() {
+        return space.refusal() != null;
     }
 
     /** Stops all work and waits for the flows to end; the manifest is closed afterwards. */

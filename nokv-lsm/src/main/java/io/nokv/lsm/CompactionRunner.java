@@ -98,10 +98,10 @@ final class CompactionRunner {
     }
 
     /** Asks for what tables hold of {@code range} to be rewritten down to its lowest level. */
-    Promise<Void> ask(Family family, Range range) {
+    Promise<Void> ask(Family family, Range range, boolean smallSteps) {
         Promise<Void> done = scheduler.promise();
         ManualCompaction way = new ManualCompaction(family, range, shared.visible(), nextNumber.get(),
-                TABLES_PER_STEP * options.tables().tableBytes());
+                (smallSteps ? 1 : TABLES_PER_STEP) * options.tables().tableBytes());
         lock.lock();
         try {
             manual.add(new Manual(way, done));
@@ -109,6 +109,16 @@ final class CompactionRunner {
             lock.unlock();
         }
         return done;
+    }
+
+    /** Starts no further step of the compaction for which {@link #ask} has returned {@code done}. */
+    void abandon(Promise<Void> done) {
+        lock.lock();
+        try {
+            manual.removeIf(asked -> asked.done == done);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Compactions under way. */

@@ -193,7 +193,18 @@ public interface Engine extends AutoCloseable {
      */
     Verified verify();
 
-    /** Returns whether {@link #stats} would report a failure, without collecting the other statistics. */
+    /** Returns the engine's reserve of disk space, or null if its options have none. */
+    default DiskReserve diskReserve() {
+        return null;
+    }
+
+    /** Returns the state of the disk relative to the reserve. The engine itself accepts writes in every state. Does not block. */
+    default DiskSpace diskSpace() {
+        DiskReserve reserve = diskReserve();
+        return reserve == null ? DiskSpace.AMPLE : reserve.space();
+    }
+
+    /** Returns whether the engine rejects writes, without collecting statistics. {@link #stats} also reports a disk that is down to its reserve. */
     default boolean hasFailed() {
         return stats().failure() != null;
     }

@@ -29,11 +29,16 @@ import java.util.Set;
  * @param compactions how tables are rewritten
  * @param values which values are kept apart from their keys, and how
  * @param thermos how closely hot keys are watched
+ * @param maxReserveBytes the size up to which the {@link DiskReserve} grows with the store; 0 for no reserve
  */
 public record EngineOptions(MemtableKind memtable, long memtableBytes, long blockCacheBytes,
         long rowCacheBytes, CompactionFilter compactionFilter,
         EngineListener listener, Log log,
-        Tables tables, Levels levels, Compactions compactions, Values values, ThermosOptions thermos) {
+        Tables tables, Levels levels, Compactions compactions, Values values, ThermosOptions thermos,
+        long maxReserveBytes) {
+    /** The largest disk reserve, in log segments. Half of it holds the output of one compaction. */
+    private static final int RESERVE_SEGMENTS = 48;
+
     /**
      * @param segmentBytes capacity of a log segment
      * @param bufferBytes bytes that may be submitted and not yet written before submitters write them themselves
@@ -192,7 +197,7 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
                 new Compactions(2, 2, 32L << 20, 1L << 20, 0, false, 5_000_000_000L),
                 new Values(4 << 10, Set.of(Family.DEFAULT), List.of(NAMESPACE_PREFIX), 256L << 20, Compression.LZ4,
                         0.3, 1),
-                ThermosOptions.defaults());
+                ThermosOptions.defaults(), 0);
     }
 
     /**
@@ -207,42 +212,42 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
                 new Compactions(2, 2, 2 << 10, 1 << 10, 0, false),
                 new Values(64, EnumSet.allOf(Family.class), List.of(NAMESPACE_PREFIX), 4 << 10, Compression.LZ4, 0.3,
                         2),
-                ThermosOptions.defaults());
+                ThermosOptions.defaults(), 0);
     }
 
     public EngineOptions withMemtable(MemtableKind changed) {
         return new EngineOptions(changed, memtableBytes, blockCacheBytes, rowCacheBytes, compactionFilter, listener,
                 log, tables,
-                levels, compactions, values, thermos);
+                levels, compactions, values, thermos, maxReserveBytes);
     }
 
     public EngineOptions withMemtableBytes(long bytes) {
         return new EngineOptions(memtable, bytes, blockCacheBytes, rowCacheBytes, compactionFilter, listener, log,
                 tables, levels,
-                compactions, values, thermos);
+                compactions, values, thermos, maxReserveBytes);
     }
 
     public EngineOptions withBlockCacheBytes(long bytes) {
         return new EngineOptions(memtable, memtableBytes, bytes, rowCacheBytes, compactionFilter, listener, log, tables,
                 levels,
-                compactions, values, thermos);
+                compactions, values, thermos, maxReserveBytes);
     }
 
     public EngineOptions withRowCacheBytes(long bytes) {
         return new EngineOptions(memtable, memtableBytes, blockCacheBytes, bytes, compactionFilter, listener, log,
-                tables, levels, compactions, values, thermos);
+                tables, levels, compactions, values, thermos, maxReserveBytes);
     }
 
     public EngineOptions withCompactionFilter(CompactionFilter filter) {
         return new EngineOptions(memtable, memtableBytes, blockCacheBytes, rowCacheBytes, filter, listener, log, tables,
                 levels,
-                compactions, values, thermos);
+                compactions, values, thermos, maxReserveBytes);
     }
 
     public EngineOptions withListener(EngineListener changed) {
         return new EngineOptions(memtable, memtableBytes, blockCacheBytes, rowCacheBytes, compactionFilter, changed,
                 log, tables,
-                levels, compactions, values, thermos);
+                levels, compactions, values, thermos, maxReserveBytes);
     }
 
     public EngineOptions withWalSegmentBytes(long bytes) {
@@ -271,10 +276,21 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
                         values.parallelMoves));
     }
 
+    /** Returns these options with a {@link DiskReserve} that suits the size of their files. */
+    public EngineOptions withDiskReserve() {
+        return new EngineOptions(memtable, memtableBytes, blockCacheBytes, rowCacheBytes, compactionFilter, listener,
+                log, tables, levels, compactions, values, thermos, RESERVE_SEGMENTS * log.segmentBytes);
+    }
+
+    /** Returns the free space below which the engine accepts no writes. It is for the batches that the log has accepted, and for the manifest. */
+    long floorBytes() {
+        return 2 * log.bufferBytes;
+    }
+
     public EngineOptions withLog(Log changed) {
         return new EngineOptions(memtable, memtableBytes, blockCacheBytes, rowCacheBytes, compactionFilter, listener,
                 changed, tables,
-                levels, compactions, values, thermos);
+                levels, compactions, values, thermos, maxReserveBytes);
     }
 
     /** Returns options with which at most {@code count} table files, and as many value files, are kept open. */
@@ -286,7 +302,7 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
     public EngineOptions withTables(Tables changed) {
         return new EngineOptions(memtable, memtableBytes, blockCacheBytes, rowCacheBytes, compactionFilter, listener,
                 log, changed,
-                levels, compactions, values, thermos);
+                levels, compactions, values, thermos, maxReserveBytes);
     }
 
     /**
@@ -313,24 +329,24 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
     public EngineOptions withLevels(Levels changed) {
         return new EngineOptions(memtable, memtableBytes, blockCacheBytes, rowCacheBytes, compactionFilter, listener,
                 log, tables,
-                changed, compactions, values, thermos);
+                changed, compactions, values, thermos, maxReserveBytes);
     }
 
     public EngineOptions withValues(Values changed) {
         return new EngineOptions(memtable, memtableBytes, blockCacheBytes, rowCacheBytes, compactionFilter, listener,
                 log, tables,
-                levels, compactions, changed, thermos);
+                levels, compactions, changed, thermos, maxReserveBytes);
     }
 
     public EngineOptions withCompactions(Compactions changed) {
         return new EngineOptions(memtable, memtableBytes, blockCacheBytes, rowCacheBytes, compactionFilter, listener,
                 log, tables,
-                levels, changed, values, thermos);
+                levels, changed, values, thermos, maxReserveBytes);
     }
 
     public EngineOptions withThermos(ThermosOptions changed) {
         return new EngineOptions(memtable, memtableBytes, blockCacheBytes, rowCacheBytes, compactionFilter, listener,
                 log, tables,
-                levels, compactions, values, changed);
+                levels, compactions, values, changed, maxReserveBytes);
     }
 }

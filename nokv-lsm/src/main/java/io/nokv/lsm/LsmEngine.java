@@ -59,10 +59,15 @@ final class LsmEngine implements Engine {
     private final Shared shared;
     private final Background background;
     private final DescriptorRetryVfs descriptors;
+    /** Null if the options have none. */
+    private final DiskReserve reserve;
 
-    private LsmEngine(String directory, EngineOptions options, Ports given, AutoCloseable directoryLock) {
-        this.descriptors = new DescriptorRetryVfs(given.vfs(), given.scheduler());
-        this.ports = new Ports(given.clock(), given.entropy(), given.scheduler(), descriptors);
+    private LsmEngine(String directory, EngineOptions options, Ports given, AutoCloseable directoryLock,
+            DescriptorRetryVfs descriptors, DiskReserve reserve) {
+        this.descriptors = descriptors;
+        this.reserve = reserve;
+        this.ports = new Ports(given.clock(), given.entropy(), given.scheduler(),
+                reserve == null ? descriptors : reserve.files());
         this.options = options;
         this.tails = options.tables().shape().tails();
         this.directoryLock = directoryLock;
@@ -77,9 +82,13 @@ final class LsmEngine implements Engine {
         this.values = opened.values();
         this.log = opened.log();
         this.shared = new Shared(log, options, opened.state(), log.lastSequence(), opened.valueMemory());
-        WriteAvailability availability = new WriteAvailability(this::shortage, events);
+        WriteAvailability availability = new WriteAvailability(this::shortageOrFullDisk, events);
         this.background = new Background(ports, () -> freeBytes(ports.vfs()), options, shared, opened, snapshots,
                 counters, events, obsolete, obsoleteValues, availability::update);
+        if (reserve != null) {
+            reserve.start(new DiskReserve.Store(() -> shared.current().storedBytes(), background::waitsForSpace,
+                    this::isEndedByFullDevice, availability::update));
+        }
         descriptors.startRetrying(availability::update);
         events.opened(opened.state().version().asAdded().size(), opened.replayedEntries());
         if (log.failure() == null && log.currentSegment() - opened.mark().firstSegment() >= MOST_REPLAYED_SEGMENTS) {
@@ -100,9 +109,17 @@ final class LsmEngine implements Engine {
     static Engine open(String directory, EngineOptions options, Ports ports) {
         ports.vfs().makeDirectories(directory);
         AutoCloseable lock = lock(ports.vfs(), directory);
+        DescriptorRetryVfs descriptors = new DescriptorRetryVfs(ports.vfs(), ports.scheduler());
+        DiskReserve reserve = null;
         try {
-            return new LsmEngine(directory, options, ports, lock);
+            reserve = options.maxReserveBytes() == 0
+                    ? null
+                    : new DiskReserve(descriptors, directory, options, ports.scheduler());
+            return new LsmEngine(directory, options, ports, lock, descriptors, reserve);
         } catch (RuntimeException | Error e) {
+            if (reserve != null) {
+                reserve.close();
+            }
             release(lock);
             throw e;
         }
@@ -155,6 +172,9 @@ final class LsmEngine implements Engine {
         }
         long began = events.beginSample(number);
         byte[] payload = BatchCodec.encode(batch);
+        if (reserve != null) {
+            reserve.writing(payload.length);
+        }
         background.awaitRoom(payload.length, batch.ops().size(), batch.isLocal(), batch.freesLog());
         Shared.Submitted submitted = shared.submit(batch, payload);
         if (submitted.rotated()) {
@@ -371,7 +391,7 @@ final class LsmEngine implements Engine {
     @Override
     public void compact(Family family, Range range) {
         flush();
-        background.compact(family, range);
+        background.compact(family, range, diskSpace() != DiskSpace.AMPLE);
     }
 
     @Override
@@ -409,7 +429,7 @@ final class LsmEngine implements Engine {
                     options.tables().tableBytes(), ports.entropy(), shared::isClosed);
             Export made = ports.scheduler()
                     .offload("lsm-export",
-                            () -> Export.write(ports.vfs(), directory, target, background.newNumber(), layout, families,
+                            () -> Export.write(descriptors, directory, target, background.newNumber(), layout, families,
                                     range, from.sequence(), family -> cursor(family, range, from)))
                     .await();
             counters.exports.increment();
@@ -522,6 +542,16 @@ final class LsmEngine implements Engine {
         return log.failure() == null ? shortage() : log.failure();
     }
 
+    private NokvException shortageOrFullDisk() {
+        DiskSpace space = diskSpace();
+        return space == DiskSpace.AMPLE ? shortage() : space.rejection("the disk");
+    }
+
+    @Override
+    public DiskReserve diskReserve() {
+        return reserve;
+    }
+
     /** Returns why writes are rejected for the time being, or null. */
     private NokvException shortage() {
         return descriptors.shortage() instanceof NokvException shortage ? shortage : background.spaceShortage();
@@ -542,7 +572,7 @@ final class LsmEngine implements Engine {
         for (int level = 1; level < Version.LEVELS; level++) {
             written += c.bytesInto[level].sum();
         }
-        Throwable failure = failure();
+        Throwable failure = log.failure() == null ? shortageOrFullDisk() : log.failure();
         return new EngineStats(shared.visible(), log.durableSequence(), snapshots.count(),
                 snapshots.oldest(EngineStats.SNAPSHOTS_NAMED),
                 failure == null ? null : failure.toString(), memtables(state),
@@ -632,6 +662,9 @@ final class LsmEngine implements Engine {
             } finally {
                 tables.close();
                 values.close();
+                if (reserve != null) {
+                    reserve.close();
+                }
                 release(directoryLock);
                 events.closed();
             }

@@ -9,6 +9,7 @@ import io.nokv.lsm.range.CoveredCursor;
 import io.nokv.lsm.range.RangeDeletions;
 import io.nokv.lsm.table.TableStore;
 import io.nokv.lsm.version.Version;
+import io.nokv.lsm.vlog.ValueFileMeta;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -136,5 +137,15 @@ record ReadState(Memtable active, List<Full> waiting, Version version) {
 
     ReadState withoutOldest() {
         return new ReadState(active, List.copyOf(waiting.subList(0, waiting.size() - 1)), version);
+    }
+
+    /** Returns the bytes in tables, value files and memtables. */
+    long storedBytes() {
+        long bytes = active.bytes() + waiting.stream().mapToLong(full -> full.memtable().bytes()).sum()
+                + version.values().metas().stream().mapToLong(ValueFileMeta::bytes).sum();
+        for (int level = 0; level < Version.LEVELS; level++) {
+            bytes += version.levelBytes(level);
+        }
+        return bytes;
     }
 }

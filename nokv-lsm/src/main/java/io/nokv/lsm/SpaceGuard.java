@@ -31,6 +31,8 @@ final class SpaceGuard {
     private final LongSupplier freeBytes;
     /** What writers and jobs leave free, for the log and the manifest. */
     private final long reservedBytes;
+    /** With a {@link DiskReserve}, the layers above reject new data early. The writes that still arrive must not wait for a job to find space. */
+    private final boolean hasReserve;
     private final SpaceShortage shortage;
     private final Progress progress;
     /** Runs when a shortage may have started or ended. */
@@ -40,8 +42,10 @@ final class SpaceGuard {
     private final AtomicLong bytesSinceLook = new AtomicLong(Long.MAX_VALUE / 2);
 
     /** @param freeBytes what the device has left; whoever cannot tell answers Long.MAX_VALUE */
-    SpaceGuard(Scheduler scheduler, LongSupplier freeBytes, long reservedBytes, Progress progress, Runnable onChange) {
+    SpaceGuard(Scheduler scheduler, LongSupplier freeBytes, long reservedBytes, boolean hasReserve, Progress progress,
+            Runnable onChange) {
         this.onChange = onChange;
+        this.hasReserve = hasReserve;
         this.freeBytes = freeBytes;
         this.reservedBytes = reservedBytes;
         this.shortage = new SpaceShortage(scheduler);
@@ -55,7 +59,7 @@ final class SpaceGuard {
     <T> T within(String name, long bytes, Supplier<T> job) {
         promisedBytes.addAndGet(bytes);
         try {
-            requireFree(name);
+            requireFree(name, promisedBytes.get());
             return job.get();
         } catch (NokvException e) {
             throw e.code() == FailureCode.NO_SPACE ? new NoSpace(e) : e;
@@ -64,10 +68,10 @@ final class SpaceGuard {
         }
     }
 
-    /** NO_SPACE unless there is room for the reserve and for what jobs may write. */
-    private void requireFree(String purpose) {
+    /** NO_SPACE unless there is room for the reserve and for {@code jobBytes}. */
+    private void requireFree(String purpose, long jobBytes) {
         long free = freeBytes.getAsLong();
-        long needed = reservedBytes + promisedBytes.get();
+        long needed = reservedBytes + jobBytes;
         if (free < needed) {
             throw new NokvException(FailureCode.NO_SPACE,
                     "no space on the disk for " + purpose + ": " + free + " bytes are free, " + needed
@@ -80,17 +84,29 @@ final class SpaceGuard {
      * reserve.
      */
     void requireForWrite(long bytes) {
-        shortage.check();
+        checkWrites();
         if (bytesSinceLook.addAndGet(bytes) > reservedBytes / 8) {
             bytesSinceLook.set(0);
             lookForWrites();
-            shortage.check();
+            checkWrites();
         }
+    }
+
+    private void checkWrites() {
+        NokvException refusal = writeRefusal();
+        if (refusal != null) {
+            throw refusal;
+        }
+    }
+
+    /** Returns why writes are rejected, or null. */
+    NokvException writeRefusal() {
+        return hasReserve && !shortage.affects(Work.WRITES) ? null : shortage.refusal();
     }
 
     private void lookForWrites() {
         try {
-            requireFree("writes");
+            requireFree("writes", hasReserve ? 0 : promisedBytes.get());
             goesOn(Work.WRITES);
         } catch (NokvException full) {
             shortage.met(Work.WRITES, full, this::lookForWrites);
@@ -113,11 +129,11 @@ final class SpaceGuard {
     void goesOn(Work work) {
         if (shortage.over(work)) {
             progress.signal();
-            onChange.run();
         }
+        onChange.run();
     }
 
-    /** Why no writes are taken at present, or null. */
+    /** Returns the error of any work that waits for space, or null. */
     NokvException refusal() {
         return shortage.refusal();
     }

@@ -65,6 +65,19 @@ final class SpaceShortage {
         }
     }
 
+    /** Returns whether {@code work} has found no space and has not continued since. */
+    boolean affects(Work work) {
+        if (cause == null) {
+            return false;
+        }
+        lock.lock();
+        try {
+            return waiting.containsKey(work);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** Whether {@code work} is between two tries. */
     boolean rests(Work work) {
         if (cause == null) {

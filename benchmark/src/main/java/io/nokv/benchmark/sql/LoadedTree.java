@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.nokv.benchmark.raft.Scratch;
 import io.nokv.benchmark.tree.RealisticTree;
 import io.nokv.benchmark.tree.TreeEntry;
+import io.nokv.lsm.DiskReserve;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -91,7 +92,8 @@ record LoadedTree(Path data, double loadSeconds, long peakHeapBytes, long bytes,
 
     private static long bytesOf(Path data) throws IOException {
         try (Stream<Path> files = Files.walk(data)) {
-            return files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum();
+            return files.filter(file -> Files.isRegularFile(file) && !file.endsWith(DiskReserve.FILE))
+                    .mapToLong(file -> file.toFile().length()).sum();
         }
     }
 }

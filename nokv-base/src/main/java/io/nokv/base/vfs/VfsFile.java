@@ -20,6 +20,11 @@ public interface VfsFile extends AutoCloseable {
     /** Reserves space so that writes below {@code size} need no new blocks; the file reads as zeros there. */
     void allocate(long size);
 
+    /** Extends the file as {@link #allocate} does, for a file that only holds space. It may be faster, at the cost of the first write. */
+    default void reserve(long size) {
+        allocate(size);
+    }
+
     long size();
 
     @Override

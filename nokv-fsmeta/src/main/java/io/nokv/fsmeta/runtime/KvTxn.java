@@ -17,6 +17,7 @@ import io.nokv.kv.gc.SafePoint;
 import io.nokv.kv.percolator.MutationRefusal;
 import io.nokv.kv.store.Annotation;
 import io.nokv.kv.store.WriteSet;
+import io.nokv.lsm.DiskSpace;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +45,8 @@ final class KvTxn extends BufferedTxn implements Spillable {
     private @Nullable Reservation memory;
     private SafePoint.Hold hold;
     private Annotation annotation;
+    /** The worst state of the disks in which this transaction may commit. */
+    private DiskSpace tolerated = DiskSpace.LOW;
     private Consumer<Timestamp> ordered;
     /** Null until the spilled writes are being staged. */
     private @Nullable LargeCommit large;
@@ -63,6 +66,16 @@ final class KvTxn extends BufferedTxn implements Spillable {
     public void annotate(byte[] bytes, int places) {
         requireOpen();
         annotation = new Annotation(bytes.clone(), places);
+    }
+
+    @Override
+    public void addsData() {
+        tolerated = DiskSpace.AMPLE;
+    }
+
+    @Override
+    public void releasesHistory() {
+        tolerated = DiskSpace.CRITICAL;
     }
 
     @Override
@@ -181,7 +194,10 @@ final class KvTxn extends BufferedTxn implements Spillable {
         boolean staged = false;
         try {
             large = new LargeCommit(kv.staging(), new Timestamp(version()));
-            CommitAnswer failure = large.stage(buffer.stage(), tick);
+            CommitAnswer failure = large.stage(buffer.stage(), () -> {
+                kv.requireSpace(tolerated, null);
+                tick.run();
+            });
             staged = failure == null;
             return staged ? null : outcome(failure);
         } finally {
@@ -214,7 +230,9 @@ final class KvTxn extends BufferedTxn implements Spillable {
             if (large != null) {
                 return outcome(large.commit(writes(topics())));
             }
-            CommitAnswer answer = kv.commit(writes(withKeyTopics()), ordered);
+            WriteSet writes = writes(withKeyTopics());
+            kv.requireSpace(tolerated, () -> writes.keys().iterator());
+            CommitAnswer answer = kv.commit(writes, ordered);
             if (answer instanceof CommitAnswer.Outdated(long topic) && keyTopics.contains(topic)) {
                 // Many keys share a topic, so the announced change may have been of another key.
                 topicKeys.forEach(this::check);

@@ -60,6 +60,12 @@ public interface Txn extends View, AutoCloseable {
         check(key);
     }
 
+    /** Declares that the transaction adds data, so that its commit fails with NO_SPACE on a full disk. {@link #rollbackTo} does not undo it. */
+    default void addsData() {}
+
+    /** Declares that the transaction is small and lets garbage collection advance, so that it may use the last of the disk reserve. */
+    default void releasesHistory() {}
+
     /** True when nothing was written, added or checked. */
     boolean isReadOnly();
 

@@ -20,6 +20,7 @@ import io.nokv.kv.replica.CompleteVersion;
 import io.nokv.kv.store.CommitListener;
 import io.nokv.kv.store.CommittedChanges;
 import io.nokv.kv.store.WriteSet;
+import io.nokv.lsm.DiskSpace;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.store.RaftStore;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class ClusterKv implements TransactionalStore {
     private final SafePoint safePoint;
     private final Supplier<Timestamp> retention;
     private final Claims claims;
+    private final ClusterSpace space;
     private final Supplier<ClusterExport> exports;
     private final RegionFragments fragments;
     private final RangeBatches batches;
@@ -59,7 +61,8 @@ public final class ClusterKv implements TransactionalStore {
     ClusterKv(Regions regions, TimestampClient timestamps, RegionReads reads, ReplicaCatchUp replicas,
             CommitClient commits, Staging staging,
             MergedChangeLog log, SafePoint safePoint, Supplier<Timestamp> retention, Claims claims,
-            Supplier<ClusterExport> exports) {
+            Supplier<ClusterExport> exports, ClusterSpace space) {
+        this.space = space;
         this.regions = regions;
         this.timestamps = timestamps;
         this.reads = reads;
@@ -199,6 +202,11 @@ public final class ClusterKv implements TransactionalStore {
     public long largestBatchBytes(List<Mutation> mutations) {
         return regions.group(mutations, Mutation::key, regions.clientPatience()).stream()
                 .mapToLong(group -> Mutation.writtenBytes(group.items())).max().orElse(0);
+    }
+
+    @Override
+    public void requireSpace(DiskSpace tolerated, @Nullable Iterable<byte[]> keys) {
+        space.require(tolerated, keys);
     }
 
     @Override

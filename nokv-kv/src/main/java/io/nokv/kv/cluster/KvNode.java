@@ -16,6 +16,7 @@ import io.nokv.control.time.TimestampService;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.Lifetimes;
+import io.nokv.kv.gc.SpaceRecovery;
 import io.nokv.kv.gc.TimestampFence;
 import io.nokv.kv.gc.VersionFilter;
 import io.nokv.kv.layout.LockRecord;
@@ -24,6 +25,7 @@ import io.nokv.kv.leader.LedRegion;
 import io.nokv.kv.leader.RegionActivity;
 import io.nokv.kv.leader.RegionContext;
 import io.nokv.kv.store.LatchTable;
+import io.nokv.lsm.DiskSpace;
 import io.nokv.lsm.Engine;
 import io.nokv.raft.region.RegionDescriptor;
 import io.nokv.raft.store.ApplyObserver;
@@ -95,6 +97,8 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     private final Leaderships leaderships;
     private final ProgressWatch progress;
     private final ClusterKv kv;
+    private final ClusterSpace space;
+    private final SpaceRecovery spaceRecovery;
     /** The transactions whose locks the last sweep found. */
     private Set<Timestamp> lockers = Set.of();
     private volatile @Nullable RaftStore store;
@@ -127,11 +131,13 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         CommitClient commits = new CommitClient(regions, timestamps,
                 new HomeCommits(regions, resolver, counters, options), resolver);
         this.staging = new ClusterStaging(regions, timestamps, commits, resolver, options);
+        this.space = new ClusterSpace(engine.diskReserve(), rpc, routes, host, ports);
+        this.spaceRecovery = new SpaceRecovery(engine, ports, this::needsSpace, this::collectGarbage);
         this.kv = new ClusterKv(regions, timestamps, new RegionReads(regions, resolver, replicas, catchUp, counters),
                 catchUp, commits, staging.staging(),
                 log,
                 garbage.holds(), garbage::retained, new Claims(regions, rpc, host, counters),
-                () -> ClusterExport.open(regions, exports, garbage, timestamps));
+                () -> ClusterExport.open(regions, exports, garbage, timestamps), space);
         this.leaderships = new Leaderships(new RegionContext(engine, filter, options, ports, timestamps,
                 new LatchTable(ports.scheduler(), options.latchStripes()), activity, log::logged, staging,
                 new FairMutex(ports.scheduler())), this::lead);
@@ -159,8 +165,21 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
         repeat("idle-regions", IDLE_NANOS, IDLE_NANOS,
                 () -> activity.markIdle(() -> timestamps.now(regions.patience(REPORT_NANOS))));
         repeat("safe-point", collectNanos, collectNanos, garbage::advance);
-        repeat("garbage", collectNanos, collectNanos,
-                () -> leaderships.open().forEach(region -> attempt("garbage", () -> garbage.collect(region))));
+        repeat("garbage", collectNanos, collectNanos, this::collectGarbage);
+        if (space.hasReserve()) {
+            repeat("disk-space", 0, ClusterSpace.CHECK_NANOS, space::announce);
+            spaceRecovery.start();
+        }
+    }
+
+    private void collectGarbage() {
+        leaderships.open().forEach(region -> attempt("garbage", () -> garbage.collect(region)));
+    }
+
+    /** A leader that has space compacts too, because only its compactions find the garbage of the full followers. */
+    private boolean needsSpace() {
+        return space.own() != DiskSpace.AMPLE
+                || leaderships.open().stream().anyMatch(led -> space.isFull(led.region()));
     }
 
     private void repeat(String name, long delayNanos, long periodNanos, Runnable work) {
@@ -317,6 +336,7 @@ public final class KvNode implements ApplyObserver, AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        spaceRecovery.close();
         kv.close();
         leaderships.close();
     }

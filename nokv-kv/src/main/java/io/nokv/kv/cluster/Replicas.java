@@ -112,7 +112,8 @@ final class Replicas {
     RegionStatus await(RegionDescriptor region, long index, long timeoutNanos) {
         RaftStore hosted = store.get();
         RegionStatus status = serving(region);
-        if (hosted != null && status != null && status.applied() < index && timeoutNanos > 0 && hosted.hasSpace()) {
+        if (hosted != null && status != null && status.applied() < index && timeoutNanos > 0
+                && hosted.acceptsEntries()) {
             Promise<Boolean> applied = hosted.awaitApplied(region.id(), index);
             boolean isThere = Patience.await(scheduler, applied, timeoutNanos) && applied.await();
             applied.complete(false);

@@ -39,6 +39,14 @@ final class MemFile implements VfsFile {
         return content;
     }
 
+    private MemNode.Content growingTo(long size) {
+        MemNode.Content bytes = use(true);
+        if (size > bytes.size() && size - bytes.size() > vfs.freeBytes()) {
+            throw new NokvException(FailureCode.NO_SPACE, path + ": write: no space left");
+        }
+        return bytes;
+    }
+
     @Override
     public String path() {
         return path;
@@ -51,7 +59,7 @@ final class MemFile implements VfsFile {
 
     @Override
     public int write(long offset, ByteBuffer from) {
-        return use(true).write(offset, from);
+        return growingTo(offset + from.remaining()).write(offset, from);
     }
 
     @Override
@@ -71,7 +79,7 @@ final class MemFile implements VfsFile {
 
     @Override
     public void allocate(long size) {
-        use(true).allocate(size);
+        growingTo(size).allocate(size);
     }
 
     @Override

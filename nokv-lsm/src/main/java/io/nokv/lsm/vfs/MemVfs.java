@@ -61,7 +61,7 @@ public final class MemVfs implements Vfs {
         this(Long.MAX_VALUE);
     }
 
-    /** @param capacityBytes what {@link #freeBytes()} counts down from; writes are not refused by it */
+    /** @param capacityBytes the total size of the files, beyond which writes fail with NO_SPACE */
     public MemVfs(long capacityBytes) {
         this.capacityBytes = capacityBytes;
     }

@@ -45,6 +45,7 @@ final class Posix {
     private static final int ENFILE = 23;
     private static final int EMFILE = 24;
     private static final int ENOSPC = 28;
+    private static final int LINUX_EOPNOTSUPP = 95;
     private static final int ENOTEMPTY;
     private static final int EDQUOT;
     private static final int EWOULDBLOCK;
@@ -105,6 +106,11 @@ final class Posix {
 
     private static final class Truncation {
         static final MethodHandle FTRUNCATE = call("ftruncate", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG));
+    }
+
+    private static final class Reservation {
+        static final MethodHandle FALLOCATE = call("fallocate",
+                FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_LONG, JAVA_LONG));
     }
 
     private static final class NewDirectory {
@@ -362,6 +368,19 @@ final class Posix {
     static void truncate(int fd, String path, long size) {
         try (Scratch s = Scratch.take()) {
             check(s, "truncate to " + size, path, () -> (int) Truncation.FTRUNCATE.invokeExact(s.errno, fd, size));
+        }
+    }
+
+    /** Gives the file blocks up to {@code size} without writing them. Returns false if the system or the file system cannot. */
+    static boolean reserve(int fd, String path, long size) {
+        if (MAC) {
+            return false;
+        }
+        try (Scratch s = Scratch.take()) {
+            return check(s, "reserve " + size + " bytes", path, () -> {
+                int result = (int) Reservation.FALLOCATE.invokeExact(s.errno, fd, 0, 0L, size);
+                return result < 0 && s.code() == LINUX_EOPNOTSUPP ? 1 : result;
+            }) == 0;
         }
     }
 

@@ -135,6 +135,18 @@ final class RealFile implements VfsFile {
     }
 
     @Override
+    public void reserve(long size) {
+        enterToWrite();
+        try {
+            if (!Posix.reserve(fd, path, size)) {
+                allocate(size);
+            }
+        } finally {
+            exit();
+        }
+    }
+
+    @Override
     public long size() {
         enter();
         try {

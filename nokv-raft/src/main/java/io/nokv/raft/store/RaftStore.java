@@ -73,8 +73,11 @@ public interface RaftStore extends AutoCloseable {
     /** Returns how many bytes of uncommitted proposals a leader accepts. It accepts one proposal of any size. */
     long maxUncommittedBytes();
 
-    /** False while the device is so full that this store takes no entries from others; it goes on by itself. A look at memory. */
+    /** Returns whether the disk has space for more data, without the engine's reserve. Does not block. */
     boolean hasSpace();
+
+    /** Returns whether the store appends the entries of other leaders. It does so until the engine's reserve is used up. Does not block. */
+    boolean acceptsEntries();
 
     /** False when a leader here should propose nothing either: it had time to hand over. A look at memory. */
     boolean hasSpaceToLead();

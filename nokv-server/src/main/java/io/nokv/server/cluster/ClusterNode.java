@@ -320,7 +320,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         if (config.cluster().isGateway()) {
             options = options.withMemtableBytes(1 << 20).withBlockCacheBytes(1 << 20).withRowCacheBytes(0);
         } else {
-            options = options.fittedTo(directory.toFile().getTotalSpace());
+            options = options.fittedTo(directory.toFile().getTotalSpace()).withDiskReserve();
         }
         try {
             raft = RaftNode.open(DataDirectory.ENGINE, LocalKv.optionsOf(options, filter), ports);

@@ -8,6 +8,7 @@ import io.nokv.control.members.Member;
 import io.nokv.control.members.MemberList;
 import io.nokv.control.node.RootFollower;
 import io.nokv.control.schedule.Scheduling;
+import io.nokv.lsm.DiskReserve;
 import io.nokv.lsm.Engine;
 import io.nokv.proto.cluster.v1.GetNodeRequest;
 import io.nokv.proto.cluster.v1.JoinRequest;
@@ -303,7 +304,8 @@ final class Membership implements StoreAddresses, AutoCloseable {
     private synchronized void keep(UnaryOperator<NodeIdentity> change) {
         NodeIdentity changed = change.apply(identity);
         if (!changed.equals(identity)) {
-            changed.write(ports.vfs());
+            DiskReserve reserve = engine.diskReserve();
+            changed.write(reserve == null ? ports.vfs() : reserve.files());
             identity = changed;
         }
     }

@@ -4,6 +4,7 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.base.vfs.VfsIo;
+import io.nokv.lsm.DiskReserve;
 import io.nokv.lsm.vfs.RealVfs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -309,14 +310,14 @@ public final class DataDirectory {
         }
     }
 
-    /** Returns the size of all files below {@code directory}, without {@code lost+found} and files that cannot be read. */
+    /** Returns the size of all files below {@code directory}, without {@code lost+found}, the disk reserve and files that cannot be read. */
     public static long bytes(Path directory) {
         long bytes = 0;
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
             for (Path file : files) {
                 if (!Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
                     // The length is 0 for a file that a compaction has just deleted.
-                    bytes += Files.isSymbolicLink(file) ? 0 : file.toFile().length();
+                    bytes += Files.isSymbolicLink(file) || file.endsWith(DiskReserve.FILE) ? 0 : file.toFile().length();
                 } else if (!file.endsWith(EmptyDirectory.LOST_AND_FOUND)) {
                     bytes += bytes(file);
                 }

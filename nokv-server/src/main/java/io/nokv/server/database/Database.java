@@ -28,6 +28,8 @@ import io.nokv.kv.postgres.LeasedStore;
 import io.nokv.kv.postgres.PostgresKv;
 import io.nokv.kv.postgres.SharedPostgresKv;
 import io.nokv.kv.store.ChangeLog;
+import io.nokv.lsm.DiskReserve;
+import io.nokv.lsm.DiskSpace;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineStats;
 import io.nokv.lsm.ManifestContents;
@@ -89,14 +91,19 @@ public final class Database implements ServedDatabase, AutoCloseable {
         Path absolute = directory.toAbsolutePath().normalize();
         DataDirectory.prepare(absolute);
         RealVfs vfs = new RealVfs(absolute);
-        return open(absolute.toString(), vfs, RetentionFile.extendDefaults(vfs, absolute.toString(), options));
+        DatabaseOptions extended = RetentionFile.extendDefaults(vfs, absolute.toString(), options);
+        // A server's reserve may be the only space that is left.
+        return open(absolute.toString(), vfs,
+                vfs.exists(DataDirectory.ENGINE + "/" + DiskReserve.FILE)
+                        ? extended.withDiskReserve(absolute)
+                        : extended);
     }
 
-    /** Opens the database with exactly these options, and records their retention and trash periods for {@link #open(Path, DatabaseOptions)}. */
+    /** Opens the database with these options and a disk reserve, and records their retention and trash periods for {@link #open(Path, DatabaseOptions)}. */
     public static Database openForServer(Path directory, DatabaseOptions options) {
         Path absolute = directory.toAbsolutePath().normalize();
         DataDirectory.prepare(absolute);
-        Database database = open(absolute.toString(), new RealVfs(absolute), options);
+        Database database = open(absolute.toString(), new RealVfs(absolute), options.withDiskReserve(absolute));
         try {
             RetentionFile.save(database.ports.vfs(), options);
             return database;
@@ -407,7 +414,8 @@ public final class Database implements ServedDatabase, AutoCloseable {
     /** Returns why the store cannot serve all requests now, or null if it can. Does not block. */
     public String reasonNotReady() {
         if (hasFiles()) {
-            if (engine.hasFailed() && engine.stats().failure() instanceof String why) {
+            if ((engine.hasFailed() || engine.diskSpace() != DiskSpace.AMPLE)
+                    && engine.stats().failure() instanceof String why) {
                 return "cannot write: " + why;
             }
             return transactions instanceof KvTxnRunner local ? local.kv().commitProblem() : null;

@@ -9,6 +9,7 @@ import io.nokv.lsm.event.EngineListener;
 import io.nokv.lsm.point.PrefixRule;
 import io.nokv.server.config.MemoryPlan;
 import io.nokv.server.config.NokvConfig;
+import java.nio.file.Path;
 
 /**
  * How a database is opened.
@@ -62,6 +63,12 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
     /** The same, and {@code listener} hears what the store does. */
     public DatabaseOptions withListener(EngineListener listener) {
         return new DatabaseOptions(engine.withListener(listener), transactions, trashMillis, mount, tempFileBytes);
+    }
+
+    /** Returns options for a server's store in {@code directory}: its files fit the size of the disk, and it has a reserve. */
+    DatabaseOptions withDiskReserve(Path directory) {
+        return new DatabaseOptions(engine.fittedTo(directory.toFile().getTotalSpace()).withDiskReserve(), transactions,
+                trashMillis, mount, tempFileBytes);
     }
 
     DatabaseOptions withRetentionMillis(long millis) {

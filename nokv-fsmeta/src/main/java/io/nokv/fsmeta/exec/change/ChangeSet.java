@@ -100,11 +100,24 @@ public final class ChangeSet {
                 case Mutation.Rename rename -> RenamePrimitive.apply(m, rename, subtree);
             };
             requireNotTooLarge();
+            if (addsData(mutation)) {
+                txn.addsData();
+            }
             return result;
         } catch (RuntimeException | Error e) {
             rollbackTo(before);
             throw e;
         }
+    }
+
+    /** Returns whether a full disk rejects the mutation. Reading a file may require opening it. */
+    private static boolean addsData(Mutation mutation) {
+        return switch (mutation) {
+            case Mutation.Create _,Mutation.Link _,Mutation.Rename _,Mutation.SetAttr _,Mutation.SetXattr _,Mutation.WriteContent _ ->
+                true;
+            case Mutation.Unlink _,Mutation.RemoveDir _,Mutation.RemoveSubtree _,Mutation.RemoveXattr _,Mutation.Open _,Mutation.Close _ ->
+                false;
+        };
     }
 
     /** Returns the mark to which a change that begins now is rolled back if it fails. */
@@ -245,6 +258,7 @@ public final class ChangeSet {
         MountChanges m = on(unchanged.mount());
         new AuthorityFence(m, CallContext.current().era()).admit(unchanged);
         SetAttrPrimitive.rewrite(m, unchanged.inode(), notifies);
+        txn.addsData();
         requireNotTooLarge();
     }
 

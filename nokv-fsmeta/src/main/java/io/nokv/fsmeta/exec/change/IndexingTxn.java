@@ -195,6 +195,11 @@ final class IndexingTxn extends ForwardingView implements Txn {
     }
 
     @Override
+    public void addsData() {
+        txn.addsData();
+    }
+
+    @Override
     public void announce(long topic) {
         txn.announce(topic);
     }

@@ -87,6 +87,7 @@ public final class SiblingBatch {
                     ? create(changes, checked(batch, Mutation.Create.class))
                     : setXattrs(changes, checked(batch, Mutation.SetXattr.class));
             changes.requireNotTooLarge();
+            changes.txn.addsData();
             return results;
         } catch (NamespaceException | ArithmeticException _) {
             changes.rollbackTo(before);

@@ -55,6 +55,7 @@ public final class UploadLeases {
         return attempts.run(txn -> {
             long mount = activeMount(txn, name);
             long end = expiry.startMillis(txn) + lease;
+            txn.addsData();
             horizons.ensure(txn, mount);
             List<BlobId> blobs = new ArrayList<>();
             for (int i = 0; i < count; i++) {
@@ -73,6 +74,7 @@ public final class UploadLeases {
         return attempts.run(txn -> {
             long mount = activeMount(txn, name);
             long end = expiry.startMillis(txn) + lease;
+            txn.addsData();
             horizons.ensure(txn, mount);
             Map<BlobId, BlobRecord> known = BlobReferences.read(txn, mount, distinct);
             List<byte[]> queued = txn

@@ -116,6 +116,7 @@ public final class MountIndexes {
                     "an index name must be 1 to " + XattrIndex.MAX_NAME_BYTES + " bytes long, not " + length);
         }
         return transactions.run(changes -> {
+            changes.txn.addsData();
             MountChanges m = changes.on(mount);
             List<Index> indexes = new ArrayList<>(m.indexes());
             if (indexes.stream().anyMatch(index -> isCalled(index, name))) {
@@ -211,6 +212,7 @@ public final class MountIndexes {
                 ? new ColumnIndexBuild(new ColumnIndexRows(mount.mount(), index), ports.scheduler())
                 : new XattrIndexBuild(index, ports.scheduler());
         repeat(mount, index, (m, cursor) -> {
+            m.txn.addsData();
             if (build.step(m)) {
                 return cursor;
             }

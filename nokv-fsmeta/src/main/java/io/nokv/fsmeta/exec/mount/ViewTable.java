@@ -143,6 +143,7 @@ public final class ViewTable implements StoredViews {
         changing.pass(() -> attempts.run(txn -> {
             NamespaceReads reads = mounts.reads(txn, mount);
             mounts.admit(txn, reads.mount, mount);
+            txn.addsData();
             byte[] row = ViewRecord.encode(next.apply(reads));
             if (row.length > StoredView.MAX_BYTES) {
                 throw new NamespaceException(Reason.TOO_LARGE,

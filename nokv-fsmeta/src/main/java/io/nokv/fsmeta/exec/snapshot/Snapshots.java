@@ -72,6 +72,7 @@ public final class Snapshots {
         try {
             SnapshotInfo info = attempts.run(txn -> {
                 letGo(last.getAndSet(null));
+                txn.addsData();
                 NamespaceReads reads = mounts.reads(txn, name);
                 mounts.admit(txn, reads.mount, name);
                 reads.requireDirectory(root);
@@ -125,6 +126,7 @@ public final class Snapshots {
     /** Also of a retired mount. */
     public SnapshotInfo retire(String name, long root, long version) {
         SnapshotInfo info = attempts.run(txn -> {
+            txn.releasesHistory();
             NamespaceReads reads = mounts.reads(txn, name);
             byte[] key = Keys.snapshot(reads.mount, root, version);
             byte[] row = txn.get(key);

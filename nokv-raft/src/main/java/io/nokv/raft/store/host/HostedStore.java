@@ -3,6 +3,7 @@ package io.nokv.raft.store.host;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
+import io.nokv.lsm.DiskSpace;
 import io.nokv.raft.core.Message;
 import io.nokv.raft.region.KeyRange;
 import io.nokv.raft.region.RegionDescriptor;
@@ -92,7 +93,8 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
         this.messenger = new StoreMessenger(setup, this::receiveFromSelf);
         this.sync = new LogSync(setup.logs(), scheduler(), loops, health::failed, counters.syncs);
         this.logRoom = new LogRoom(scheduler(), setup.logs());
-        this.deviceRoom = new DeviceRoom(setup.storeId(), setup.ports().vfs(), scheduler());
+        this.deviceRoom = new DeviceRoom(setup.storeId(), setup.ports().vfs(), setup.engine().diskReserve(),
+                scheduler());
         this.backpressure = new Backpressure(setup.options().limits(), counters, logRoom,
                 () -> loops.forEach(loop -> loop.post(loop::goOn)));
         this.apply = new ApplyFlow(setup, rules, counters, health, table, backpressure);
@@ -301,6 +303,11 @@ final class HostedStore implements RaftStore, RaftLogs.Listener {
 
     @Override
     public boolean hasSpace() {
+        return acceptsEntries() && setup.engine().diskSpace() == DiskSpace.AMPLE;
+    }
+
+    @Override
+    public boolean acceptsEntries() {
         return !health.isReadOnly() && deviceRoom.isThere();
     }
 

@@ -3,6 +3,7 @@ package io.nokv.raft.store.state;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.vfs.Vfs;
+import io.nokv.lsm.DiskReserve;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -23,6 +24,8 @@ public final class DeviceRoom {
 
     private final long storeId;
     private final Vfs vfs;
+    /** Null if the engine has none. */
+    private final DiskReserve reserve;
     private final Scheduler scheduler;
     private final AtomicLong bytesSinceLook = new AtomicLong();
     private final AtomicBoolean looking = new AtomicBoolean();
@@ -31,7 +34,8 @@ public final class DeviceRoom {
     /** Of the flow that ticks. */
     private int ticks;
 
-    public DeviceRoom(long storeId, Vfs vfs, Scheduler scheduler) {
+    public DeviceRoom(long storeId, Vfs vfs, DiskReserve reserve, Scheduler scheduler) {
+        this.reserve = reserve;
         this.storeId = storeId;
         this.vfs = vfs;
         this.scheduler = scheduler;
@@ -93,7 +97,7 @@ public final class DeviceRoom {
     /** A device that does not tell is taken to have space: writing to it will show. */
     private long freeBytes() {
         try {
-            return vfs.freeBytes();
+            return reserve == null ? vfs.freeBytes() : reserve.availableBytes();
         } catch (NokvException _) {
             return Long.MAX_VALUE;
         }

@@ -14,6 +14,8 @@ import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.lsm.DiskReserve;
+import io.nokv.server.database.DataDirectory;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.nio.file.Files;
@@ -35,9 +37,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** The disk of one node is full: the others go on without it, also when it led. */
 @Tag(Tier.INTEGRATION)
 class FullNodeTest {
-    /** Less than what a store leaves free for its log. */
-    private static final long LEFT_BYTES = 15 << 20;
-    /** More than a store takes between two looks at its disk, and less than fills it. */
     private static final int TRANSACTIONS = 12;
     private static final int LINKS = 80;
 
@@ -86,11 +85,10 @@ class FullNodeTest {
         }
     }
 
-    /** Leaves less on the disk of a node than its store needs; returns what takes the space. */
+    /** Leaves a node only its reserve; returns what takes the space. */
     private Path fill(int node) throws Exception {
-        Path disk = directory.resolve("n" + node);
-        Path ballast = disk.resolve("ballast");
-        Files.write(ballast, new byte[(int) (disk.toFile().getUsableSpace() - LEFT_BYTES)]);
+        Path ballast = directory.resolve("n" + node).resolve("ballast");
+        FullServerTest.fill(ballast);
         return ballast;
     }
 
@@ -152,10 +150,11 @@ class FullNodeTest {
 
     @Test
     @Tag(Tier.SLOW)
-    void aNodeStartsOnADiskThatIsFullToTheLastByte() throws Exception {
+    void aNodeWithoutAReserveStartsOnADiskThatIsFullToTheLastByte() throws Exception {
         int full = cluster.leader() % 3 + 1;
         cluster.stop(full);
         Path disk = directory.resolve("n" + full);
+        Files.delete(disk.resolve(DataDirectory.ENGINE).resolve(DiskReserve.FILE));
         FullServerTest.fill(disk.resolve("ballast"));
         try (GrowingServer server = GrowingServer.start(disk, cluster.config(full))) {
             ClusterNode readOnly = server.node();
@@ -181,8 +180,15 @@ class FullNodeTest {
     @Tag(Tier.SLOW)
     void aFollowerWithoutSpaceGoesOnWhenThereIsSome() throws Exception {
         int full = cluster.leader() % 3 + 1;
-        Path ballast = fill(full);
-        Await.until("the node to report its full disk", () -> !cluster.node(full).describe().getProblem().isEmpty());
+        cluster.stop(full);
+        Path disk = directory.resolve("n" + full);
+        Path ballast = disk.resolve("ballast");
+        Files.delete(disk.resolve(DataDirectory.ENGINE).resolve(DiskReserve.FILE));
+        // Less than what a store leaves free for its log.
+        Files.write(ballast, new byte[(int) (disk.toFile().getUsableSpace() - (15 << 20))]);
+        cluster.start(full);
+        Await.until("the node to report its full disk",
+                () -> cluster.node(full).describe().getProblem().equals("its disk is full"));
         try (NamespaceClient client = connect(full % 3 + 1)) {
             write(client);
         }

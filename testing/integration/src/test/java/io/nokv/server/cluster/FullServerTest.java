@@ -2,6 +2,7 @@ package io.nokv.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Mutation;
@@ -9,8 +10,11 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Session;
 import io.nokv.fsmeta.client.NamespaceClient;
+import io.nokv.lsm.DiskReserve;
 import io.nokv.server.config.NokvConfig;
+import io.nokv.server.database.DataDirectory;
 import io.nokv.server.database.Database;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.standalone.StandaloneServer;
@@ -18,6 +22,10 @@ import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Somebody else fills the disk so fast that the log of a server meets its end. */
+/** A single server whose disk another process fills to the last byte. */
 @Tag(Tier.INTEGRATION)
 class FullServerTest {
     private static final String MOUNT = "default";
@@ -68,6 +76,7 @@ class FullServerTest {
         return client.readDir(MOUNT, Namespace.ROOT_INODE, null, 500, 0).items().size();
     }
 
+    /** The database has no reserve, because no server has opened it before. */
     @Test
     void itStartsOnAFullDiskServesReadsAndAcceptsWritesWhenThereIsSpace() throws Exception {
         Assumptions.assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=32m,mode=0700", "tmpfs", disk.toString()),
@@ -86,6 +95,8 @@ class FullServerTest {
                         () -> readOnly.database().namespace().transact(links("rejected"), null));
                 assertEquals(Reason.NO_SPACE, rejected.reason());
 
+                assertTrue(readiness(readOnly).startsWith("503 "));
+
                 Files.delete(disk.resolve("ballast"));
                 Await.until("the database to reopen", () -> server.alone() != readOnly);
                 client.transact(links("after"), null);
@@ -97,8 +108,36 @@ class FullServerTest {
     }
 
     @Test
+    void itUsesItsReserveOnADiskThatAnotherProcessHasFilled() throws Exception {
+        Assumptions.assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=64m,mode=0700", "tmpfs", disk.toString()),
+                "a small tmpfs cannot be mounted here (needs root)");
+        NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
+        Path ballast = disk.resolve("ballast");
+        try {
+            try (StandaloneServer server = StandaloneServer.start(disk.resolve("data"), config)) {
+                server.database().namespace().transact(links("before"), null);
+                fill(ballast);
+                requireOnlyDeletions(server, "before0");
+            }
+            fill(disk.resolve("more"));
+            try (StandaloneServer server = StandaloneServer.start(disk.resolve("data"), config);
+                    NamespaceClient client = NamespaceClient.connect(server.grpcAddress(), 1)) {
+                requireOnlyDeletions(server, "before1");
+                assertEquals(98, count(client));
+                Files.delete(ballast);
+                Await.until("the server to be ready", () -> readiness(server).startsWith("200"));
+                client.transact(links("after"), null);
+                assertEquals(198, count(client));
+            }
+        } finally {
+            run("umount", disk.toString());
+        }
+    }
+
+    /** The reserve holds no space, as on a file system that compresses, so the log or a flush meets the end of the disk. */
+    @Test
     void itGoesOnWhenThereIsSpace() throws Exception {
-        Assumptions.assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=200m,mode=0700", "tmpfs", disk.toString()),
+        Assumptions.assumeTrue(run("mount", "-t", "tmpfs", "-o", "size=64m,mode=0700", "tmpfs", disk.toString()),
                 "a small tmpfs cannot be mounted here (needs root)");
         NokvConfig config = NokvConfig.defaults().withPorts(null, 0, 0, 0).withPostgresPort(0);
         try (GrowingServer server = GrowingServer.start(disk.resolve("data"), config);
@@ -106,17 +145,39 @@ class FullServerTest {
             client.transact(links("before"), null);
             StandaloneServer first = server.alone();
             Path ballast = disk.resolve("ballast");
+            Files.write(disk.resolve("data").resolve(DataDirectory.ENGINE).resolve(DiskReserve.FILE), new byte[0]);
             fill(ballast);
-            while (!first.database().isEndedByFullDisk()) {
-                assertThrows(NamespaceException.class, () -> client.transact(links("refused"), null));
-            }
+            assertThrows(NamespaceException.class, () -> {
+                for (int i = 0; i < 100_000; i++) {
+                    first.database().namespace().createSession(MOUNT, "x".repeat(Session.MAX_CLIENT_BYTES), 60_000);
+                }
+            });
             assertEquals(100, count(client));
             Files.delete(ballast);
-            Await.until("the database to reopen", () -> server.alone() != first);
+            Await.until("the server to be ready", () -> server.alone().database().reasonNotReady() == null);
             client.transact(links("after"), null);
             assertEquals(200, count(client));
         } finally {
             run("umount", disk.toString());
+        }
+    }
+
+    private static void requireOnlyDeletions(StandaloneServer server, String name) {
+        Await.until("the server to report its disk", () -> readiness(server).matches("(?s)503 .*the disk is full.*"));
+        Namespace namespace = server.database().namespace();
+        assertEquals(Reason.NO_SPACE,
+                assertThrows(NamespaceException.class, () -> namespace.transact(links("rejected"), null)).reason());
+        namespace.apply(new Mutation.Unlink(MOUNT, Namespace.ROOT_INODE, FileName.of(name)), null);
+    }
+
+    /** Returns the status and the body of {@code /readyz}. */
+    private static String readiness(StandaloneServer server) {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpResponse<String> response = http
+                    .sendAsync(HttpRequest.newBuilder(URI.create("http://" + server.httpAddress() + "/readyz")).build(),
+                            HttpResponse.BodyHandlers.ofString())
+                    .join();
+            return response.statusCode() + " " + response.body();
         }
     }
 }

@@ -90,6 +90,12 @@ final class ClusterProcess implements StoreUser, KvNode.Host, ControlNode.Host {
 
     @Override
     public EngineOptions options(EngineOptions usual) {
+        if (cluster.diskBytes() != 0) {
+            EngineOptions server = EngineOptions.defaults().withBlockCacheBytes(CACHE_BYTES)
+                    .withRowCacheBytes(CACHE_BYTES);
+            return LocalKv.optionsOf(server.withLog(server.log().withConsumers(usual.log().consumers()))
+                    .fittedTo(cluster.diskBytes()).withDiskReserve(), filter);
+        }
         // Fault-injection runs have tiny tables and logs, so that they flush and compact all the time.
         EngineOptions base = cluster.settings().shape() == null
                 ? usual

@@ -104,6 +104,7 @@ final class SimulatedCluster {
     private final TreeMap<Long, ClusterProcess> processes = new TreeMap<>();
     private final TreeSet<Long> admitted = new TreeSet<>(FOUNDERS);
     private final TreeSet<Timestamp> snapshots = new TreeSet<>();
+    private long diskBytes;
     private BiFunction<RaftStore, SimNode, RaftStore> wrapper = (store, _) -> store;
 
     SimulatedCluster(World world, Settings settings, PlantedBug bug) {
@@ -155,6 +156,16 @@ final class SimulatedCluster {
     /** Wraps the Raft store of each process that starts from now on. */
     void wrapRaftStores(BiFunction<RaftStore, SimNode, RaftStore> by) {
         wrapper = by;
+    }
+
+    /** Gives each engine that is opened from now on the file sizes and the reserve that a server has on a disk of this size. */
+    void fitEnginesTo(long bytes) {
+        diskBytes = bytes;
+    }
+
+    /** Returns the argument of {@link #fitEnginesTo}, or 0. */
+    long diskBytes() {
+        return diskBytes;
     }
 
     RaftStore wrapped(RaftStore store, SimNode node) {

@@ -4,6 +4,7 @@ import io.nokv.base.port.Promise;
 import io.nokv.base.vfs.Vfs;
 import io.nokv.lsm.Engine;
 import io.nokv.lsm.EngineOptions;
+import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.lsm.wal.LogLimits;
 import io.nokv.raft.snapshot.NetSnapshotTransfer;
 import io.nokv.raft.snapshot.SnapshotTransferOptions;
@@ -86,8 +87,13 @@ public final class StoreMachine {
 
     /** Stops the machine and gives it an empty disk. */
     public void replaceDisk() {
+        replaceDisk(new MemVfs());
+    }
+
+    /** Stops the machine and gives it a disk that stores its files in {@code bytes}. */
+    public void replaceDisk(MemVfs bytes) {
         crash();
-        disk = new SimDisk(cluster.world(), "s" + id);
+        disk = new SimDisk(cluster.world(), "s" + id, bytes);
     }
 
     public boolean isLost() {
