@@ -1,8 +1,8 @@
 package io.nokv.base.memory;
 
 /**
- * The memory budget of one server, and its pools. The limits of the pools add up to more than the budget, but no pool can take all of it. Memory that
- * clients can hold while they are idle has a common limit, so that running requests always have a share. Thread-safe.
+ * The memory budget of one server, and its pools. The limits of the pools add up to more than the budget, but no pool can take all of it. Sessions,
+ * transactions and prefetches have a common limit, so that they leave a share to running statements. Thread-safe.
  *
  * @param total the whole budget
  * @param operators the rows that statements sort, group and join
@@ -28,10 +28,7 @@ public record ServerMemory(MemoryPool total, MemoryPool operators, MemoryPool ro
                 idle.child("prefetched rows", heapBytes / 8));
     }
 
-    /** Returns the budget for the heap of this process. */
-    public static ServerMemory ofProcess() {
-        return ofHeap(Runtime.getRuntime().maxMemory());
-    }
+    
 
     /** Returns a budget that only counts. */
     public static ServerMemory unlimited() {

@@ -139,7 +139,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         this.nodes = new Nodes(tls == null ? InsecureChannelCredentials.create() : tls.toNodes());
         this.ports = new Ports(clock, new SystemEntropy(), scheduler,
                 config.cluster().isGateway() ? new DisklessFiles() : new RealVfs(this.directory),
-                ServerMemory.ofProcess());
+                ServerMemory.ofHeap(Runtime.getRuntime().maxMemory()));
         opened.register(scheduler);
         if (tls != null) {
             opened.register(tls);

@@ -18,16 +18,24 @@ public final class MemoryBudget implements AutoCloseable {
     private static final long FIRST_STEP = 64L << 10;
     private static final long LARGEST_STEP = 1L << 20;
 
+    /** So much is not reserved, so that small statements run even if the pool is full. It is less for a small pool. */
+    private static final long MAX_ALLOWANCE_BYTES = 32L << 10;
+    private static final int ALLOWANCES_PER_POOL = 1_024;
+
     private final long limitBytes;
+    private final long allowanceBytes;
     private final MemoryPool shared;
     private final List<Runnable> forgettable = new ArrayList<>(0);
     private long usedBytes;
     private long rememberedBytes;
+    /** The reserved bytes and the allowance. */
     private long takenBytes;
 
     public MemoryBudget(long limitBytes, MemoryPool shared) {
         this.limitBytes = limitBytes;
         this.shared = shared;
+        this.allowanceBytes = Math.min(Math.min(limitBytes, MAX_ALLOWANCE_BYTES), shared.limitBytes() / ALLOWANCES_PER_POOL);
+        this.takenBytes = allowanceBytes;
     }
 
     long limit() {
@@ -112,7 +120,7 @@ public final class MemoryBudget implements AutoCloseable {
 
     /** Returns to the other statements the memory that is no longer charged. */
     public void shrink() {
-        long spare = Math.max(0, takenBytes - usedBytes - rememberedBytes);
+        long spare = Math.max(0, takenBytes - Math.max(allowanceBytes, usedBytes + rememberedBytes));
         shared.release(spare);
         takenBytes -= spare;
     }
@@ -120,8 +128,8 @@ public final class MemoryBudget implements AutoCloseable {
     /** Gives everything back. Idempotent. */
     @Override
     public void close() {
-        shared.release(takenBytes);
-        takenBytes = 0;
+        shared.release(takenBytes - allowanceBytes);
+        takenBytes = allowanceBytes;
     }
 
     public static long weight(Object[] row) {

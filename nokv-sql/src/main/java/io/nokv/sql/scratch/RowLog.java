@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An append-only sequence of rows, numbered from 0. Only its last block is in memory, so a short one needs no file. Thread-safe. */
 public final class RowLog implements AutoCloseable {
-    private static final int BLOCK_BYTES = 16 << 10;
+    public static final int BLOCK_BYTES = 16 << 10;
 
     private static final int FIRST_TAIL_BYTES = 256;
 

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /** A stable merge sort in bounded memory. */
 public final class ExternalSort implements Operator {
     private static final long MAX_RUN_BYTES = 16L << 20;
-    /** A run may have this size even if no memory can be reserved, so that a sort always proceeds. */
+    /** A run may have this size even if the pool of the operators is full. It is then charged as rows in flight. */
     private static final long MIN_RUN_BYTES = 256L << 10;
     private static final int MAX_MERGED_RUNS = 128;
-    /** A merge may use this much for the current rows of its runs without reserving it. */
+    /** The same for the current rows of the runs that are merged. */
     private static final long MIN_MERGE_BYTES = 1L << 20;
 
     private final Operator input;
@@ -41,7 +41,7 @@ public final class ExternalSort implements Operator {
     private final class Sorting implements Cursor {
         private final Execution x;
         private final MemoryBudget mergeBudget;
-        private final RowMemory.Slot wideRows;
+        private final RowMemory.Slot inFlight;
         private long widestRow = 1;
         private RowLog log;
         /** The number of the first row of each run. */
@@ -51,7 +51,7 @@ public final class ExternalSort implements Operator {
         Sorting(Execution x) {
             this.x = x;
             this.mergeBudget = x.furtherBudget();
-            this.wideRows = x.rowMemory().newSlot();
+            this.inFlight = x.rowMemory().newSlot();
             this.log = new RowLog(x.terms().workspace().scratch());
         }
 
@@ -95,6 +95,7 @@ public final class ExternalSort implements Operator {
                 long weight = MemoryBudget.weight(row);
                 bytes += weight;
                 widestRow = Math.max(widestRow, weight);
+                inFlight.set(Math.min(bytes, MIN_RUN_BYTES));
                 if (bytes > MAX_RUN_BYTES || (bytes > MIN_RUN_BYTES && !budget.tryCharge(weight))) {
                     return true;
                 }
@@ -105,12 +106,14 @@ public final class ExternalSort implements Operator {
         /** Returns how many runs to merge at a time. A merge keeps one row of each run, both encoded and decoded. */
         private int reserveMerge() {
             int width = Math.clamp(runs.size(), 2, MAX_MERGED_RUNS);
-            while (width > 2 && 2 * widestRow * width > MIN_MERGE_BYTES
-                    && !mergeBudget.tryCharge(2 * widestRow * width)) {
+            long runBytes = 2 * widestRow + RowLog.BLOCK_BYTES;
+            inFlight.set(0);
+            while (!mergeBudget.tryCharge(runBytes * width)) {
+                if (width == 2 || runBytes * width <= MIN_MERGE_BYTES) {
+                    inFlight.set(runBytes * Math.min(width, runs.size()));
+                    break;
+                }
                 width = (width + 1) / 2;
-            }
-            if (width == 2 && widestRow > MIN_MERGE_BYTES) {
-                wideRows.set(2 * widestRow * Math.min(width, runs.size()));
             }
             return width;
         }
@@ -138,7 +141,7 @@ public final class ExternalSort implements Operator {
         public void close() {
             merged = Cursor.empty();
             mergeBudget.close();
-            wideRows.set(0);
+            inFlight.set(0);
             log.close();
         }
 

@@ -121,6 +121,7 @@ class SmallBudgetTest {
         whileFull(MEMORY.total(), () -> {
             assertEquals("1", insert(session, "/full/small", 1));
             assertEquals("b", run(session, "SELECT x FROM (VALUES ('a'), ('b')) t(x) ORDER BY x DESC"));
+            assertEquals("2", run(session, "SELECT count(*) OVER () FROM (VALUES ('a'), ('b')) t(x)"));
             database.namespace().transact(creates.subList(0, 2), null);
             for (String sql : List.of("SELECT repeat('x', 1000000)", "CREATE TEMP TABLE t (a int)",
                     "SELECT path FROM files WHERE path LIKE '/full/locked/%' FOR UPDATE",

@@ -164,6 +164,7 @@ class MemoryBudgetTest {
                 "SELECT " + list(300, ", ", i -> "repeat('€', n + " + i + ")")
                         + " FROM generate_series(999000, 999001) t(n)",
                 "SELECT " + list(300, ", ", _ -> "x") + " FROM (SELECT repeat('x', 999999) || random()::int AS x) t",
+                "SELECT " + list(300, ", ", _ -> "repeat('x', 999000 + random()::int)") + " FROM generate_series(1, 2)",
                 "SELECT cardinality(ARRAY[" + list(300, ", ", i -> "repeat('x', 999000 + " + i + ")") + "])",
                 "SELECT " + list(20, ", ", i -> "array_fill(" + i + ", ARRAY[900000])"))) {
             SQLException failure = assertThrows(SQLException.class, () -> execute(connection, sql));
