@@ -28,8 +28,6 @@ public record ServerMemory(MemoryPool total, MemoryPool operators, MemoryPool ro
                 idle.child("prefetched rows", heapBytes / 8));
     }
 
-    
-
     /** Returns a budget that only counts. */
     public static ServerMemory unlimited() {
         return ofHeap(MemoryPool.UNLIMITED);

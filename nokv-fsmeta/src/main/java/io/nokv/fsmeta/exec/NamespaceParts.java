@@ -87,7 +87,7 @@ final class NamespaceParts {
         this.runner = runner;
         // Every time that is stored is read through this clock, so that it detects each step that affects one.
         ExpiryClock expiry = new ExpiryClock(given.clock(), runner);
-        ports = new Ports(expiry, given.entropy(), given.scheduler(), given.vfs());
+        ports = given.withClock(expiry);
         asyncLeader = runner.isDistributed() ? AsynchronousChanges.ALWAYS_DURABLE : runner.readVersion();
         attempts = new Attempts(runner, ports, options, counters);
         MountSettings settings = new MountSettings(runner);

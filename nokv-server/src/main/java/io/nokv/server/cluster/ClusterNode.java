@@ -240,7 +240,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                         Objects.requireNonNullElse(config.cluster().zone(), ""), this::end)),
                 kv, engine, ports);
         namespace = new NodeNamespace(kv, config, membership, nodes,
-                new Ports(checkedClock, ports.entropy(), ports.scheduler(), ports.vfs()), gateways);
+                ports.withClock(checkedClock), gateways);
         regions = new NodeRegions(kv, control.node(), follower, namespace, membership::addressOf, gateways);
         topology = new ClusterTopology(service, rootEvents, membership::addresses, nodes);
         health = new NodeHealth(membership, regions, scheduler);

@@ -36,7 +36,7 @@ final class ReplicaServer implements AutoCloseable {
         this.engine = engine;
         this.topology = topology;
         // What sessions leave on the disk is for those that may write.
-        this.ports = new Ports(ports.clock(), ports.entropy(), ports.scheduler(), new DisklessFiles(), ports.memory());
+        this.ports = ports.withVfs(new DisklessFiles());
         this.config = config.withPorts(null, config.jdbc().replicaPort(), config.grpc().replicaPort(), null)
                 .withPostgresPort(config.postgres().replicaPort());
         this.tls = tls;

@@ -79,7 +79,8 @@ public final class Database implements ServedDatabase, AutoCloseable {
         ThreadScheduler scheduler = new ThreadScheduler(Runtime.getRuntime().availableProcessors(),
                 ThreadPriority::lower);
         opened.register(scheduler);
-        this.ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, vfs, ServerMemory.ofHeap(Runtime.getRuntime().maxMemory()));
+        this.ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, vfs,
+                ServerMemory.ofHeap(Runtime.getRuntime().maxMemory()));
     }
 
     /**

@@ -34,7 +34,8 @@ public final class MemoryBudget implements AutoCloseable {
     public MemoryBudget(long limitBytes, MemoryPool shared) {
         this.limitBytes = limitBytes;
         this.shared = shared;
-        this.allowanceBytes = Math.min(Math.min(limitBytes, MAX_ALLOWANCE_BYTES), shared.limitBytes() / ALLOWANCES_PER_POOL);
+        this.allowanceBytes = Math.min(Math.min(limitBytes, MAX_ALLOWANCE_BYTES),
+                shared.limitBytes() / ALLOWANCES_PER_POOL);
         this.takenBytes = allowanceBytes;
     }
 
