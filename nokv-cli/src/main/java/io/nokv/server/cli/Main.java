@@ -26,7 +26,8 @@ public final class Main {
         int code = CommandLineRun.run(terminal, arguments);
         terminal.out().flush();
         if (code == ExitCode.OK && terminal.out().checkError() && !outputIsPipe()) {
-            terminal.err().println("nokv: cannot write to standard output, so the output is incomplete; is the disk full?");
+            terminal.err()
+                    .println("nokv: cannot write to standard output, so the output is incomplete; is the disk full?");
             code = ExitCode.FAILED;
         }
         terminal.err().flush();

@@ -24,6 +24,22 @@ class TopicsTest {
 
     @ParameterizedTest
     @EnumSource(TestStore.class)
+    void aCheckByTopicFailsOnlyIfItsOwnKeyHasChanged(TestStore kind) {
+        try (NamespaceUnderTest fs = kind.namespace();
+                Txn ofChanged = write(fs.runner, 1);
+                Txn ofOther = write(fs.runner, 2);
+                Txn announcing = write(fs.runner, 3)) {
+            ofChanged.checkByTopic(new byte[]{3}, TOPIC);
+            ofOther.checkByTopic(new byte[]{4}, TOPIC);
+            announcing.announce(TOPIC);
+            assertInstanceOf(CommitOutcome.Committed.class, announcing.commit());
+            assertInstanceOf(CommitOutcome.Conflict.class, ofChanged.commit());
+            assertInstanceOf(CommitOutcome.Committed.class, ofOther.commit());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(TestStore.class)
     void anAnnouncementMovesTheMarkAndOutdatesOnlyCommitsThatRequireIt(TestStore kind) {
         try (NamespaceUnderTest fs = kind.namespace();
                 Txn requiring = write(fs.runner, 1);
