@@ -77,7 +77,7 @@ final class InsertRewriter {
             query = values(source.getParserPosition(), rows, written);
             query = complete ? query : selected(query, written, columns);
         } else {
-            adaptConstants(source, written);
+            adaptConstants(source, written, true);
             query = selected(source, written, columns);
         }
         return new ChangeRewriter.Rewritten(rewriter.apply(clause != null && conflict != null && updates
@@ -154,29 +154,32 @@ final class InsertRewriter {
         return SqlStdOperatorTable.AS.createCall(at, operands);
     }
 
-    /** Adapts the parameters and the literal NULLs that are whole columns of the source to their targets. */
-    private void adaptConstants(SqlNode source, List<TableColumn> columns) {
+    /** Adapts the literal NULLs, and optionally the parameters, that are whole columns of the source to their targets. */
+    private void adaptConstants(SqlNode source, List<TableColumn> columns, boolean parameters) {
         switch (source) {
-            case SqlOrderBy ordered -> adaptConstants(ordered.query, columns);
-            case SqlWith with -> adaptConstants(with.body, columns);
+            case SqlOrderBy ordered -> adaptConstants(ordered.query, columns, parameters);
+            case SqlWith with -> adaptConstants(with.body, columns, parameters);
             case SqlSelect select -> {
                 SqlNodeList items = select.getSelectList();
                 for (int i = 0; i < Math.min(items.size(), columns.size()) && !ColumnName.isStar(items.get(i)); i++) {
                     if (items.get(i) instanceof SqlCall named && named.getKind() == SqlKind.AS) {
-                        named.setOperand(0, adapted(named.operand(0), columns.get(i)));
+                        named.setOperand(0, adapted(named.operand(0), columns.get(i), parameters));
                     } else {
-                        items.set(i, adapted(items.get(i), columns.get(i)));
+                        items.set(i, adapted(items.get(i), columns.get(i), parameters));
                     }
                 }
             }
+            // The operands of a set operation type each other's parameters.
+            case SqlCall union when union.getKind() == SqlKind.UNION ->
+                union.getOperandList().forEach(operand -> adaptConstants(operand, columns, false));
             default -> {
-                // The operands of a set operation type each other.
+                // Other queries have no constant columns of their own.
             }
         }
     }
 
-    private SqlNode adapted(SqlNode item, TableColumn column) {
-        if (item instanceof SqlDynamicParam) {
+    private SqlNode adapted(SqlNode item, TableColumn column, boolean parameters) {
+        if (parameters && item instanceof SqlDynamicParam) {
             return TreeRewriter.cast(item, column);
         }
         return SqlUtil.isNullLiteral(item, true) ? target.insertedValue(item, column) : item;

@@ -85,6 +85,14 @@ final class CallRewriter extends SqlShuttle {
                 && unitName(unit).equals("NANOSECOND")) {
             return nanosecondsBetween(operands.get(1), operands.get(2), pos);
         }
+        if (name.equals("TIMESTAMPADD") && operands.size() == 3 && operands.get(0) instanceof SqlIntervalQualifier unit
+                && unitName(unit).equals("NANOSECOND")) {
+            // Without the prefix SQL_TSI_, FRAC_SECOND counts microseconds.
+            String perMillisecond = "FRAC_SECOND".equalsIgnoreCase(unit.timeFrameName) ? "1000" : "1000000";
+            return typed(name, pos, List.of(SqlLiteral.createCharString("millisecond", pos),
+                    typed("/", pos, List.of(operands.get(1), SqlLiteral.createExactNumeric(perMillisecond, pos))),
+                    operands.get(2)));
+        }
         return switch (call.getKind()) {
             case CAST, INTERVAL -> operands.size() == 2
                     ? TypedCall.cast(operands.get(0), CastTarget.of(operands.get(1), table.dialect()), pos)

@@ -157,7 +157,7 @@ final class FunctionParser {
         String name = call.getOperator().getName().toLowerCase(Locale.ROOT);
         SqlOperator function = OperatorTable.named(name).stream().filter(SqlOperator::isAggregator).findFirst()
                 .orElse(null);
-        if (!(function instanceof SqlAggFunction aggregate) || call.operandCount() != 1 || !UNORDERED.contains(name)) {
+        if (!(function instanceof SqlAggFunction aggregate) || call.operandCount() != 1) {
             throw in.unsupported("WITHIN DISTINCT with this function", pos);
         }
         if (call.getFunctionQuantifier() != null

@@ -21,7 +21,8 @@ final class StatementSources {
     private static final Pattern SETTING = Pattern.compile("(?s)(SET|RESET|SHOW)\\s.*");
     /** Statements that wait, end sessions or generate many rows. */
     private static final Pattern DISRUPTIVE = Pattern.compile(
-            "(?is)pg_sleep|pg_terminate|pg_cancel|(generate_series|recursive|repeat|array_fill|[lr]pad).*[\\d_]{3}0");
+            "(?is)pg_sleep|timeout *=> *[1-9]|pg_terminate|pg_cancel|(entries \\w+, ){3}"
+                    + "|(generate_series|recursive|repeat|array_fill|[lr]pad).*[\\d_]{3}0");
     private static final Pattern MARKDOWN_CODE = Pattern.compile("(?s)```[^\n]*\n(.*?)```|`([^`]+)`");
     private static final String STRING = "\"(?:[^\"\\\\\n]++|\\\\.)*+\"";
     /** A text block, a character, a comment, or string literals that are joined by {@code +}. */

@@ -95,7 +95,7 @@ final class ConversationGenerator {
             statements.add(random.nextInt(statements.size() + 1), copyFrom(rows));
         }
         String end = sql.oneIn(60)
-                ? sql.pick("; /* a /* b */", "; SELECT 'open", "; SELECT $$open")
+                ? sql.pick("; /* a /* b", "; SELECT 'open", "; SELECT $$open")
                 : sql.pick("", ";");
         messages.add(Message.query(String.join(";", statements) + end));
         messages.addAll(rows);
