@@ -39,6 +39,14 @@ public record EngineOptions(MemtableKind memtable, long memtableBytes, long bloc
     /** The largest disk reserve, in log segments. Half of it holds the output of one compaction. */
     private static final int RESERVE_SEGMENTS = 48;
 
+    /** Creates options without a disk reserve. */
+    public EngineOptions(MemtableKind memtable, long memtableBytes, long blockCacheBytes, long rowCacheBytes,
+            CompactionFilter compactionFilter, EngineListener listener, Log log, Tables tables, Levels levels,
+            Compactions compactions, Values values, ThermosOptions thermos) {
+        this(memtable, memtableBytes, blockCacheBytes, rowCacheBytes, compactionFilter, listener, log, tables, levels,
+                compactions, values, thermos, 0);
+    }
+
     /**
      * @param segmentBytes capacity of a log segment
      * @param bufferBytes bytes that may be submitted and not yet written before submitters write them themselves
