@@ -168,8 +168,8 @@ class LargeBatchesTest {
     @Tag(Tier.SLOW)
     void theLargestAcceptedEntryIsReplicated() {
         ThreeRegions.run(c -> {
-            int total = RaftStore.MAX_COMMAND_BYTES - 3_000;
-            for (;; total -= 20) {
+            int total = RaftStore.MAX_COMMAND_BYTES - 2_000;
+            for (;; total -= 10) {
                 try {
                     c.committed(c.commit(A_LEADER, Topics.NONE, puts("ab", total, 7)));
                     break;
@@ -177,7 +177,7 @@ class LargeBatchesTest {
                     assertEquals(FailureCode.TOO_LARGE, e.code());
                 }
             }
-            assertTrue(total < RaftStore.MAX_COMMAND_BYTES - 3_000, "the first attempt is above the limit");
+            assertTrue(total < RaftStore.MAX_COMMAND_BYTES - 2_000, "the first attempt is above the limit");
             c.cluster.lead(bytes("a"), B_LEADER);
             assertEquals(total % MIB, row(c, bytes("ab163")).value().length);
         });
