@@ -30,6 +30,7 @@ import io.nokv.sim.Seeds;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -186,19 +187,25 @@ class LargeBatchesTest {
     /** Each transaction is visible as a whole or rejected without a trace, and the next small one commits. Short runs replicate no large entry. */
     @Test
     void randomTransactionsAroundTheLimits() {
-        int[] sizes = {0, 1, Tier.size(2, 59), Tier.size(3, 62), 65};
-        Seeds.run(getClass(), "randomTransactionsAroundTheLimits", Tier.size(1, 4),
+        Seeds.run(getClass(), "randomTransactionsAroundTheLimits", Tier.size(1, 2),
                 (seed, _) -> ThreeRegions.run(seed, KvOptions.defaults(), 0, c -> {
                     Random random = new Random(seed);
                     Map<String, Byte> expected = new HashMap<>();
-                    for (byte round = 1; round <= 5; round++) {
+                    List<Integer> sizes = Arrays.asList(0, 1, Tier.size(2, 59), Tier.size(3, 62), 65);
+                    Collections.shuffle(sizes, random);
+                    for (byte round = 0; round < 2 * sizes.size(); round++) {
                         String large = random.nextBoolean() ? "ab" : "bb";
                         String small = large.equals("ab") ? "bb" : "ab";
-                        int size = sizes[random.nextInt(sizes.length)];
+                        int size = sizes.get(round / 2);
+                        // The region's leader sends no request, so it reaches the limit of the log instead.
+                        long node = round % 2 == 0
+                                ? c.cluster.awaitLeader(bytes(large)).process().id()
+                                : 1 + random.nextInt(5);
                         List<Mutation> mutations = new ArrayList<>(puts(large, size * MIB + 100, round));
                         mutations.addAll(puts(small, 100, round));
+                        mutations.addAll(increments(large.charAt(0) + "2"));
                         try {
-                            c.committed(c.commit(1 + random.nextInt(5), Topics.NONE, mutations));
+                            c.committed(c.commit(node, Topics.NONE, mutations));
                             assertTrue(size < 64, "a write of " + size + " MiB was accepted");
                             expected.put(large, round);
                             expected.put(small, round);

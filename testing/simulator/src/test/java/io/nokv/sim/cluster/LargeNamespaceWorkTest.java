@@ -40,7 +40,7 @@ class LargeNamespaceWorkTest {
         cluster = new SimulatedCluster(world, new SimulatedCluster.Settings(usual.shape(), usual.kv(),
                 ExecutorOptions.DEFAULT.withTrashMillis(0), usual.coordinator(), usual.memtableBytes()),
                 PlantedBug.NONE);
-        SpreadMount spread = new SpreadMount(cluster, 1);
+        SpreadMount spread = new SpreadMount(cluster, nodes);
         node = spread.leaderOf(spread.directories().getFirst());
         return spread.directories().getFirst();
     }
@@ -88,12 +88,12 @@ class LargeNamespaceWorkTest {
         });
     }
 
-    /** The attributes of these files are more rows than one transaction may delete. */
+    /** The mount's leader lacks some regions, so it deletes 512 files at a time. Their attributes are more rows than one transaction may write. */
     @Test
     @Tag(Tier.SLOW)
     void theTrashOfFilesWithManyAttributesIsEmptied() {
         world.run(() -> {
-            long directory = start(3);
+            long directory = start(5);
             long tree = applyAll(1, _ -> SpreadMount.mkdir(directory, "tree")).getFirst();
             long before = call(namespace -> namespace.quota(MOUNT, Namespace.ROOT_INODE)).usedInodes() - 1;
             List<Long> files = applyAll(510, i -> SpreadMount.newFile(tree, "f" + i));
