@@ -87,10 +87,12 @@ final class LargeSqlJobs {
     /** Opens results with long rows in many sessions, leaves them unread, and then reads one to its end. */
     static void unreadResults(LargeJob job) throws Exception {
         int length = job.size(200_000);
-        int rows = job.costlySize(500);
         int each = job.size(4);
+        int sessions = job.costlySize(100);
+        // The sorts of all sessions write at most 500 MB.
+        int rows = Math.min(job.costlySize(500), 500_000_000 / (length * each * sessions));
         Map<Integer, ResultSet> open = new ConcurrentHashMap<>();
-        job.together(job.costlySize(100), client -> {
+        job.together(sessions, client -> {
             Connection connection = job.connect();
             connection.setAutoCommit(false);
             ResultSet result = null;

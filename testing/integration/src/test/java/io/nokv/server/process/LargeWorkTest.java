@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,9 @@ class LargeWorkTest {
     private static final double SCALE = SECONDS > 0 ? 1 : Tier.size(2, 100) / 100.0;
     /** Only a hang takes longer, even on an overloaded machine. */
     private static final Duration JOB_DEADLINE = Duration.ofMinutes(10);
+
+    private static final Pattern PER_REQUEST_MEMORY = Pattern
+            .compile("^nokv_memory_(operator|row|request|response|transaction)_bytes");
 
     private interface Work {
         void run(LargeJob job) throws Exception;
@@ -182,19 +186,26 @@ class LargeWorkTest {
         assertEquals(size, bystander.insist(() -> client.getAttr(MOUNT, file, 0)).size());
     }
 
-    /** Checks that a server is ready, accepts a new session, and has memory for it. */
+    /** Returns the body of a successful response, or an empty string. */
+    private static String get(HttpClient http, ServerProcess server, String path) throws InterruptedException {
+        try {
+            HttpResponse<String> response = http.send(
+                    HttpRequest.newBuilder(URI.create("http://" + server.address("http") + path)).build(),
+                    HttpResponse.BodyHandlers.ofString());
+            return response.statusCode() == 200 ? response.body() : "";
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
+    /** Checks that a server is ready, has released the memory of the jobs, and runs a large query in a new session. */
     private static void assertRecovered(ServerProcess server) throws Exception {
         try (HttpClient http = HttpClient.newHttpClient();
                 LargeJob probe = new LargeJob(0, List.of(server), "probe", SCALE)) {
-            HttpRequest ready = HttpRequest.newBuilder(URI.create("http://" + server.address("http") + "/readyz"))
-                    .build();
-            Await.until("the server to be ready", () -> {
-                try {
-                    return http.send(ready, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
-                } catch (IOException e) {
-                    return false;
-                }
-            });
+            Await.until("the server to be ready", () -> !get(http, server, "/readyz").isEmpty());
+            Await.value("the jobs' memory to be released",
+                    () -> get(http, server, "/metrics").lines().filter(PER_REQUEST_MEMORY.asPredicate()).toList(),
+                    pools -> pools.size() == 5 && pools.stream().allMatch(pool -> pool.endsWith(" 0")));
             assertEquals(8, probe.insist(() -> {
                 try (Connection connection = probe.connect()) {
                     return LargeSqlJobs.number(connection,
