@@ -19,9 +19,9 @@ public final class CompositeLimit {
         return bytes;
     }
 
-    /** Like {@link #check}, for the text of a JSON value. Its builder is copied when it grows and when it is finished. */
+    /** Like {@link #check}, for the text of a JSON value. Its builder is copied when it grows, and the finished text is parsed. */
     public static void checkText(StringBuilder text) {
         check(text.length());
-        RowMemory.building((long) text.capacity() + text.length());
+        RowMemory.building(text.capacity() + 2L * text.length());
     }
 }

@@ -448,7 +448,8 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                 return one(MetaResultSet.count(c.id, s.id, Math.max(0, result.updateCount())));
             }
         }
-        s.cursor = new RowCursor(JdbcRows.of(result, s.prepared.columns(), c.options), c.keptFrames);
+        s.cursor = new RowCursor(JdbcRows.of(result, s.prepared.columns(), c.options),
+                s.prepared.kind() == PreparedSql.Kind.CHANGE, c.keptFrames);
         Frame first = read(s, 0, firstFrameRows);
         if (first.done) {
             s.closeCursor();

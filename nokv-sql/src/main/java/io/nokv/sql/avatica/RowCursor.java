@@ -4,6 +4,7 @@ import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.memory.Reservation;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.expr.Values;
+import io.nokv.sql.limit.RowMemory;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,10 +25,8 @@ final class RowCursor implements AutoCloseable {
     /** The heap that a value takes besides its bytes. */
     private static final long CELL_BYTES = 24;
 
-    /** The rows, and the copies that encoding makes of them. */
-    private static final int ENCODING_COPIES = 5;
-
     private final SqlResult result;
+    private final boolean isOfChange;
     private final MemoryPool kept;
     private Object[] ahead;
     private boolean ended;
@@ -36,7 +35,9 @@ final class RowCursor implements AutoCloseable {
     private Meta.Frame last;
     private long lastBytes;
 
-    RowCursor(SqlResult result, MemoryPool kept) {
+    /** @param isOfChange whether the rows are those of a change that may have committed; a lack of memory then does not fail them */
+    RowCursor(SqlResult result, boolean isOfChange, MemoryPool kept) {
+        this.isOfChange = isOfChange;
         this.result = result;
         this.kept = kept;
     }
@@ -67,11 +68,14 @@ final class RowCursor implements AutoCloseable {
         ahead = null;
         while (row != null) {
             long more = weight(row);
-            if (memory != null && !memory.tryResize(ENCODING_COPIES * (bytes + more))) {
+            if (memory != null && !memory.tryResize(RowMemory.ENCODING_COPIES * (bytes + more))) {
                 if (!rows.isEmpty()) {
                     break;
                 }
-                memory.resize(ENCODING_COPIES * more);
+                if (!isOfChange) {
+                    throw memory.pool().exhausted(RowMemory.ENCODING_COPIES * more);
+                }
+                memory.overdraw(RowMemory.ENCODING_COPIES * more);
             }
             rows.add(Arrays.asList(row));
             bytes += more;

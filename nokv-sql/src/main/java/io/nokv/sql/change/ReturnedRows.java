@@ -2,7 +2,9 @@ package io.nokv.sql.change;
 
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.scratch.RankedRows;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -39,9 +41,16 @@ final class ReturnedRows implements AutoCloseable {
         try (Cursor cursor = query.open(execution)) {
             Object[] row = cursor.next();
             if (row != null) {
+                reserveEncoding(row, execution);
                 rows.add(row);
             }
         }
+    }
+
+    /** Reserves the memory for sending a row of RETURNING. It is reserved before the commit, because the response must not fail afterwards. */
+    static void reserveEncoding(Object[] row, Execution execution) {
+        execution.stateOf(ReturnedRows.class, execution.rowMemory()::newSlot)
+                .growTo(RowMemory.ENCODING_COPIES * MemoryBudget.weight(row));
     }
 
     /** Notes a row that is returned as it is at the end of the statement. */

@@ -93,6 +93,7 @@ public final class TempChanges {
             try (Cursor cursor = returning.open(execution)) {
                 for (Object[] result = cursor.next(); result != null; result = cursor.next()) {
                     execution.budget().charge(MemoryBudget.weight(result));
+                    ReturnedRows.reserveEncoding(result, execution);
                     returned.add(result);
                 }
             }

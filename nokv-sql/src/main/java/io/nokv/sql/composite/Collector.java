@@ -61,7 +61,8 @@ final class Collector implements Accumulator {
             if (sorted && !form.isObject()) {
                 values.sort(ORDER);
             }
-            result = form.isArray() ? array() : form.isObject() ? object(frame) : jsonArray(frame);
+            result = frame.rowMemory()
+                    .build(() -> form.isArray() ? array() : form.isObject() ? object(frame) : jsonArray(frame));
         }
         return result;
     }

@@ -45,7 +45,8 @@ final class ActiveStatements {
      * @param own is closed with the result
      */
     SqlResult result(Run run, Execution execution, Cursor cursor, @Nullable NamespaceView own) {
-        QueryResult result = new QueryResult(execution, cursor, own, run.maxRows(), run.statementId(), this::closed);
+        QueryResult result = new QueryResult(execution, cursor, own, run.maxRows(), run.statementId(),
+                run.plan().change() != null, this::closed);
         open.add(result);
         return result;
     }

@@ -23,6 +23,7 @@ final class QueryResult implements SqlResult {
     private final NamespaceView ownView;
     private final Consumer<QueryResult> whenClosed;
     private final long statementId;
+    private final boolean isOfChange;
     private Cursor cursor;
     private ArrayDeque<Object[]> buffered;
     /** Of {@link #buffered}. */
@@ -33,7 +34,8 @@ final class QueryResult implements SqlResult {
 
     /** @param ownView closed with the result; null when the view is the transaction, which others close */
     QueryResult(Execution execution, Cursor cursor, NamespaceView ownView, long maxRows, long statementId,
-            Consumer<QueryResult> whenClosed) {
+            boolean isOfChange, Consumer<QueryResult> whenClosed) {
+        this.isOfChange = isOfChange;
         this.execution = execution;
         this.cursor = cursor;
         this.ownView = ownView;
@@ -92,7 +94,14 @@ final class QueryResult implements SqlResult {
         if (!closed) {
             execution.rowMemory().shrink();
             if (paused == null) {
-                paused = execution.reserveWhilePaused(PAUSED_BYTES);
+                paused = execution.newSessionReservation();
+                long parameterBytes = execution.parameterBytes();
+                if (isOfChange) {
+                    // The change may have committed, so its result must not fail. It scans nothing any more.
+                    paused.overdraw(parameterBytes);
+                } else {
+                    paused.resize(parameterBytes + PAUSED_BYTES);
+                }
             }
         }
     }

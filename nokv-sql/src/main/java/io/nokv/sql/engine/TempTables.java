@@ -37,6 +37,7 @@ final class TempTables implements AutoCloseable {
     private final TreeMap<Integer, TempSchema> savepoints = new TreeMap<>();
     private TempSchema committed = TempSchema.EMPTY;
     private Workspace workspace;
+    private boolean mayOverdraw;
 
     /** @param beingRead returns the versions that open results read */
     TempTables(NokvSqlEngine engine, Supplier<Stream<TempSchema>> beingRead) {
@@ -86,6 +87,10 @@ final class TempTables implements AutoCloseable {
     }
 
     private void charge(long bytes) {
+        if (mayOverdraw) {
+            memory.overdraw(memory.bytes() + bytes);
+            return;
+        }
         if (bytes > 0 && memory.bytes() + bytes > MemoryBudget.DEFAULT_BYTES) {
             throw SqlState.OUT_OF_MEMORY
                     .failure("the unique keys of temporary tables need more than the session's limit of "
@@ -121,12 +126,22 @@ final class TempTables implements AutoCloseable {
         for (TempRows rows : schema.tables().values()) {
             schema = switch (rows.table().onCommit()) {
                 case DROP -> schema.without(rows.table().name());
-                case DELETE_ROWS -> rows.end() == 0 ? schema : schema.with(create(rows.table()));
+                case DELETE_ROWS -> rows.end() == 0 ? schema : schema.with(emptied(rows));
                 case PRESERVE_ROWS -> rows.needsCompaction() ? schema.with(compacted(rows)) : schema;
             };
         }
         committed = schema;
         rollback();
+    }
+
+    /** The new storage replaces the old one, so it may exceed the budget for a moment. */
+    private TempRows emptied(TempRows rows) {
+        mayOverdraw = true;
+        try {
+            return create(rows.table());
+        } finally {
+            mayOverdraw = false;
+        }
     }
 
     private TempRows compacted(TempRows rows) {

@@ -315,13 +315,20 @@ public final class Accumulators {
             @Override
             public void add(Object[] arguments, MemoryBudget budget) {
                 String next = (String) arguments[0];
-                if (text == null) {
-                    text = new StringBuilder();
-                } else {
-                    text.append(arguments.length > 1 ? (String) arguments[1] : ",");
-                }
-                text.append(next);
-                budget.charge(2L * next.length());
+                String separator = text == null ? "" : arguments.length > 1 ? (String) arguments[1] : ",";
+                budget.charge(2 * (textBytes(separator) + textBytes(next)));
+                text = text == null ? new StringBuilder() : text;
+                text.append(separator).append(next);
+            }
+
+            private static long textBytes(String part) {
+                return part == null ? 0 : Math.max(part.length(), Values.weightIfLarge(part));
+            }
+
+            @Override
+            public Object result(Frame frame) {
+                frame.rowMemory().require(text == null ? 0 : text.length());
+                return result();
             }
 
             @Override

@@ -236,11 +236,13 @@ public final class Execution implements Frame, AutoCloseable {
         }
     }
 
-    /** Reserves the parameters and {@code bufferBytes} of an execution that outlasts its request. The caller closes the reservation. */
-    public Reservation reserveWhilePaused(long bufferBytes) {
-        Reservation reservation = new Reservation(serverMemory.sessions(), 0);
-        reservation.resize(bufferBytes + MemoryBudget.weight(parameters));
-        return reservation;
+    /** Returns an empty reservation for an execution that outlasts its request. The caller closes it. */
+    public Reservation newSessionReservation() {
+        return new Reservation(serverMemory.sessions(), 0);
+    }
+
+    public long parameterBytes() {
+        return MemoryBudget.weight(parameters);
     }
 
     /** It runs again. */

@@ -14,6 +14,9 @@ public final class RowMemory implements AutoCloseable {
     /** So much is not reserved, so statements with ordinary rows run even if the budget is exhausted. */
     public static final long ALLOWANCE_BYTES = 64L << 10;
 
+    /** The most copies of a result row that exist while it is encoded for a client. */
+    public static final int ENCODING_COPIES = 5;
+
     /** Arrays and JSON values are built by code that does not know the statement. */
     private static final ThreadLocal<@Nullable RowMemory> BUILDER = new ThreadLocal<>();
 
@@ -42,6 +45,10 @@ public final class RowMemory implements AutoCloseable {
             return bytes > ALLOWANCE_BYTES / 4 && (bytes > maxBytes || peak.pool().isUnderPressure());
         }
 
+        public void growTo(long minBytes) {
+            set(Math.max(bytes, minBytes));
+        }
+
         public void add(long delta) {
             if (delta > 0) {
                 require(delta);
@@ -55,7 +62,8 @@ public final class RowMemory implements AutoCloseable {
         return new Slot();
     }
 
-    private void require(long moreBytes) {
+    /** Reserves room for a value that is about to be allocated. */
+    public void require(long moreBytes) {
         long needed = operandBytes + rowBytes + moreBytes;
         if (needed > peak.bytes()) {
             peak.resize(needed);

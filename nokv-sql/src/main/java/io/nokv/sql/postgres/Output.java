@@ -58,9 +58,10 @@ final class Output {
     /**
      * Makes room for a row, which the caller then writes to {@link #buffer}.
      *
-     * @throws io.nokv.base.memory.MemoryExhausted if the memory budget has no room for it
+     * @throws io.nokv.base.memory.MemoryExhausted if the memory budget has no room for it, unless it is the row of a change, which
+     *         may have committed
      */
-    void expect(Object[] row) {
+    void expect(Object[] row, Statement of) {
         long rowBytes = 0;
         for (Object value : row) {
             // Binary strings are sent in hexadecimal.
@@ -73,7 +74,11 @@ final class Output {
         long capacity = needed <= PIECE_CAPACITY ? PIECE_CAPACITY : needed + MAX_DIRECT_BYTES;
         Reservation larger = new Reservation(memory, 0);
         // A value is encoded before it is copied into the buffer.
-        larger.resize(capacity + rowBytes);
+        if (of.isRowChange()) {
+            larger.overdraw(capacity + rowBytes);
+        } else {
+            larger.resize(capacity + rowBytes);
+        }
         if (capacity > Integer.MAX_VALUE / 2) {
             larger.close();
             throw SqlState.LIMIT_EXCEEDED.failure("a row of the result exceeds the limit of 1 GiB");

@@ -113,7 +113,7 @@ final class PortalRunner {
 
     private void send(Object[] row, Portal portal) {
         describe(portal);
-        out.expect(row);
+        out.expect(row, portal.statement);
         Reply.row(out.buffer(), row, portal.columns, portal.formats, transaction.settings().zone());
     }
 
@@ -330,7 +330,7 @@ final class PortalRunner {
             transaction.start(query, last);
             copy.begin(out.buffer());
             long count = read(query, Long.MAX_VALUE, row -> {
-                out.expect(row);
+                out.expect(row, query.statement);
                 copy.row(out.buffer(), row);
             });
             copy.end(out.buffer());

@@ -214,7 +214,7 @@ final class PostgresSession implements AutoCloseable {
             transaction.start(portal, false);
             long count = 0;
             for (Object[] row = portal.next(); row != null; row = portal.next(), count++) {
-                out.expect(row);
+                out.expect(row, portal.statement);
                 Reply.row(out.buffer(), row, portal.columns, portal.formats, transaction.settings().zone());
             }
             transaction.executed();

@@ -48,6 +48,11 @@ record Statement(String sql, String verb, @Nullable SessionCommand command, @Nul
         return prepared != null && prepared.kind() == PreparedSql.Kind.CHANGE;
     }
 
+    /** Returns whether it is an INSERT, UPDATE or DELETE, or the EXECUTE of one. */
+    boolean isRowChange() {
+        return verb.equals("INSERT") || verb.equals("UPDATE") || verb.equals("DELETE");
+    }
+
     /** Returns whether it may run in a failed transaction. */
     boolean endsFailure() {
         return command != null && command.endsFailure();

@@ -136,6 +136,24 @@ class SmallBudgetTest {
     }
 
     @Test
+    void aCommittedChangeDoesNotFailForLackOfMemory() {
+        SqlSession session = session();
+        run(session, "CREATE TEMP TABLE emptied (a int) ON COMMIT DELETE ROWS");
+        run(session, "BEGIN");
+        run(session, "INSERT INTO emptied VALUES (1)");
+        whileFull(MEMORY.total(), () -> {
+            run(session, "COMMIT");
+            try (SqlResult result = session.execute(
+                    session.prepare("INSERT INTO files (path) VALUES ('/returned') RETURNING name"), List.of(), 1, 0,
+                    0)) {
+                result.pause();
+                assertEquals("returned", result.next()[0]);
+            }
+        });
+        assertEquals("0", run(session, "SELECT count(*) FROM emptied"));
+    }
+
+    @Test
     void rowLocksAreChargedUntilTheirTransactionEnds() {
         SqlSession session = session();
         insert(session, "/locks", 500);

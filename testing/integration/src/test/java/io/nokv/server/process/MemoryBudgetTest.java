@@ -158,13 +158,15 @@ class MemoryBudgetTest {
 
     @ParameterizedTest
     @ValueSource(strings = {JDBC, POSTGRES})
-    void aRowThatIsTooWideFails(String protocol) throws SQLException {
+    void rowsAndValuesThatAreTooLargeFail(String protocol) throws SQLException {
         Connection connection = connect(protocol);
         for (String sql : List.of("SELECT " + list(300, ", ", _ -> "repeat('x', 1000000)"),
                 "SELECT " + list(300, ", ", i -> "repeat('€', n + " + i + ")")
                         + " FROM generate_series(999000, 999001) t(n)",
                 "SELECT " + list(300, ", ", _ -> "x") + " FROM (SELECT repeat('x', 999999) || random()::int AS x) t",
                 "SELECT " + list(300, ", ", _ -> "repeat('x', 999000 + random()::int)") + " FROM generate_series(1, 2)",
+                "SELECT jsonb_array_length(jsonb_agg(repeat('x', 1000000 - n))) FROM generate_series(1, 30) t(n)",
+                "SELECT length(string_agg('a', repeat('x', 1000000))) FROM generate_series(1, 300) t(n)",
                 "SELECT cardinality(ARRAY[" + list(300, ", ", i -> "repeat('x', 999000 + " + i + ")") + "])",
                 "SELECT " + list(20, ", ", i -> "array_fill(" + i + ", ARRAY[900000])"))) {
             SQLException failure = assertThrows(SQLException.class, () -> execute(connection, sql));
@@ -184,6 +186,16 @@ class MemoryBudgetTest {
                 assertTrue(rows.getString(i + 1).equals(Integer.toString(i % 10).repeat(1_000_000)), "column " + i);
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {JDBC, POSTGRES})
+    void aChangeWhoseReturnedRowIsTooWideIsNotCommitted(String protocol) throws SQLException {
+        Connection connection = connect(protocol);
+        String insert = "INSERT INTO files (path) VALUES ('/returned-" + protocol + "') RETURNING ";
+        assertEquals(OUT_OF_MEMORY, assertThrows(SQLException.class,
+                () -> execute(connection, insert + list(16, ", ", _ -> "repeat('x', 1000000)"))).getSQLState());
+        execute(connection, insert + "repeat('x', 1000000)");
     }
 
     @Test
@@ -301,6 +313,8 @@ class MemoryBudgetTest {
             "SELECT length(jsonb_agg(jsonb_build_object('k', n))::text) FROM generate_series(1, 100000) t(n)",
             "SELECT length(to_json(string_to_array(repeat('a,', 400000 + n), ','))::text) FROM generate_series(1, 3) t(n)",
             "SELECT repeat('x', 1000000), repeat('y', 999000 + n) FROM generate_series(1, 10) t(n)",
+            "SELECT jsonb_array_length(jsonb_agg(repeat('x', 1000000 - n))) FROM generate_series(1, 10) t(n)",
+            "SELECT length(string_agg('a', repeat('x', 1000000))) FROM generate_series(1, 20) t(n)",
             "SELECT count(DISTINCT repeat('x', 500) || n) FROM generate_series(1, 100000) t(n)",
             "SELECT count(*) FROM (SELECT repeat('x', 1000000 - n) x FROM generate_series(1, 60) t(n) ORDER BY 1 OFFSET 1) s"})
     void concurrentQueriesOfLargeValues(String sql) throws Exception {
