@@ -544,7 +544,8 @@ final class LsmEngine implements Engine {
 
     private NokvException shortageOrFullDisk() {
         DiskSpace space = diskSpace();
-        return space == DiskSpace.AMPLE ? shortage() : space.rejection("the disk");
+        NokvException shortage = shortage();
+        return shortage != null || space == DiskSpace.AMPLE ? shortage : space.rejection("the disk");
     }
 
     @Override

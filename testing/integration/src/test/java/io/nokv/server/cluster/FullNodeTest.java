@@ -200,6 +200,6 @@ class FullNodeTest {
             assertEquals(3, cluster.members().size());
             return cluster.members().get((long) full).getEntriesBehind() <= 0;
         });
-        assertEquals("", cluster.node(full).describe().getProblem());
+        Await.until("the node to report no problem", () -> cluster.node(full).describe().getProblem().isEmpty());
     }
 }
