@@ -116,8 +116,10 @@ final class Transaction {
         return !writes.containsKey(row.id()) && happened(Event.WRITTEN, row.id());
     }
 
+    /** Like {@link #isOutdated}, for the directories above a row. A conflict on one that this transaction has written may wait for the commit. */
     boolean hasOutdatedPath(Node row) {
-        return view().ancestry(row.parent()).stream().anyMatch(id -> happened(Event.PATH_CHANGED, id));
+        return view().ancestry(row.parent()).stream()
+                .anyMatch(id -> !writes.containsKey(id) && happened(Event.PATH_CHANGED, id));
     }
 
     private boolean happened(Event event, Object subject) {
