@@ -136,7 +136,7 @@ final class UserCalls {
     static final List<String> PATHS = List.of("/", "/console", "/console/", "/healthz", "/readyz", "/metrics",
             "/debug/vars", "/debug/vars?names=true");
     static final List<String> CONSOLE_API = List.of("statements", "plan", "cancel", "overview", "hot", "past", "nodes",
-            "space", "files", "mounts", "browse", "entry", "diff", "trash", "sessions", "sql", "interrupt");
+            "space", "files", "mounts", "browse", "entry", "diff", "trash", "sessions", "sql", "interrupt", "acls");
 
     private static final Pattern PARAMETER = Pattern.compile("(?<=[ (]):(\\w+)");
 
