@@ -5,10 +5,17 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The file that a command writes, or its standard output. A regular file appears only when it is complete. */
@@ -40,6 +47,12 @@ public final class Destination implements AutoCloseable {
             unfinished = replaced == null
                     ? null
                     : replaced.resolveSibling(replaced.getFileName() + "." + ProcessHandle.current().pid() + ".tmp");
+            if (unfinished != null && replaced != null && hasPermissions(replaced)) {
+                // Other users must not open the new file before it has the permissions of the old one.
+                Files.deleteIfExists(unfinished);
+                Files.createFile(unfinished,
+                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            }
             out = new BufferedOutputStream(Files.newOutputStream(unfinished == null ? Path.of(name) : unfinished),
                     BUFFER_SIZE);
         } catch (IOException e) {
@@ -55,6 +68,30 @@ public final class Destination implements AutoCloseable {
         Path absolute = target.toAbsolutePath().normalize();
         boolean isDescriptor = absolute.startsWith("/dev") || absolute.startsWith("/proc");
         return isDescriptor || !Files.isRegularFile(target) ? null : target.toRealPath();
+    }
+
+    private static boolean hasPermissions(Path file) {
+        return Files.exists(file) && Files.getFileAttributeView(file, PosixFileAttributeView.class) != null;
+    }
+
+    /** Gives a file the permissions of the one that it replaces, and also its group and owner if this process may set them. */
+    private static void copyPermissions(Path from, Path to) throws IOException {
+        PosixFileAttributes old = Files.readAttributes(from, PosixFileAttributes.class);
+        PosixFileAttributeView view = Files.getFileAttributeView(to, PosixFileAttributeView.class);
+        Set<PosixFilePermission> permissions = new HashSet<>(old.permissions());
+        try {
+            view.setGroup(old.group());
+            view.setOwner(old.owner());
+        } catch (FileSystemException _) {
+            if (!view.readAttributes().group().equals(old.group())) {
+                // These permissions were meant for another group.
+                permissions.removeAll(PosixFilePermissions.fromString("---rwx---"));
+            }
+        }
+        // Some file systems reject every change of permissions.
+        if (!view.readAttributes().permissions().equals(permissions)) {
+            view.setPermissions(permissions);
+        }
     }
 
     public OutputStream stream() {
@@ -74,6 +111,9 @@ public final class Destination implements AutoCloseable {
             if (unfinished != null && replaced != null) {
                 // Otherwise a crash could leave an empty file in place of the old one.
                 try (FileChannel written = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
+                    if (hasPermissions(replaced)) {
+                        copyPermissions(replaced, unfinished);
+                    }
                     written.force(true);
                 }
                 Files.move(unfinished, replaced, StandardCopyOption.ATOMIC_MOVE);

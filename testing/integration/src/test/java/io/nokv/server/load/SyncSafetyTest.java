@@ -25,6 +25,7 @@ import io.nokv.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -165,6 +166,18 @@ class SyncSafetyTest {
         assertEquals("the last export", Files.readString(file));
         run("", "export", link.toString()).expect(0);
         assertTrue(Files.isSymbolicLink(link) && Files.readString(file).contains("x.txt"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rw-------", "rw-rw----"})
+    void anExportKeepsThePermissionsOfTheFileThatItReplaces(String permissions) throws IOException {
+        load(LIST).expect(0);
+        Path file = Files.writeString(source.resolve("export.jsonl"), "the last export");
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+        for (Path name : List.of(Files.createSymbolicLink(source.resolve("latest.jsonl"), file), file)) {
+            run("", "export", name.toString()).expect(0);
+            assertEquals(permissions, PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+        }
     }
 
     @ParameterizedTest
