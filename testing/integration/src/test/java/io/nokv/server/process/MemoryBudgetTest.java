@@ -200,7 +200,7 @@ class MemoryBudgetTest {
 
     @Test
     void manySmallTemporaryTablesMoveToDisk() throws Exception {
-        int tables = Tier.size(40, 250);
+        int tables = Tier.size(140, 250);
         assertEquals(Collections.nCopies(12, OK), run(12, 2, _ -> {
             Connection connection = connect(POSTGRES);
             for (int i = 0; i < tables; i++) {
