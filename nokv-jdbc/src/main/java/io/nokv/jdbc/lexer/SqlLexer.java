@@ -1,6 +1,8 @@
 package io.nokv.jdbc.lexer;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 
@@ -9,7 +11,7 @@ import java.util.Locale;
  * escape. It accepts any input: a literal or comment without an end extends to the end of the text. Not thread-safe.
  *
  * <p>
- * Comments did not nest up to release 0.2.0. If nesting leaves a comment without an end, it and all later comments end at their first closing
+ * Comments did not nest up to release 0.2.0. If nesting leaves a comment without an end, it ends at its first closing
  * delimiter. A comment can therefore contain a pattern such as <code>/data/&#42;</code>.
  */
 public final class SqlLexer {
@@ -55,7 +57,11 @@ public final class SqlLexer {
     private int start;
     private int end;
     private boolean terminated = true;
-    /** The position from which comments do not nest. */
+    /** Whether the current token is a comment that does not nest. */
+    private boolean flat;
+    /** The starts of the comments that nesting leaves without an end. They are recorded so that each does not search the whole text again. */
+    private final BitSet unclosed = new BitSet(0);
+    /** The position from which no comment nests. */
     private int flatFrom = Integer.MAX_VALUE;
 
     public SqlLexer(String sql) {
@@ -136,7 +142,7 @@ public final class SqlLexer {
      * text could close it, so a reader of incomplete input must not execute what follows.
      */
     public boolean mayContinue() {
-        if (kind != Kind.BLOCK_COMMENT || start < flatFrom) {
+        if (kind != Kind.BLOCK_COMMENT || !flat) {
             return false;
         }
         for (int at = start + 2; at < end; at++) {
@@ -238,10 +244,14 @@ public final class SqlLexer {
 
     private Kind blockComment() {
         int body = ++end;
-        if (start < flatFrom && skipNestedComment()) {
+        flat = start >= flatFrom || unclosed.get(start);
+        if (!flat && skipNestedComment()) {
             return Kind.BLOCK_COMMENT;
         }
-        flatFrom = Math.min(flatFrom, start);
+        if (!flat) {
+            flat = true;
+            recordUnclosed();
+        }
         int close = sql.indexOf("*/", body);
         if (close < 0) {
             unterminated();
@@ -259,6 +269,26 @@ public final class SqlLexer {
             end += change == 0 ? 1 : 2;
         }
         return depth == 0;
+    }
+
+    private void recordUnclosed() {
+        if (!unclosed.isEmpty()) {
+            // The first search split the delimiters differently. Further searches could take quadratic time.
+            flatFrom = start;
+            return;
+        }
+        int[] open = new int[8];
+        int depth = 0;
+        for (int at = start; at < sql.length(); at++) {
+            if (sql.startsWith("/*", at)) {
+                open = depth < open.length ? open : Arrays.copyOf(open, 2 * depth);
+                open[depth++] = at++;
+            } else if (sql.startsWith("*/", at)) {
+                depth--;
+                at++;
+            }
+        }
+        Arrays.stream(open, 0, depth).forEach(unclosed::set);
     }
 
     private Kind dollar() {

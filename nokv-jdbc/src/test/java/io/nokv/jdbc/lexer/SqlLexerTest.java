@@ -29,6 +29,8 @@ class SqlLexerTest {
     @Test
     void commentsDoNotNestIfThatLeavesOneOpen() {
         assertEquals(List.of("a /* /data/* */", " b /* /* ; */"), SqlLexer.split("a /* /data/* */; b /* /* ; */"));
+        assertEquals(List.of("a /* /data/* */", " b /* c /* d */ ; */", " e /* /tmp/* */", " f"),
+                SqlLexer.split("a /* /data/* */; b /* c /* d */ ; */; e /* /tmp/* */; f"));
         assertEquals(List.of("a /* /data/* */; b */"), SqlLexer.split("a /* /data/* */; b */"));
         assertEquals(List.of(), SqlLexer.split("/* /* */;".repeat(200_000)));
     }
