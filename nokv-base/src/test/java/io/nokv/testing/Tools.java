@@ -15,10 +15,17 @@ public final class Tools {
     }
 
     static void require(String tool, boolean isInstalled, String ci) {
-        if (isInstalled) {
-            return;
+        if (!isInstalled) {
+            skipOrFail(tool + " is not installed; run build-tools/install-test-tools", ci);
         }
-        String message = tool + " is not installed; run build-tools/install-test-tools";
+    }
+
+    /** Fails the current test in CI and skips it elsewhere, because a prerequisite is missing. */
+    public static void skipOrFail(String message) {
+        skipOrFail(message, System.getenv().getOrDefault("CI", ""));
+    }
+
+    private static void skipOrFail(String message, String ci) {
         if (ci.isEmpty() || ci.equals("false")) {
             throw new TestAbortedException(message);
         }

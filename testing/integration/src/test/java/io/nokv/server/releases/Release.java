@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.nokv.server.Programs;
 import io.nokv.server.process.OtherVersion;
 import io.nokv.testing.Await;
+import io.nokv.testing.Tools;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,6 +48,7 @@ public record Release(String version, String commit) {
 
     /** Returns the paths of the commit's files that match {@code regex}. */
     List<String> files(String regex) throws InterruptedException {
+        requireCommit();
         return run(Map.of(), "git", "ls-tree", "-r", "--name-only", commit).lines()
                 .filter(Pattern.compile(regex).asMatchPredicate()).toList();
     }
@@ -59,6 +61,7 @@ public record Release(String version, String commit) {
     public Path tree() throws IOException, InterruptedException {
         Path tree = Path.of(System.getProperty("nokv.releases", Programs.installed("releases").toString()), commit);
         if (!Files.exists(tree.resolve(".nokv-build/class-path"))) {
+            requireCommit();
             Files.createDirectories(tree);
             Path archive = tree.resolve("sources.tar");
             run(Map.of(), "git", "archive", "--output", archive.toString(), commit);
@@ -68,6 +71,14 @@ public record Release(String version, String commit) {
                     tree.resolve("nokv").toString(), "build");
         }
         return tree;
+    }
+
+    /** Skips the test, or fails it in CI, if the checkout is shallow or has no Git history. */
+    private void requireCommit() throws InterruptedException {
+        if (Programs.run(Map.of(), "git", "cat-file", "-e", commit + "^{commit}").code() != 0) {
+            Tools.skipOrFail("commit " + commit + " of release " + version
+                    + " is not in the Git history; use a full clone, or run git fetch --unshallow");
+        }
     }
 
     /** Returns a process that runs a test class with this release's classes and libraries. */
