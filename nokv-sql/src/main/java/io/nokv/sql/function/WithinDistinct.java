@@ -2,7 +2,9 @@ package io.nokv.sql.function;
 
 import io.nokv.sql.exec.Accumulators.Accumulator;
 import io.nokv.sql.exec.MemoryBudget;
+import io.nokv.sql.expr.Frame;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.sql.SqlAggFunction;
@@ -10,6 +12,7 @@ import org.apache.calcite.sql.SqlCall;
 import org.apache.calcite.sql.SqlCallBinding;
 import org.apache.calcite.sql.SqlFunctionCategory;
 import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.SqlLiteral;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlOperatorBinding;
 import org.apache.calcite.sql.SqlSelectKeyword;
@@ -26,17 +29,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WithinDistinct extends SqlAggFunction {
     private final SqlAggFunction function;
+    /** The number of operands that belong to the function. */
+    private final int arity;
 
-    private WithinDistinct(SqlAggFunction function) {
+    private WithinDistinct(SqlAggFunction function, int arity) {
         super(function.getName(), null, SqlKind.OTHER_FUNCTION, null, null, OperandTypes.VARIADIC,
-                SqlFunctionCategory.SYSTEM, false, false, Optionality.FORBIDDEN);
+                SqlFunctionCategory.SYSTEM, false, false, Optionality.OPTIONAL);
         this.function = function;
+        this.arity = arity;
     }
 
-    public static SqlCall call(SqlAggFunction function, SqlNode value, List<SqlNode> keys, SqlParserPos position) {
-        List<SqlNode> operands = new ArrayList<>(List.of(value));
+    public static SqlCall call(SqlAggFunction function, List<SqlNode> values, List<SqlNode> keys,
+            SqlParserPos position) {
+        List<SqlNode> operands = new ArrayList<>(values);
         operands.addAll(keys);
-        return new WithinDistinct(function).createCall(SqlSelectKeyword.DISTINCT.symbol(position), position, operands);
+        // Calcite compares calls by name and operands. This constant distinguishes f(a, b) with the key c from f(a) with the keys b and c.
+        operands.add(SqlLiteral.createExactNumeric(Integer.toString(values.size()), position));
+        return new WithinDistinct(function, values.size()).createCall(SqlSelectKeyword.DISTINCT.symbol(position),
+                position, operands);
     }
 
     /** Returns the aggregate function that receives the values. */
@@ -47,9 +57,11 @@ public final class WithinDistinct extends SqlAggFunction {
     @Override
     public RelDataType deriveType(SqlValidator validator, SqlValidatorScope scope, SqlCall call) {
         call.getOperandList().forEach(operand -> validator.deriveType(scope, operand));
-        SqlCall plain = function.createCall(call.getParserPosition(), call.<SqlNode>operand(0));
+        SqlCall plain = function.createCall(call.getParserPosition(), call.getOperandList().subList(0, arity));
         function.checkOperandTypes(new SqlCallBinding(validator, scope, plain), true);
-        call.setOperand(0, plain.operand(0));
+        for (int i = 0; i < arity; i++) {
+            call.setOperand(i, plain.operand(i));
+        }
         return inferReturnType(new SqlCallBinding(validator, scope, call));
     }
 
@@ -58,14 +70,20 @@ public final class WithinDistinct extends SqlAggFunction {
         return function.inferReturnType(binding);
     }
 
-    /** Returns an accumulator that passes the first argument to {@code values}. A key may be NULL. */
-    public static Accumulator withoutKeys(Accumulator values) {
+    /** Returns an accumulator that passes the function's own arguments to {@code values}. A key may be NULL. */
+    public Accumulator withoutKeys(Accumulator values) {
         return new Accumulator() {
             @Override
             public void add(Object[] arguments, MemoryBudget budget) {
-                if (arguments[0] != null) {
-                    values.addOne(arguments[0], budget);
+                Object[] own = Arrays.copyOf(arguments, arity);
+                if (!Arrays.asList(own).contains(null)) {
+                    values.add(own, budget);
                 }
+            }
+
+            @Override
+            public @Nullable Object result(Frame frame) {
+                return values.result(frame);
             }
 
             @Override

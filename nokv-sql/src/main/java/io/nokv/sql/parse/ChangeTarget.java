@@ -186,10 +186,15 @@ final class ChangeTarget {
 
     /** As {@link #value}, for an INSERT. A literal NULL also selects the default of {@code mount} and {@code scope}; a computed NULL is an error. */
     SqlNode insertedValue(SqlNode value, TableColumn column) {
-        boolean selectsDefault = temporary == null && table != NamespaceTable.MOUNTS
-                && (column.name().equals("mount") || column.name().equals("scope"))
-                && SqlUtil.isNullLiteral(value, true);
-        return selectsDefault ? defaultOf(column, value.getParserPosition()) : value(value, column);
+        return nullSelectsDefault(column) && SqlUtil.isNullLiteral(value, true)
+                ? defaultOf(column, value.getParserPosition())
+                : value(value, column);
+    }
+
+    /** Returns whether an inserted literal NULL selects the default of the column. */
+    boolean nullSelectsDefault(TableColumn column) {
+        return temporary == null && table != NamespaceTable.MOUNTS
+                && (column.name().equals("mount") || column.name().equals("scope"));
     }
 
     /** Returns the default of a column. In the namespace, NULL leaves the value to the server. */

@@ -3,10 +3,12 @@ package io.nokv.sql.parse;
 import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.catalog.TableFunction;
 import io.nokv.sql.typing.ComparisonRules;
+import io.nokv.sql.typing.LegacyArguments;
 import java.util.List;
 import java.util.TreeMap;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
+import org.apache.calcite.sql.SqlCallBinding;
 import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlFunctionCategory;
 import org.apache.calcite.sql.SqlKind;
@@ -60,6 +62,23 @@ public final class FunctionOperator extends SqlFunction implements SqlTableFunct
 
     public TableFunction function() {
         return function;
+    }
+
+    @Override
+    public boolean checkOperandTypes(SqlCallBinding binding, boolean throwOnFailure) {
+        // GENERATE_SERIES has its own rules for fractions.
+        if (function != TableFunction.GENERATE_SERIES) {
+            convertDecimals(binding, function.parameters().stream().map(TableFunction.Parameter::type).toList());
+        }
+        return super.checkOperandTypes(binding, throwOnFailure);
+    }
+
+    private static void convertDecimals(SqlCallBinding binding, List<SqlTypeName> parameters) {
+        for (int i = 0; i < Math.min(binding.getOperandCount(), parameters.size()); i++) {
+            if (parameters.get(i) == SqlTypeName.BIGINT) {
+                LegacyArguments.toInteger(binding, i);
+            }
+        }
     }
 
     @Override
@@ -140,6 +159,8 @@ public final class FunctionOperator extends SqlFunction implements SqlTableFunct
     public static final SqlFunction OPAQUE_TEXT = ComparisonRules.OPAQUE_TEXT;
 
     private static final class Scalar extends SqlFunction {
+        private final List<SqlTypeName> types;
+
         Scalar(String name, SqlTypeName returns, List<SqlTypeFamily> families, List<SqlTypeName> types) {
             super(name, SqlKind.OTHER_FUNCTION,
                     ReturnTypes.explicit(returns).andThen(SqlTypeTransforms.FORCE_NULLABLE),
@@ -149,6 +170,13 @@ public final class FunctionOperator extends SqlFunction implements SqlTableFunct
                             operandTypes[i] = binding.getTypeFactory().createTypeWithNullability(type, true);
                         }
                     }, OperandTypes.family(families), SqlFunctionCategory.USER_DEFINED_FUNCTION);
+            this.types = types;
+        }
+
+        @Override
+        public boolean checkOperandTypes(SqlCallBinding binding, boolean throwOnFailure) {
+            convertDecimals(binding, types);
+            return super.checkOperandTypes(binding, throwOnFailure);
         }
 
         @Override

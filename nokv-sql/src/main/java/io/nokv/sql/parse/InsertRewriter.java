@@ -139,9 +139,14 @@ final class InsertRewriter {
     private SqlNode selected(SqlNode source, List<TableColumn> written, List<TableColumn> columns) {
         List<SqlNode> items = new ArrayList<>();
         for (int i = 0; i < columns.size(); i++) {
-            items.add(TreeRewriter.cast(i < written.size()
+            TableColumn column = columns.get(i);
+            SqlNode value = TreeRewriter.cast(i < written.size()
                     ? new SqlIdentifier("c" + i, source.getParserPosition())
-                    : target.defaultOf(columns.get(i), pos), columns.get(i)));
+                    : target.defaultOf(column, pos), column);
+            items.add(target.nullSelectsDefault(column) && LiteralNulls.explainNulls(source, i)
+                    ? SqlStdOperatorTable.COALESCE.createCall(pos, value,
+                            TreeRewriter.cast(target.defaultOf(column, pos), column))
+                    : value);
         }
         return ChangeRewriter.select(pos, items,
                 aliased(source, SOURCE, IntStream.range(0, written.size()).mapToObj(i -> "c" + i).toList()), null);

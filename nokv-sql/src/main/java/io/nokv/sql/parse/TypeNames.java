@@ -105,7 +105,7 @@ public final class TypeNames {
         if (modifiers.size() > allowed) {
             throw SqlState.SYNTAX_ERROR.failure("syntax error: too many modifiers for type " + type.name() + where);
         }
-        if (!modifiers.isEmpty() && modifiers.getFirst() < (type.name().startsWith("time") ? 0 : 1)) {
+        if (!modifiers.isEmpty() && modifiers.getFirst() < (basic == SqlTypeName.DECIMAL ? 1 : 0)) {
             throw SqlState.INVALID_PARAMETER.failure(
                     "invalid length or precision " + modifiers.getFirst() + " for type " + type.name() + where);
         }

@@ -191,8 +191,8 @@ final class AggregateLowering {
         }
         if (call.getAggregation() instanceof WithinDistinct within) {
             Supplier<Accumulator> values = function(within.function().getKind(), within.getName(), call.getType());
-            return new Aggregate.Call(() -> WithinDistinct.withoutKeys(values.get()), arguments, true, call.filterArg,
-                    true, null, null, false);
+            return new Aggregate.Call(() -> within.withoutKeys(values.get()), arguments, true, call.filterArg,
+                    true, order, null, false);
         }
         boolean takesNulls = call.getAggregation().getKind() == SqlKind.SINGLE_VALUE;
         if (call.getAggregation().getKind() == SqlKind.AVG && call.getType().getSqlTypeName() == SqlTypeName.DOUBLE

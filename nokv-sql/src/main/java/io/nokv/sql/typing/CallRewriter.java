@@ -13,8 +13,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.calcite.sql.SqlBasicTypeNameSpec;
 import org.apache.calcite.sql.SqlBinaryOperator;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlDataTypeSpec;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlFunction;
 import org.apache.calcite.sql.SqlIdentifier;
@@ -92,6 +94,12 @@ final class CallRewriter extends SqlShuttle {
             return typed(name, pos, List.of(SqlLiteral.createCharString("millisecond", pos),
                     typed("/", pos, List.of(operands.get(1), SqlLiteral.createExactNumeric(perMillisecond, pos))),
                     operands.get(2)));
+        }
+        if (call.getKind() == SqlKind.CAST && table.dialect() == Dialect.NOKV
+                && operands.get(1) instanceof SqlDataTypeSpec type
+                && type.getTypeNameSpec() instanceof SqlBasicTypeNameSpec basic
+                && basic.getTypeName().getSimple().equals("ANY")) {
+            return LegacyArguments.TO_ANY.createCall(pos, operands.getFirst());
         }
         return switch (call.getKind()) {
             case CAST, INTERVAL -> operands.size() == 2

@@ -103,6 +103,10 @@ record CastTarget(Column.Type id, int precision, int scale, boolean padded, List
                                     ? "the precision must be between 1 and " + MAX_DIGITS
                                     : "the scale must be between -" + MAX_DIGITS + " and " + MAX_DIGITS));
         }
+        if (postgres && precision == 0 && (id == Column.Type.VARCHAR || id == Column.Type.VARBINARY)) {
+            throw SqlState.INVALID_PARAMETER
+                    .failure("the length of type " + name.toLowerCase(Locale.ROOT) + " must be at least 1");
+        }
         if (name.equals("TINYINT")) {
             return new CastTarget(id, Byte.SIZE, 0, false, List.of());
         }

@@ -4,15 +4,18 @@ import io.nokv.sql.api.Column;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
+import java.util.ArrayList;
 import java.util.List;
 import org.apache.calcite.rel.type.RelDataType;
 import org.apache.calcite.rel.type.RelDataTypeFactory;
 import org.apache.calcite.sql.SqlCall;
+import org.apache.calcite.sql.SqlCallBinding;
 import org.apache.calcite.sql.SqlDynamicParam;
 import org.apache.calcite.sql.SqlIdentifier;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlNode;
 import org.apache.calcite.sql.SqlNodeList;
+import org.apache.calcite.sql.type.SqlTypeFamily;
 import org.apache.calcite.sql.type.SqlTypeName;
 import org.apache.calcite.sql.type.SqlTypeUtil;
 import org.apache.calcite.sql.validate.SqlValidator;
@@ -20,7 +23,7 @@ import org.apache.calcite.sql.validate.SqlValidatorScope;
 import org.apache.calcite.sql.validate.implicit.TypeCoercionImpl;
 import org.jspecify.annotations.Nullable;
 
-/** The conversions that Calcite still inserts itself: in set operations, and in comparisons with a subquery. */
+/** The conversions that Calcite still inserts itself: in set operations, in comparisons with a subquery, and for the arguments of aggregates. */
 final class QueryCoercion extends TypeCoercionImpl {
     QueryCoercion(RelDataTypeFactory types, SqlValidator validator) {
         super(types, validator);
@@ -36,6 +39,26 @@ final class QueryCoercion extends TypeCoercionImpl {
     public @Nullable RelDataType getWiderTypeForTwo(@Nullable RelDataType a, @Nullable RelDataType b, boolean toText) {
         RelDataType common = common(a, b);
         return common != null ? common : super.getWiderTypeForTwo(a, b, toText);
+    }
+
+    @Override
+    public boolean builtinFunctionCoercion(SqlCallBinding binding, List<RelDataType> types,
+            List<SqlTypeFamily> families) {
+        List<RelDataType> converted = new ArrayList<>(types);
+        boolean changed = false;
+        for (int i = 0; i < types.size(); i++) {
+            if (switch (binding.getOperator().getKind()) {
+                case BIT_AND, BIT_OR, BIT_XOR -> families.get(i) == SqlTypeFamily.INTEGER
+                        && LegacyArguments.toInteger(binding, i);
+                case LISTAGG, STRING_AGG -> LegacyArguments.toText(binding, i);
+                default -> false;
+            }) {
+                converted.set(i, validator.getValidatedNodeType(binding.getCall().operand(i)));
+                changed = true;
+            }
+        }
+        boolean coerced = super.builtinFunctionCoercion(binding, converted, families);
+        return coerced || changed;
     }
 
     /** Returns the common type, or null to leave the choice to Calcite. */

@@ -157,7 +157,7 @@ final class FunctionParser {
         String name = call.getOperator().getName().toLowerCase(Locale.ROOT);
         SqlOperator function = OperatorTable.named(name).stream().filter(SqlOperator::isAggregator).findFirst()
                 .orElse(null);
-        if (!(function instanceof SqlAggFunction aggregate) || call.operandCount() != 1) {
+        if (!(function instanceof SqlAggFunction aggregate) || call.operandCount() == 0) {
             throw in.unsupported("WITHIN DISTINCT with this function", pos);
         }
         if (call.getFunctionQuantifier() != null
@@ -165,9 +165,16 @@ final class FunctionParser {
             // Each value counts only once already.
             return call;
         }
-        boolean countsRows = aggregate.getKind() == SqlKind.COUNT && ColumnName.isStar(call.operand(0));
-        return WithinDistinct.call(aggregate, countsRows ? SqlLiteral.createExactNumeric("1", pos) : call.operand(0),
-                keys, pos);
+        List<SqlNode> values = new ArrayList<>(call.getOperandList());
+        SqlNode order = values.getLast() instanceof SqlNodeList ? values.removeLast() : null;
+        if (!aggregate.getOperandCountRange().isValidCount(values.size())) {
+            throw in.unsupported("WITHIN DISTINCT with these arguments", pos);
+        }
+        if (aggregate.getKind() == SqlKind.COUNT && values.size() == 1 && ColumnName.isStar(values.getFirst())) {
+            values.set(0, SqlLiteral.createExactNumeric("1", pos));
+        }
+        SqlCall distinct = WithinDistinct.call(aggregate, values, keys, pos);
+        return order == null ? distinct : SqlStdOperatorTable.WITHIN_GROUP.createCall(pos, distinct, order);
     }
 
     /** Replaces the argument by NULL in the rows that fail {@code condition}. The planner has no filters for window functions. */

@@ -184,6 +184,14 @@ final class RelationStatementParser {
         String name = lower(in.identifier().getSimple());
         Token first = in.peek();
         TypeName type = new TypeParser(in).type();
+        // Only a cast accepts these types.
+        if (type.name().equals("any")) {
+            throw in.unsupported("a column of type ANY", type.position());
+        }
+        if (type.modifiers().equals(List.of(0)) && !type.name().startsWith("time") && !type.name().equals("interval")) {
+            throw SqlState.INVALID_PARAMETER
+                    .failure("the length or precision of column " + name + " must be at least 1");
+        }
         String text = type.name().equals("bpchar") && type.dimensions() == 0 && !type.modifiers().isEmpty()
                 ? "varchar(" + type.modifiers().getFirst() + ")"
                 : in.textFrom(first);
