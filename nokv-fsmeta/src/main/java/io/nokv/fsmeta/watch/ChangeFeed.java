@@ -2,6 +2,7 @@ package io.nokv.fsmeta.watch;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
@@ -43,6 +44,8 @@ public final class ChangeFeed implements CommitObserver {
     private final SubtreeRouter router;
     /** Null if the store reports its commits. */
     private final @Nullable FeedPuller puller;
+    /** Holds the unread events of all watches. */
+    private final MemoryPool backlogs;
     private final int mostCommits;
     private final long mostBytes;
     private final ReentrantLock lock = new ReentrantLock();
@@ -79,6 +82,7 @@ public final class ChangeFeed implements CommitObserver {
         this.scheduler = ports.scheduler();
         this.puller = store.isDistributed() ? new FeedPuller(this, store, ports) : null;
         this.router = new SubtreeRouter(this, scheduler);
+        this.backlogs = ports.memory().sessions().limitedTo(ports.memory().sessions().limitBytes() / 2);
         this.newest = store.readVersion();
         this.forgotten = newest;
         this.mostCommits = mostCommits;
@@ -176,6 +180,16 @@ public final class ChangeFeed implements CommitObserver {
                 }
             }
         });
+        for (Subscription watcher : toWake) {
+            if (watcher.backlog.isStopped()) {
+                watcher.leave(watcher.backlog.resume(commit.version()));
+                remove(watcher);
+            }
+        }
+    }
+
+    Backlog newBacklog() {
+        return new Backlog(backlogs);
     }
 
     private List<Subscription> joined() {
@@ -264,7 +278,7 @@ public final class ChangeFeed implements CommitObserver {
             advance(subscription);
             return subscription;
         } catch (RuntimeException | Error e) {
-            unsubscribe(subscription);
+            subscription.close();
             throw e;
         }
     }
@@ -304,7 +318,7 @@ public final class ChangeFeed implements CommitObserver {
         }
     }
 
-    /** False when commits that the subscription has not seen are not in memory. Else it has them now, and hears of every later one. */
+    /** False when commits that the subscription has not seen are not in memory. Else it has those that fit its backlog, and joins if that is all. */
     private boolean join(Subscription subscription) {
         lock.lock();
         try {
@@ -318,6 +332,10 @@ public final class ChangeFeed implements CommitObserver {
                 return false;
             }
             unseen(subscription.position()).forEach(commit -> replay(commit, subscription));
+            if (subscription.backlog.isStopped()) {
+                subscription.reached(subscription.backlog.resume(newest));
+                return true;
+            }
             subscription.joined(Math.max(subscription.position(), newest));
             subscriptions.computeIfAbsent(subscription.watched, _ -> new ArrayList<>()).add(subscription);
             return true;
@@ -344,7 +362,7 @@ public final class ChangeFeed implements CommitObserver {
         Part part = read(guarded(subscription::position), subscription.watched);
         guarded(() -> {
             part.commits.forEach(commit -> replay(commit, subscription));
-            subscription.reached(part.reached);
+            subscription.reached(subscription.backlog.resume(part.reached));
             return null;
         });
     }
@@ -470,7 +488,7 @@ public final class ChangeFeed implements CommitObserver {
     }
 
     private void replay(Commit commit, Subscription subscription) {
-        if (!FeedEvents.concern(commit.annotation(), subscription.watched)) {
+        if (subscription.backlog.isStopped() || !FeedEvents.concern(commit.annotation(), subscription.watched)) {
             return;
         }
         commit.forEach((cursor, event, removed) -> {
@@ -478,8 +496,8 @@ public final class ChangeFeed implements CommitObserver {
                 subscription.replay(removed);
             }
             if (cursor > subscription.position() && subscription.watched.mount == event.mount()
-                    && subscription.watched.directory == event.directory()) {
-                subscription.replay(event.at(cursor, commit.version()));
+                    && subscription.watched.directory == event.directory()
+                    && subscription.replay(event.at(cursor, commit.version()))) {
                 deliveredTotal++;
             }
         });

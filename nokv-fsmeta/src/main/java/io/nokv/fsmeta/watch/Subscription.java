@@ -34,6 +34,7 @@ public final class Subscription implements Namespace.Watch {
     private final Scheduler scheduler;
     final ChangeFeed.Watched watched;
     private final int windowEvents;
+    final Backlog backlog;
     private final Deque<Unread> unread = new ArrayDeque<>();
     private int liveEvents;
     private int liveTrees;
@@ -59,15 +60,18 @@ public final class Subscription implements Namespace.Watch {
         this.cursor = cursor;
         this.position = cursor;
         this.windowEvents = windowEvents;
+        this.backlog = feed.newBacklog();
     }
 
-    /** Under the feed's lock: takes an event of the past. */
-    void replay(WatchEvent event) {
-        unread.add(new Unread(event, null, false));
+    /** Under the feed's lock: takes an event of the past. Returns false if its backlog has no room. */
+    boolean replay(WatchEvent event) {
+        return backlog.admit(event.cursor(), event) && unread.add(new Unread(event, null, false));
     }
 
     void replay(RemovedTree removed) {
-        unread.add(new Unread(null, removed, false));
+        if (backlog.admit(removed.cursor, null)) {
+            unread.add(new Unread(null, removed, false));
+        }
     }
 
     /** Under the feed's lock. */
@@ -106,8 +110,10 @@ public final class Subscription implements Namespace.Watch {
             ended = Reason.WATCH_OVERFLOW;
             return false;
         }
-        liveEvents++;
-        unread.add(new Unread(event, null, true));
+        if (backlog.admit(event.cursor(), event)) {
+            liveEvents++;
+            unread.add(new Unread(event, null, true));
+        }
         return true;
     }
 
@@ -116,8 +122,10 @@ public final class Subscription implements Namespace.Watch {
             ended = Reason.WATCH_OVERFLOW;
             return false;
         }
-        liveTrees++;
-        unread.add(new Unread(null, removed, true));
+        if (backlog.admit(removed.cursor, null)) {
+            liveTrees++;
+            unread.add(new Unread(null, removed, true));
+        }
         return true;
     }
 
@@ -196,6 +204,7 @@ public final class Subscription implements Namespace.Watch {
         if (head == null) {
             return null;
         }
+        backlog.release(head.event);
         if (head.event != null) {
             liveEvents -= head.live ? 1 : 0;
             cursor = head.event.cursor();
@@ -238,6 +247,7 @@ public final class Subscription implements Namespace.Watch {
             closed = true;
             end(Reason.CLOSED);
             unread.clear();
+            backlog.close();
             return !was;
         });
         if (first) {

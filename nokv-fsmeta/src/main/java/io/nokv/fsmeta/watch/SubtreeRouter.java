@@ -36,13 +36,15 @@ final class SubtreeRouter {
     static final class Member {
         private final long mount;
         private final long root;
+        private final Backlog backlog;
         private final Deque<WatchEvent> queue = new ArrayDeque<>();
         /** Events up to here are not queued; once detached, none after it was. */
         private long position;
         private boolean attached = true;
         private Promise<Void> arrival;
 
-        private Member(long mount, long root, long position) {
+        private Member(long mount, long root, long position, Backlog backlog) {
+            this.backlog = backlog;
             this.mount = mount;
             this.root = root;
             this.position = position;
@@ -75,7 +77,7 @@ final class SubtreeRouter {
     }
 
     /** Queues the events after {@code seen} from now on. Null when the router is past that, or busy: the watch tries again later. */
-    Member attach(long mount, long root, Ancestry ancestry, long seen) {
+    Member attach(long mount, long root, Ancestry ancestry, long seen, Backlog backlog) {
         lock.lock();
         try {
             if (routing != null || !members.isEmpty() && seen < position) {
@@ -85,7 +87,7 @@ final class SubtreeRouter {
                 // A cursor may be ahead of the commits that the feed has heard of.
                 position = Math.min(seen, feed.guarded(feed::newest));
             }
-            Member member = new Member(mount, root, seen);
+            Member member = new Member(mount, root, seen, backlog);
             members.add(member);
             mounts.computeIfAbsent(mount,
                     _ -> new OfMount(ancestry, new DirectoryPaths(ancestry), new HashMap<>())).byRoot
@@ -188,7 +190,10 @@ final class SubtreeRouter {
             List<Member> full = new ArrayList<>(0);
             routed.forEach(one -> queue(one, full));
             position = commit.version();
-            full.forEach(this::detach);
+            for (Member member : full) {
+                detach(member);
+                member.position = member.backlog.resume(member.position);
+            }
         } finally {
             lock.unlock();
         }
@@ -218,10 +223,12 @@ final class SubtreeRouter {
                 continue;
             }
             for (Member member : watchers) {
-                if (routed.event.cursor() > member.position) {
-                    member.queue.add(routed.event);
+                if (routed.event.cursor() > member.position && !member.backlog.isStopped()) {
+                    if (member.backlog.admit(routed.event.cursor(), routed.event)) {
+                        member.queue.add(routed.event);
+                    }
                     wake(member);
-                    if (member.queue.size() == MOST_QUEUED) {
+                    if (member.queue.size() == MOST_QUEUED || member.backlog.isStopped()) {
                         full.add(member);
                     }
                 }

@@ -27,6 +27,7 @@ final class SubtreeSubscription implements Namespace.Watch {
     private final Scheduler scheduler;
     private final ChangeFeed.Watched watched;
     private final Ancestry ancestry;
+    private final Backlog backlog;
 
     // Of the reader.
     private final Deque<WatchEvent> unread = new ArrayDeque<>();
@@ -46,6 +47,7 @@ final class SubtreeSubscription implements Namespace.Watch {
         this.scheduler = scheduler;
         this.watched = watched;
         this.ancestry = ancestry;
+        this.backlog = feed.newBacklog();
         this.paths = new DirectoryPaths(ancestry);
         this.position = cursor;
         this.cursor = cursor;
@@ -125,6 +127,7 @@ final class SubtreeSubscription implements Namespace.Watch {
             }
         }
         WatchEvent event = unread.poll();
+        backlog.release(event);
         cursor = event.cursor();
         return event;
     }
@@ -147,15 +150,22 @@ final class SubtreeSubscription implements Namespace.Watch {
             part.commits().forEach(commit -> pick(commit, all));
         } catch (RuntimeException e) {
             // The next call reads this part again.
+            unread.forEach(backlog::release);
             unread.clear();
+            backlog.resume(position);
             paths.clear();
             throw e;
         }
-        position = part.reached();
+        boolean isStopped = backlog.isStopped();
+        position = backlog.resume(part.reached());
+        if (isStopped) {
+            paths.clear();
+            return false;
+        }
         if (!part.last()) {
             return false;
         }
-        member = router.attach(watched.mount(), watched.directory(), ancestry, position);
+        member = router.attach(watched.mount(), watched.directory(), ancestry, position, backlog);
         if (member != null) {
             paths.clear();
         }
@@ -166,19 +176,28 @@ final class SubtreeSubscription implements Namespace.Watch {
     }
 
     private void pick(Commit commit, boolean all) {
+        if (backlog.isStopped()) {
+            return;
+        }
         List<FeedEvent> events = FeedEvents.decode(commit.annotation());
         events.forEach(paths::pass);
         Map<Long, RemovedTree> removed = RemovedTree.of(commit, events);
         long at = commit.after();
         for (FeedEvent event : events) {
             if (++at > position && event.mount() == watched.mount() && (all || isBelow(event.directory(), commit))) {
-                unread.add(event.at(at, commit.version()));
+                queue(event.at(at, commit.version()));
             } else if (at > position && removed.containsKey(at)) {
                 WatchEvent derived = removed.get(at).eventFor(watched, ancestry);
                 if (derived != null) {
-                    unread.add(derived);
+                    queue(derived);
                 }
             }
+        }
+    }
+
+    private void queue(WatchEvent event) {
+        if (backlog.admit(event.cursor(), event)) {
+            unread.add(event);
         }
     }
 
@@ -202,6 +221,7 @@ final class SubtreeSubscription implements Namespace.Watch {
     public void close() {
         if (!closed) {
             closed = true;
+            backlog.close();
             feed.subscriptionClosed();
             detach();
             wake();

@@ -137,7 +137,7 @@ final class LargeNamespaceJobs {
                 job.keep(watcher.watchSubtree(MOUNT, parent, 0));
             }
         });
-        int files = job.costlySize(500);
+        int files = job.costlySize(5_000);
         assertEquals(files, create(job, client, parent, files, NewInode.file(0644)).size());
     }
 
