@@ -3,10 +3,13 @@ package io.nokv.server.cluster;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.port.Ports;
-import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.fsmeta.exec.NamespaceUnderTest;
-import io.nokv.fsmeta.exec.TestStore;
 import io.nokv.fsmeta.runtime.InstalledPostgres;
+import io.nokv.fsmeta.runtime.KvTxnRunner;
+import io.nokv.kv.KvOptions;
+import io.nokv.lsm.EngineOptions;
+import io.nokv.lsm.vfs.MemVfs;
+import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.server.config.ConfigFile;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.isolation.Schedules;
@@ -52,9 +55,15 @@ final class IsolationSchedulesTest {
         }
     }
 
+    /** The store is on disk, because the simulated file system would keep every temporary file of a long run in memory. */
+    private KvTxnRunner openStaging(Ports ports) {
+        return KvTxnRunner.open("data", EngineOptions.defaults(), KvOptions.defaults().withBufferedWrites(1),
+                new Ports(ports.clock(), ports.entropy(), ports.scheduler(), new RealVfs(directory)));
+    }
+
     @Test
     void whenEveryTransactionIsStaged() {
-        try (NamespaceUnderTest fs = NamespaceUnderTest.open(ports -> TestStore.openStaging(ports, 1));
+        try (NamespaceUnderTest fs = NamespaceUnderTest.open(this::openStaging);
                 NokvSqlEngine engine = NokvSqlEngine.open(fs.namespace(),
                         new Ports(fs.ports.clock(), fs.ports.entropy(), fs.ports.scheduler(), new MemVfs()))) {
             check("staged", List.of(engine), NamespaceUnderTest.MOUNT, Tier.size(20, 500));
