@@ -292,6 +292,14 @@ public final class MemVfs implements Vfs {
         change(new Assign(directory(VfsPath.parent(path)), VfsPath.name(path), null));
     }
 
+    /** Syncs the removal of the name, because a pending change would keep the file's bytes on the heap after it is closed. */
+    @Override
+    public synchronized VfsFile createTemporary(String name) {
+        VfsFile file = Vfs.super.createTemporary(name);
+        syncDir("tmp");
+        return file;
+    }
+
     /** Makes the changes in {@code path} durable, and those in other directories that they are tied to by a rename. */
     @Override
     public synchronized void syncDir(String path) {

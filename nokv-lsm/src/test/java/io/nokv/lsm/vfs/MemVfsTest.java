@@ -231,4 +231,16 @@ class MemVfsTest implements VfsConformance {
         assertSyncFails(second);
         vfs.open("a", Vfs.Mode.READ).sync();
     }
+
+    @Test
+    void aTemporaryFileLeavesNoPendingName() {
+        for (int seed = 0; seed < 20; seed++) {
+            MemVfs files = new MemVfs();
+            files.makeDirectories("tmp");
+            files.syncDir("");
+            files.createTemporary("spill").close();
+            files.crash(new TestWorld.Seeded(seed));
+            assertEquals(List.of(), files.list("tmp"), "seed " + seed);
+        }
+    }
 }
