@@ -22,7 +22,7 @@ final class Schema {
     /** An expression over {@code nokv.store}: the stored lifetime clock, or else the time of the last version. It is 0 for a new store. */
     static final String LAST_LIFETIME = "coalesce(nullif(lifetime, 0),"
             + " greatest(timestamps, (SELECT max(version) FROM nokv.writers)) >> " + Timestamp.LOGICAL_BITS + ")";
-    /** What a server is told when another one makes the same at the same time: unique violation, duplicate schema, table, object, changed key. */
+    /** The errors of a server that races with another to create the schema: unique violation; duplicate schema, table or object; changed key. */
     private static final Set<String> MADE_MEANWHILE = Set.of("23505", "42P06", "42P07", "42710", "42P10");
     private static final int MOST_ATTEMPTS = 10;
 

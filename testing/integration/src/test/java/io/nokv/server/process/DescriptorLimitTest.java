@@ -2,7 +2,6 @@ package io.nokv.server.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Grpc;
@@ -73,26 +72,36 @@ class DescriptorLimitTest {
         }
     }
 
-    /** Repeats each attempt, because a connection is closed without an error while a flood of others is waiting behind it. */
-    private void awaitEveryPortToReject() {
+    /**
+     * Repeats each attempt, because a connection is closed without an error while a flood of others is waiting behind it. An attempt succeeds if
+     * idle connections have reached their handshake timeout, and those are then replaced.
+     */
+    private void awaitEveryPortToReject(List<Socket> idle) throws IOException {
         String explanation = "limit of " + LIMIT + " open files";
         for (String port : List.of("postgres", "jdbc")) {
             Await.until("a clear error on the port " + port, () -> {
-                SQLException rejected = assertThrows(SQLException.class, () -> connect(port).close());
-                return "53300".equals(rejected.getSQLState()) && rejected.getMessage().contains(explanation);
+                try {
+                    connect(port).close();
+                } catch (SQLException rejected) {
+                    return "53300".equals(rejected.getSQLState()) && rejected.getMessage().contains(explanation);
+                }
+                openIdle("jdbc", LIMIT / 2, idle);
+                return false;
             });
         }
         Await.until("a clear error on the gRPC port", () -> {
             ManagedChannel channel = Grpc.newChannelBuilder(server.address("grpc"), InsecureChannelCredentials.create())
                     .build();
             try {
-                return assertThrows(StatusRuntimeException.class,
-                        () -> FSMetadataGrpc.newBlockingStub(channel)
-                                .getReadVersion(GetReadVersionRequest.getDefaultInstance()))
-                        .getMessage().contains(explanation);
+                var _ = FSMetadataGrpc.newBlockingStub(channel)
+                        .getReadVersion(GetReadVersionRequest.getDefaultInstance());
+            } catch (StatusRuntimeException rejected) {
+                return rejected.getMessage().contains(explanation);
             } finally {
                 channel.shutdownNow();
             }
+            openIdle("jdbc", LIMIT / 2, idle);
+            return false;
         });
     }
 
@@ -123,7 +132,7 @@ class DescriptorLimitTest {
                     openIdle(port, LIMIT / 2, idle);
                 }
                 insert(statement);
-                awaitEveryPortToReject();
+                awaitEveryPortToReject(idle);
                 assertTrue(get("/readyz").startsWith("ready"));
                 openIdle("http", LIMIT / 8, idle);
                 insert(statement);
