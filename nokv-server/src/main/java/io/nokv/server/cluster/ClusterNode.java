@@ -3,7 +3,6 @@ package io.nokv.server.cluster;
 import io.grpc.InsecureChannelCredentials;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
@@ -46,6 +45,7 @@ import io.nokv.raft.transport.GrpcNetOptions;
 import io.nokv.raft.transport.StoreCredentials;
 import io.nokv.server.config.ClusterSection;
 import io.nokv.server.config.Exposure;
+import io.nokv.server.config.MemoryPlan;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.console.Console;
 import io.nokv.server.console.ConsoleClients;
@@ -139,7 +139,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         this.nodes = new Nodes(tls == null ? InsecureChannelCredentials.create() : tls.toNodes());
         this.ports = new Ports(clock, new SystemEntropy(), scheduler,
                 config.cluster().isGateway() ? new DisklessFiles() : new RealVfs(this.directory),
-                ServerMemory.ofHeap(Runtime.getRuntime().maxMemory()));
+                MemoryPlan.budgetOfProcess());
         opened.register(scheduler);
         if (tls != null) {
             opened.register(tls);

@@ -1,5 +1,6 @@
 package io.nokv.server.config;
 
+import io.nokv.base.memory.ServerMemory;
 import java.util.List;
 import java.util.Map;
 
@@ -19,7 +20,9 @@ public record MemoryPlan(long heapBytes, long directBytes, long memtableBytes, l
     /** Classes, compiled code, threads and the virtual machine. */
     private static final long FIXED = 224 * MIB;
     /** What the heap has besides caches, memtables and the rows of statements, with room to work. */
-    public static final long PROGRAM = 96 * MIB;
+    public static final long PROGRAM = 128 * MIB;
+    /** The part of the heap that does not grow with it: classes, the SQL engine and the engine's buffers. */
+    private static final long FIXED_HEAP = 64 * MIB;
     private static final long MOST_CACHE = 64L << 30;
     private static final int CODE_CACHE_MIB = 64;
 
@@ -31,6 +34,12 @@ public record MemoryPlan(long heapBytes, long directBytes, long memtableBytes, l
         long forCaches = heap - PROGRAM;
         return new MemoryPlan(heap, direct, Math.clamp(heap / 32 / MIB * MIB, 4 * MIB, 64 * MIB),
                 Math.min(forCaches / 4 / MIB * MIB, MOST_CACHE), Math.min(forCaches / 16 / MIB * MIB, MOST_CACHE));
+    }
+
+    /** Returns the memory budget of a server in this process. A small heap has no room for the same share as a large one. */
+    public static ServerMemory budgetOfProcess() {
+        long heap = Runtime.getRuntime().maxMemory();
+        return ServerMemory.ofHeap(Math.max(heap / 2, heap - FIXED_HEAP));
     }
 
     /** The sizes of the store, by their names in {@link NokvConfig.EngineSection}. */

@@ -2,7 +2,6 @@ package io.nokv.server.database;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Ports;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
@@ -36,6 +35,7 @@ import io.nokv.lsm.ManifestContents;
 import io.nokv.lsm.Range;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.lsm.vfs.RealVfs;
+import io.nokv.server.config.MemoryPlan;
 import io.nokv.server.http.StatsGroup;
 import io.nokv.server.peer.ActiveNamespace;
 import io.nokv.server.peer.PeerOptions;
@@ -80,7 +80,7 @@ public final class Database implements ServedDatabase, AutoCloseable {
                 ThreadPriority::lower);
         opened.register(scheduler);
         this.ports = new Ports(new SystemClock(), new SystemEntropy(), scheduler, vfs,
-                ServerMemory.ofHeap(Runtime.getRuntime().maxMemory()));
+                MemoryPlan.budgetOfProcess());
     }
 
     /**

@@ -86,8 +86,9 @@ public record DatabaseOptions(EngineOptions engine, KvOptions transactions, long
 
     /** Of what works on the store. */
     public ExecutorOptions namespace() {
-        return ExecutorOptions.DEFAULT.withTrashMillis(trashMillis).withColumnCache(columnCacheBytes(),
-                ExecutorOptions.DEFAULT.columnPageRows());
+        int watchBytes = (int) Math.min(ExecutorOptions.DEFAULT.watchBytes(), Runtime.getRuntime().maxMemory() / 64);
+        return ExecutorOptions.DEFAULT.withTrashMillis(trashMillis).withWatchBytes(watchBytes)
+                .withColumnCache(columnCacheBytes(), ExecutorOptions.DEFAULT.columnPageRows());
     }
 
     /** Returns a third of the heap that the engine's caches, the memtables and the program leave, and at least a 32nd of the whole heap. */

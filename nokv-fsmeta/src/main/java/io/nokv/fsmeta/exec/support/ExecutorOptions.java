@@ -42,6 +42,11 @@ public record ExecutorOptions(int attempts, long backoffMicros, int groupWindow,
                 watchEvents, watchBytes, trashMillis, bytes, pageRows, totals);
     }
 
+    public ExecutorOptions withWatchBytes(int bytes) {
+        return new ExecutorOptions(attempts, backoffMicros, groupWindow, trackedDirectories, requestTtlMillis,
+                watchEvents, bytes, trashMillis, columnCacheBytes, columnPageRows, totals);
+    }
+
     public ExecutorOptions withTotals(TotalsOptions other) {
         return new ExecutorOptions(attempts, backoffMicros, groupWindow, trackedDirectories, requestTtlMillis,
                 watchEvents, watchBytes, trashMillis, columnCacheBytes, columnPageRows, other);

@@ -66,7 +66,7 @@ final class LargeSqlJobs {
     static void longValues(LargeJob job) throws Exception {
         int length = job.size(1_000_000);
         int rows = Math.min(job.costlySize(200_000_000) / length + 1, 100_000);
-        String values = "(SELECT i, lpad(CAST(i AS text), " + (length + 6) + ", 'x') AS v FROM " + series(rows) + ")";
+        String values = "(SELECT i, rpad(CAST(i AS text), " + (length + 6) + ", 'x') AS v FROM " + series(rows) + ")";
         List<String> queries = List.of("SELECT count(*) FROM (SELECT v FROM %s AS a ORDER BY v LIMIT 1000000) AS b",
                 "SELECT count(DISTINCT v) FROM %s AS a",
                 "SELECT count(*) FROM (SELECT v, count(*) FROM %s AS a GROUP BY v) AS b",
