@@ -133,8 +133,8 @@ final class WatchDelivery implements StreamRegistry.Stream {
                 }
                 if (outlet.isReady()) {
                     deliverSome(watch, request.getRecursive() || window >= DEFAULT_WINDOW);
-                } else if (changed.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
-                    changed.drainPermits();
+                } else {
+                    awaitChange();
                 }
             }
             return null;
@@ -158,12 +158,25 @@ final class WatchDelivery implements StreamRegistry.Stream {
         }
     }
 
+    private void awaitChange() throws InterruptedException {
+        if (changed.tryAcquire(WAIT_MILLIS, TimeUnit.MILLISECONDS)) {
+            changed.drainPermits();
+        }
+    }
+
     /** @param roomy whether a pause is far from overflowing its window */
     private void deliverSome(Watch watch, boolean roomy) throws InterruptedException {
         WatchEvent event = watch.next(toldCursor < 0 ? 0 : WAIT_MILLIS);
         if (event == null) {
             progress(watch.cursor());
             return;
+        }
+        // The watches of one stream wake up together. Without this check each would add a full message to the stream's buffers.
+        while (!outlet.isReady()) {
+            if (draining || !outlet.isOpen()) {
+                return;
+            }
+            awaitChange();
         }
         WatchSubtreeResponse.Builder message = WatchSubtreeResponse.newBuilder();
         NamespaceException end = null;
