@@ -400,8 +400,11 @@ final class PipelineStream extends ServerCall.Listener<PipelineRequest> implemen
             charges.add(large.charge());
         }
         if (!charges.isEmpty()) {
-            call.sendMessage(message.build());
-            charges.forEach(AnswerMemory.Charge::release);
+            try {
+                call.sendMessage(message.build());
+            } finally {
+                charges.forEach(AnswerMemory.Charge::release);
+            }
             unanswered.addAndGet(-charges.size());
             readOn();
         }
