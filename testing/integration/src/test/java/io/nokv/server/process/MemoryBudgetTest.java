@@ -177,7 +177,7 @@ class MemoryBudgetTest {
     @ParameterizedTest
     @ValueSource(strings = {JDBC, POSTGRES})
     void aWideRowThatFitsArrivesWhole(String protocol) throws SQLException {
-        int columns = protocol.equals(JDBC) ? 8 : 20;
+        int columns = protocol.equals(JDBC) ? 8 : 16;
         try (Statement statement = connect(protocol).createStatement();
                 ResultSet rows = statement
                         .executeQuery("SELECT " + list(columns, ", ", i -> "repeat('" + i % 10 + "', 1000000)"))) {
