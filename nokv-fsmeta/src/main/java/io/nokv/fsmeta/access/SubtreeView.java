@@ -2,6 +2,7 @@ package io.nokv.fsmeta.access;
 
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.DirectoryCount;
 import io.nokv.fsmeta.api.DiskUsage;
@@ -51,14 +52,15 @@ import java.util.stream.LongStream;
  * as in Linux. An inode that was {@linkplain #reached reached} by name is visible in this view from then on.
  */
 final class SubtreeView {
-    private static final int MOST_REMEMBERED = 100_000;
+    private static final long MAX_LISTABLE_BYTES = 5 << 20;
 
     private final NamespaceView all;
     private final String mount;
     private final Set<Long> granted;
     /** Null when modes do not count. */
     private final ModeBits modes;
-    private final Map<Long, Boolean> listable = new HashMap<>();
+    private final BoundedCache<Long, Boolean> listable = new BoundedCache<>(MAX_LISTABLE_BYTES,
+            (_, _) -> BoundedCache.LONG_BYTES);
     /** By inode. */
     private final Map<Long, Entry> reached = new HashMap<>();
     private final GrantedDirectories visible;
@@ -137,10 +139,7 @@ final class SubtreeView {
         if (modes == null) {
             return true;
         }
-        if (listable.size() > MOST_REMEMBERED) {
-            listable.clear();
-        }
-        return listable.computeIfAbsent(directory, _ -> {
+        return listable.get(directory, _ -> {
             Attributes found = stat(directory);
             // What is no directory has no entries to hide.
             return found == null || !found.isDirectory() || modes.mayList(found);

@@ -1,14 +1,12 @@
 package io.nokv.fsmeta.forward;
 
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.api.Change;
 import io.nokv.fsmeta.api.EntryPath;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Query;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class PathHomes {
     private static final int MAX_BYTES = 8 << 20;
-    private static final int ENTRY_BYTES = 150;
+    private static final int ENTRY_BYTES = 120;
 
     private record Key(long mount, EntryPath parent) {}
 
-    private final Map<Key, Long> directories = new ConcurrentHashMap<>();
-    private final AtomicLong bytes = new AtomicLong();
+    private final BoundedCache<Key, Long> directories = new BoundedCache<>(MAX_BYTES,
+            (key, _) -> ENTRY_BYTES + key.parent().bytes().length);
 
     /** Returns the path that determines the home of a step, or null if an inode does. */
     static @Nullable EntryPath pathOf(Operation step) {
@@ -48,11 +46,8 @@ final class PathHomes {
 
     void learn(long mount, EntryPath path, MutationResult result) {
         Key key = new Key(mount, path.parent());
-        if (result.entry() != null && key.parent().bytes().length > 0
-                && directories.put(key, result.entry().parent()) == null
-                && bytes.addAndGet((long) ENTRY_BYTES + key.parent().bytes().length) > MAX_BYTES) {
-            bytes.set(0);
-            directories.clear();
+        if (result.entry() != null && key.parent().bytes().length > 0) {
+            directories.put(key, result.entry().parent());
         }
     }
 }

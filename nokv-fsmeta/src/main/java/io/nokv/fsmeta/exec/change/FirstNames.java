@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.watch.Announcement;
@@ -8,8 +9,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The names at which watchers hear of a change, for the last files that got one of many names: reading them again was half of each link. They
@@ -18,16 +17,18 @@ import java.util.concurrent.ConcurrentHashMap;
 final class FirstNames {
     /** Fewer are read as fast as they are kept. */
     private static final int MANY = 16;
-    private static final int MOST_FILES = 64;
+    private static final int MAX_BYTES = 1 << 20;
+    /** The heap size of a name, and of its event, without its bytes. */
+    private static final int NAME_BYTES = 80;
     private static final Comparator<RowKey.LinkName> KEY_ORDER = Comparator.comparingLong(RowKey.LinkName::parent)
             .thenComparing(RowKey.LinkName::name);
 
     private record File(long mount, String mountName, long inode) {}
 
     /** @param events of a change at all of the names; null until a link needs them */
-    private record Known(long version, List<RowKey.LinkName> names, Announcement.Encoded events) {}
+    private record Known(long version, List<RowKey.LinkName> names, Announcement.Encoded events, long bytes) {}
 
-    private final Map<File, Known> files = new ConcurrentHashMap<>();
+    private final BoundedCache<File, Known> files = new BoundedCache<>(MAX_BYTES, (_, known) -> known.bytes);
 
     /**
      * Tells of a change at those of a file that has just got {@code added} in the transaction of {@code m}.
@@ -44,7 +45,7 @@ final class FirstNames {
                     ? known.events
                     : ChangedNames.encode(file.mount, file.mountName, file.inode, known.names);
             m.changes.events(events);
-            keep(m, file, known.names, events);
+            keep(m, file, known.names, events, known.bytes);
             return;
         }
         List<RowKey.LinkName> names = holds
@@ -52,16 +53,12 @@ final class FirstNames {
                 : m.reads.linkNames(added.inode(), Limits.MAX_NAMES_TOLD);
         Removal.changedAt(m, names, added.parent(), added.name());
         if (names.size() >= MANY) {
-            keep(m, file, names, null);
+            keep(m, file, names, null, names.stream().mapToLong(name -> NAME_BYTES + 2L * name.name().length()).sum());
         }
     }
 
-    private void keep(MountChanges m, File file, List<RowKey.LinkName> names, Announcement.Encoded events) {
-        m.changes.whenCommittedAsItIs(committed -> {
-            if (files.put(file, new Known(committed, names, events)) == null && files.size() > MOST_FILES) {
-                files.clear();
-            }
-        });
+    private void keep(MountChanges m, File file, List<RowKey.LinkName> names, Announcement.Encoded events, long bytes) {
+        m.changes.whenCommittedAsItIs(committed -> files.put(file, new Known(committed, names, events, bytes)));
     }
 
     private static List<RowKey.LinkName> inserted(List<RowKey.LinkName> names, RowKey.LinkName added) {

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.FileType;
@@ -12,7 +13,6 @@ import io.nokv.fsmeta.exec.quota.UsageChanges;
 import io.nokv.fsmeta.exec.quota.UsageCommits;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.exec.read.NamespaceReads.FoundDirectory;
-import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.ColumnIndexRows;
 import io.nokv.fsmeta.record.DirectoryState;
@@ -27,15 +27,15 @@ import io.nokv.fsmeta.txn.Span;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.watch.FeedEvent;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What the primitives need to change one mount in one transaction. Belongs to its {@link ChangeSet}. */
 public final class MountChanges {
+    private static final long MAX_EMPTY_DIRECTORIES_BYTES = 5 << 20;
+
     final ChangeSet changes;
     /** The transaction to write through. It maintains the column indexes, if the mount has any. */
     public Txn txn;
@@ -57,7 +57,8 @@ public final class MountChanges {
     private RemoteReads batched;
 
     /** Directories whose entries are all this transaction's own; what the store has at its version stays as it is. */
-    private final Set<Long> emptyInStore = new HashSet<>();
+    private @Nullable BoundedCache<Long, Boolean> emptyInStore;
+
     MountChanges(ChangeSet changes, NamespaceReads reads) {
         this.changes = changes;
         this.txn = changes.txn;
@@ -325,16 +326,16 @@ public final class MountChanges {
     /** Forgets what was read at the transaction's former version. */
     void advanced() {
         rolledBack();
-        emptyInStore.clear();
+        emptyInStore = null;
         batched = null;
     }
 
     /** Notes that the store has no entries in {@code directory} at this transaction's version. */
     void emptyInStore(long directory) {
-        if (emptyInStore.size() == Limits.MAX_TRANSACTION_KEYS) {
-            emptyInStore.clear();
+        if (emptyInStore == null) {
+            emptyInStore = new BoundedCache<>(MAX_EMPTY_DIRECTORIES_BYTES, (_, _) -> BoundedCache.LONG_BYTES);
         }
-        emptyInStore.add(directory);
+        emptyInStore.put(directory, true);
     }
 
     /** Whether {@code parent} has an entry {@code name}, as this transaction sees it. */
@@ -342,7 +343,7 @@ public final class MountChanges {
         if (found.version() != 0 && found.state().entries() == 0) {
             emptyInStore(parent);
         }
-        return emptyInStore.contains(parent)
+        return emptyInStore != null && emptyInStore.get(parent) != null
                 ? txn.written(Keys.dentry(mount, parent, name)) != null
                 : reads.dentry(parent, name) != null;
     }

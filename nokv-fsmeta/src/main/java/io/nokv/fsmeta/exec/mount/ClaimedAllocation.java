@@ -1,14 +1,12 @@
 package io.nokv.fsmeta.exec.mount;
 
-import io.nokv.fsmeta.exec.support.Limits;
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * The numbers of a transaction in a cluster. File numbers are {@linkplain TxnRunner#claim claimed} from the leader of their group, so that nodes which
@@ -18,6 +16,9 @@ import java.util.Map;
 final class ClaimedAllocation implements InodeAllocation {
     /** The claims of a transaction in one directory double in size up to this. */
     private static final int MAX_CLAIM = 1_024;
+    /** A transaction with very many directories gives up the unused numbers of those that it has not used recently. */
+    private static final long MAX_RANGES_BYTES = 8 << 20;
+    private static final int RANGE_BYTES = 56;
 
     private record Directory(long mount, long inode) {}
 
@@ -30,7 +31,7 @@ final class ClaimedAllocation implements InodeAllocation {
 
     private final TxnRunner runner;
     private final InodeNumbers numbers;
-    private final Map<Directory, Range> ranges = new HashMap<>();
+    private final BoundedCache<Directory, Range> ranges = new BoundedCache<>(MAX_RANGES_BYTES, (_, _) -> RANGE_BYTES);
     private long lastGroup;
 
     ClaimedAllocation(TxnRunner runner, InodeNumbers numbers) {
@@ -40,7 +41,6 @@ final class ClaimedAllocation implements InodeAllocation {
 
     @Override
     public long directory(long mount) {
-        limitRanges();
         lastGroup = numbers.spread(mount).take(lastGroup);
         // No other transaction can create in this directory yet.
         Range all = new Range();
@@ -52,7 +52,6 @@ final class ClaimedAllocation implements InodeAllocation {
 
     @Override
     public void expect(long mount, List<Expected> expected) {
-        limitRanges();
         List<Expected> lacking = expected.stream().filter(one -> {
             Range range = ranges.get(new Directory(mount, one.directory()));
             return Inodes.seq(one.seen().nextInode()) != 0 && (range == null || range.next >= range.end);
@@ -64,7 +63,7 @@ final class ClaimedAllocation implements InodeAllocation {
                         one.seen().nextInode(), one.files())).toList());
         for (int i = 0; i < lacking.size(); i++) {
             Expected one = lacking.get(i);
-            Range range = ranges.computeIfAbsent(new Directory(mount, one.directory()), _ -> new Range());
+            Range range = ranges.get(new Directory(mount, one.directory()), _ -> new Range());
             range.claimed += one.files();
             range.next = firsts.get(i);
             range.end = Math.min(range.next + one.files(), Inodes.directory(Inodes.group(one.seen().nextInode()) + 1));
@@ -73,8 +72,7 @@ final class ClaimedAllocation implements InodeAllocation {
 
     @Override
     public long file(long mount, long directory, DirectoryState seen) {
-        limitRanges();
-        Range range = ranges.computeIfAbsent(new Directory(mount, directory), _ -> new Range());
+        Range range = ranges.get(new Directory(mount, directory), _ -> new Range());
         long floor = seen.nextInode();
         while (range.next >= range.end) {
             if (Inodes.seq(floor) == 0) {
@@ -89,13 +87,6 @@ final class ClaimedAllocation implements InodeAllocation {
             range.end = Math.min(range.next + count, floor);
         }
         return range.next++;
-    }
-
-    /** Gives up the unused numbers of a transaction with very many directories. */
-    private void limitRanges() {
-        if (ranges.size() >= Limits.MAX_TRANSACTION_KEYS) {
-            ranges.clear();
-        }
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.nokv.fsmeta.exec.totals;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
 import io.nokv.fsmeta.record.DirectoryTotals;
 import io.nokv.fsmeta.record.Keys;
@@ -10,27 +11,29 @@ import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.TotalsPage;
 import io.nokv.fsmeta.txn.View;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /** The totals of the directories of one mount at one version: the pages of a checkpoint, and a layer with the later changes. Not thread-safe. */
 public final class TotalsView {
-    private static final int MAX_CACHED_PAGES = 16_384;
+    private static final long MAX_CACHED_BYTES = 6 << 20;
+    /** The heap size of a page's number and of its array header. */
+    private static final int PAGE_OVERHEAD_BYTES = 40;
 
     /** The reads of the mount at a version at which its pages show the layer's checkpoint. */
     private final NamespaceReads pages;
     private final TotalsLayer layer;
     /** The pages that were read, by number; no bytes for a missing one. */
-    private final Map<Long, byte[]> cached;
+    private final BoundedCache<Long, byte[]> cached;
 
     TotalsView(NamespaceReads pages, TotalsLayer layer) {
-        this(pages, layer, new HashMap<>());
+        this(pages, layer, new BoundedCache<>(MAX_CACHED_BYTES, (_, page) -> PAGE_OVERHEAD_BYTES + page.length));
     }
 
-    private TotalsView(NamespaceReads pages, TotalsLayer layer, Map<Long, byte[]> cached) {
+    private TotalsView(NamespaceReads pages, TotalsLayer layer, BoundedCache<Long, byte[]> cached) {
         this.pages = pages;
         this.layer = layer;
         this.cached = cached;
@@ -55,10 +58,8 @@ public final class TotalsView {
             return changed;
         }
         long number = TotalsPage.number(directory);
-        if (!cached.containsKey(number)) {
-            prefetch(List.of(directory));
-        }
-        byte[] page = cached.getOrDefault(number, Bytes.EMPTY);
+        byte[] page = cached.get(number,
+                _ -> Objects.requireNonNullElse(pages.view.get(Keys.totalsPage(pages.mount, number)), Bytes.EMPTY));
         try {
             return page.length == 0 ? DirectoryTotals.NONE : TotalsPage.find(page, directory);
         } catch (NokvException e) {
@@ -68,13 +69,10 @@ public final class TotalsView {
 
     /** Reads the pages of these directories in one batch. */
     void prefetch(List<Long> directories) {
-        if (cached.size() > MAX_CACHED_PAGES) {
-            cached.clear();
-        }
         TreeSet<Long> missing = new TreeSet<>();
         for (Long directory : directories) {
             Long number = TotalsPage.number(directory);
-            if (!cached.containsKey(number) && layer.find(directory) == null) {
+            if (cached.get(number) == null && layer.find(directory) == null) {
                 missing.add(number);
             }
         }
