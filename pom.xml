@@ -24,6 +24,7 @@
     <module>nokv-proto</module>
     <module>nokv-client</module>
     <module>nokv-fsmeta</module>
+    <module>nokv-load</module>
     <module>nokv-jdbc</module>
     <module>nokv-sql</module>
     <module>sqlline</module>
@@ -145,6 +146,7 @@
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-fsmeta</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-fsmeta</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-client</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.nokv</groupId><artifactId>nokv-load</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-sql</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-jdbc</artifactId><version>${project.version}</version></dependency>

@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-fsmeta</artifactId></dependency>
+    <dependency><groupId>io.nokv</groupId><artifactId>nokv-load</artifactId></dependency>
     <!-- Only for the SQL lexer, which the engine shares with the driver and the shell. -->
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-jdbc</artifactId></dependency>
     <dependency><groupId>org.apache.calcite</groupId><artifactId>calcite-core</artifactId></dependency>
@@ -25,9 +26,6 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId></dependency>
-    <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>
-    <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><scope>runtime</scope></dependency>
     <!-- Named, because a project elsewhere gets the versions of the parent only for what its dependencies name. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-socks</artifactId><scope>runtime</scope></dependency>

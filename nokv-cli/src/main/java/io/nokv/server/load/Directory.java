@@ -3,7 +3,7 @@ package io.nokv.server.load;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NameEscapes;
-import io.nokv.sql.pathlist.PathEntry;
+import io.nokv.load.list.PathEntry;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

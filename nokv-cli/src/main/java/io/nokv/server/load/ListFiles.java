@@ -1,10 +1,10 @@
 package io.nokv.server.load;
 
-import io.nokv.sql.input.InputException;
-import io.nokv.sql.input.InputFile;
-import io.nokv.sql.input.InputOptions;
-import io.nokv.sql.input.TempDirectory;
-import io.nokv.sql.pathlist.ListReader;
+import io.nokv.load.input.InputException;
+import io.nokv.load.input.InputFile;
+import io.nokv.load.input.InputOptions;
+import io.nokv.load.input.TempDirectory;
+import io.nokv.load.list.ListReader;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;

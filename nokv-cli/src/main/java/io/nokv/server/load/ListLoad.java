@@ -1,9 +1,9 @@
 package io.nokv.server.load;
 
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.sql.input.InputException;
-import io.nokv.sql.pathlist.PathEntry;
-import io.nokv.sql.pathlist.PathList;
+import io.nokv.load.input.InputException;
+import io.nokv.load.list.PathEntry;
+import io.nokv.load.list.PathList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

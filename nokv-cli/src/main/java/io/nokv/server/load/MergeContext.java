@@ -2,8 +2,8 @@ package io.nokv.server.load;
 
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.sql.pathlist.PathEntry;
-import io.nokv.sql.pathlist.PathList;
+import io.nokv.load.list.PathEntry;
+import io.nokv.load.list.PathList;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 

@@ -4,12 +4,12 @@ import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.load.input.TempDirectory;
+import io.nokv.load.list.PathEntry;
+import io.nokv.load.list.PathField;
+import io.nokv.load.list.PathList;
 import io.nokv.server.trees.Node;
 import io.nokv.server.trees.Trees;
-import io.nokv.sql.input.TempDirectory;
-import io.nokv.sql.pathlist.PathEntry;
-import io.nokv.sql.pathlist.PathField;
-import io.nokv.sql.pathlist.PathList;
 import java.util.Arrays;
 import java.util.List;
 

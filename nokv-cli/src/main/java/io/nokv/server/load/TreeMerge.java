@@ -1,16 +1,16 @@
 package io.nokv.server.load;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Xattr;
-import io.nokv.fsmeta.exec.read.PosixAcl;
+import io.nokv.load.list.PathEntry;
+import io.nokv.load.list.PathField;
+import io.nokv.load.list.PathList;
+import io.nokv.load.list.TreePaths;
 import io.nokv.server.load.Directory.Child;
 import io.nokv.server.load.Directory.Segment;
 import io.nokv.server.load.LinkWrites.Link;
-import io.nokv.sql.pathlist.PathEntry;
-import io.nokv.sql.pathlist.PathField;
-import io.nokv.sql.pathlist.PathList;
-import io.nokv.sql.pathlist.TreePaths;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

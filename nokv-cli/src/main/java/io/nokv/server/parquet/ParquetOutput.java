@@ -1,7 +1,7 @@
 package io.nokv.server.parquet;
 
 import com.github.luben.zstd.Zstd;
-import io.nokv.sql.input.ParquetRows;
+import io.nokv.load.input.ParquetRows;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

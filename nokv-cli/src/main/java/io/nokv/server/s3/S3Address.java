@@ -1,6 +1,6 @@
 package io.nokv.server.s3;
 
-import io.nokv.sql.input.InputException;
+import io.nokv.load.input.InputException;
 
 /** A bucket with a key or a prefix. */
 public record S3Address(String bucket, String key) {

@@ -1,6 +1,6 @@
 package io.nokv.server.s3;
 
-import io.nokv.sql.input.InputException;
+import io.nokv.load.input.InputException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

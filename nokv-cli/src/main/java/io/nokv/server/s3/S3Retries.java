@@ -5,7 +5,7 @@ import io.nokv.base.port.Entropy;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.sql.input.InputException;
+import io.nokv.load.input.InputException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;

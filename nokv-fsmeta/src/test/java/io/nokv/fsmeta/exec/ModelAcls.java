@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Xattr;
-import io.nokv.fsmeta.exec.read.PosixAcl;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Entry;
 import io.nokv.fsmeta.api.FileName;
@@ -12,7 +13,6 @@ import io.nokv.fsmeta.api.NamespaceView.InodeXattr;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.change.RemoveSubtreePrimitive;
-import io.nokv.fsmeta.exec.read.PosixAcl;
 import io.nokv.fsmeta.record.Inodes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

@@ -2,6 +2,7 @@ package io.nokv.fsmeta.exec;
 
 import static io.nokv.fsmeta.exec.NamespaceUnderTest.MOUNT;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Identity;
@@ -10,7 +11,6 @@ import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.exec.read.Permissions;
-import io.nokv.fsmeta.exec.read.PosixAcl;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.List;
 import java.util.Set;

@@ -1,15 +1,15 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.load.input.Cells;
+import io.nokv.load.input.InputException;
+import io.nokv.load.input.InputFile;
+import io.nokv.load.input.InputFormat;
+import io.nokv.load.input.InputOptions;
+import io.nokv.load.input.KnownColumns;
+import io.nokv.load.input.Row;
+import io.nokv.load.input.RowSource;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.input.Cells;
-import io.nokv.sql.input.InputException;
-import io.nokv.sql.input.InputFile;
-import io.nokv.sql.input.InputFormat;
-import io.nokv.sql.input.InputOptions;
-import io.nokv.sql.input.KnownColumns;
-import io.nokv.sql.input.Row;
-import io.nokv.sql.input.RowSource;
 import io.nokv.sql.parse.syntax.StatementParser;
 import java.io.IOException;
 import java.time.temporal.Temporal;

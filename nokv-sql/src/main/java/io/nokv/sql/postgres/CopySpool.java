@@ -1,13 +1,13 @@
 package io.nokv.sql.postgres;
 
 import io.nokv.base.system.DescriptorBudget;
+import io.nokv.load.input.InputException;
+import io.nokv.load.input.InputFile;
+import io.nokv.load.input.InputFormat;
+import io.nokv.load.input.InputOptions;
+import io.nokv.load.input.TempDirectory;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.input.InputException;
-import io.nokv.sql.input.InputFile;
-import io.nokv.sql.input.InputFormat;
-import io.nokv.sql.input.InputOptions;
-import io.nokv.sql.input.TempDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;

@@ -1,8 +1,8 @@
 package io.nokv.sql.postgres;
 
-import io.nokv.sql.input.InputFormat;
-import io.nokv.sql.input.Row;
-import io.nokv.sql.input.RowSource;
+import io.nokv.load.input.InputFormat;
+import io.nokv.load.input.Row;
+import io.nokv.load.input.RowSource;
 import io.nokv.sql.parse.syntax.StatementParser;
 import java.io.IOException;
 import java.io.InputStream;

@@ -53,7 +53,8 @@ class PackageCyclesTest {
 
     @Test
     void packagesFormNoCycle() {
-        for (String layer : List.of("base", "lsm", "raft", "kv", "fsmeta", "sql", "jdbc", "server", "benchmark")) {
+        for (String layer : List.of("base", "lsm", "raft", "kv", "fsmeta", "load", "sql", "jdbc", "server",
+                "benchmark")) {
             assertTrue(classes.containPackage("io.nokv." + layer), "found no classes of " + layer);
         }
         slices().assignedFrom(new ByPackage(ENGINE_DATA_TYPES)).should().beFreeOfCycles().check(classes);

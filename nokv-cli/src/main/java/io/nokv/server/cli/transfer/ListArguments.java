@@ -1,9 +1,9 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.load.input.InputException;
+import io.nokv.load.input.InputOptions;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
-import io.nokv.sql.input.InputException;
-import io.nokv.sql.input.InputOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

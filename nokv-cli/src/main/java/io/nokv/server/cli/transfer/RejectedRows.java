@@ -2,10 +2,10 @@ package io.nokv.server.cli.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.load.list.Rejection;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.cli.support.Terminal;
-import io.nokv.sql.pathlist.Rejection;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.nokv.server.cli.transfer;
 
+import io.nokv.load.input.TempDirectory;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.load.LoadOptions;
-import io.nokv.sql.input.TempDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.auth;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.FileLock;
 import io.nokv.fsmeta.api.Identity;
@@ -7,7 +8,6 @@ import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.exec.read.Permissions;
-import io.nokv.fsmeta.exec.read.PosixAcl;
 import java.util.List;
 import java.util.function.LongPredicate;
 

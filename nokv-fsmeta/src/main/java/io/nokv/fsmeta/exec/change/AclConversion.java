@@ -1,9 +1,9 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.exec.mount.Mounts;
 import io.nokv.fsmeta.exec.read.AclMismatches;
 import io.nokv.fsmeta.exec.read.NamespaceReads;
-import io.nokv.fsmeta.exec.read.PosixAcl;
 import io.nokv.fsmeta.exec.read.SettingsRows;
 import io.nokv.fsmeta.exec.support.Attempts;
 import io.nokv.fsmeta.exec.support.Topic;

@@ -1,12 +1,12 @@
 package io.nokv.fsmeta.exec.change;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileType;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Operation;
-import io.nokv.fsmeta.exec.read.PosixAcl;
 import io.nokv.fsmeta.record.Inodes;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.read;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
@@ -53,6 +54,6 @@ public final class AclMismatches {
         byte[] value = NamespaceReads.decoded(key, row, XattrRecord::decode).value();
         int mode = reads.getAttr(inode).mode();
         PosixAcl acl = PosixAcl.stored(value);
-        return !(acl == null ? PosixAcl.enforced(reads, value, mode) : acl).agreesWith(mode);
+        return !(acl == null ? EnforcedAcls.enforced(reads, value, mode) : acl).agreesWith(mode);
     }
 }

@@ -366,7 +366,8 @@ public class NamespaceReads {
         byte[] row = key == null ? null : view.get(key);
         byte[] value = row == null
                 ? null
-                : PosixAcl.effective(this, name, decoded(key, row, XattrRecord::decode).value(), () -> getAttr(inode));
+                : EnforcedAcls.effective(this, name, decoded(key, row, XattrRecord::decode).value(),
+                        () -> getAttr(inode));
         if (value == null) {
             throw inode(inode) == null ? noInode(inode) : noXattr(inode, name);
         }
@@ -380,7 +381,7 @@ public class NamespaceReads {
         }
         List<Xattr> shown = new ArrayList<>();
         for (Xattr stored : storedXattrs(inode)) {
-            byte[] value = PosixAcl.effective(this, stored.name(), stored.value(), () -> getAttr(inode));
+            byte[] value = EnforcedAcls.effective(this, stored.name(), stored.value(), () -> getAttr(inode));
             if (value != null) {
                 shown.add(new Xattr(stored.name(), value));
             }

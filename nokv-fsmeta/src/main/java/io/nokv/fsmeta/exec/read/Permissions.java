@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.exec.read;
 
+import io.nokv.fsmeta.acl.PosixAcl;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.FileType;
@@ -104,7 +105,7 @@ public final class Permissions {
         byte[] row = reads.view.get(key);
         return row == null
                 ? null
-                : PosixAcl.effective(reads, PosixAcl.ACCESS,
+                : EnforcedAcls.effective(reads, PosixAcl.ACCESS,
                         NamespaceReads.decoded(key, row, XattrRecord::decode).value(), () -> of);
     }
 

@@ -69,7 +69,7 @@ public final class TreeListing {
                 int at = i * names.size() + j;
                 byte[] value = rows.get(at) == null
                         ? null
-                        : PosixAcl.effective(reads, names.get(j),
+                        : EnforcedAcls.effective(reads, names.get(j),
                                 NamespaceReads.decoded(keys.get(at), rows.get(at), XattrRecord::decode).value(),
                                 entries.get(i)::attributes);
                 if (value != null) {

@@ -42,7 +42,7 @@ public final class XattrScan extends BatchedRows<InodeXattr> {
             if (hidden != NamespaceReads.NONE && isHidden(at.inode())) {
                 continue;
             }
-            byte[] value = PosixAcl.effective(reads, at.name(),
+            byte[] value = EnforcedAcls.effective(reads, at.name(),
                     NamespaceReads.decoded(key, scan.value(), XattrRecord::decode).value(),
                     () -> reads.getAttr(at.inode()));
             if (value != null) {

@@ -25,7 +25,8 @@ class LayersTest {
             "kv", Set.of("base", "lsm", "raft", "control"),
             "proto", Set.of(),
             "fsmeta", Set.of("base", "lsm", "raft", "control", "kv", "proto"),
-            "sql", Set.of("base", "fsmeta", "jdbc")));
+            "load", Set.of("base", "fsmeta"),
+            "sql", Set.of("base", "fsmeta", "load", "jdbc")));
 
     private static final Set<String> STORES = Set.of("lsm", "raft", "control", "kv");
 

@@ -1,0 +1,150 @@
+package io.nokv.load.input;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.github.luben.zstd.ZstdInputStream;
+import java.io.BufferedInputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+
+/** An open input file. It detects the compression and the format, and provides the matching reader. */
+public final class InputFile implements AutoCloseable {
+    private static final int BUFFER_SIZE = 1 << 16;
+    private static final Pattern TABLE_NAME = Pattern.compile("(?i).*\\.[ct]sv(\\.gz|\\.zst)?");
+    /** An object in one of the first lines. A title or comment above it is then reported, and not taken for a list of paths. */
+    private static final Pattern JSON_START = Pattern.compile("(.*\\R){0,3}(\\[\\s*)?\\{\\s*(\"[^\"]*\"\\s*:|})");
+    private static final Map<Pattern, String> UNSUPPORTED = Map.of(Pattern.compile("PK\3\4"),
+            "a ZIP archive or a spreadsheet; unpack it, or save it as CSV", Pattern.compile("\u00D0\u00CF\u0011\u00E0"),
+            "a spreadsheet; save it as CSV", Pattern.compile("ORC[\\x00-\\x09\\x0E-\\x1F]"),
+            "in the ORC format; convert it to Parquet or CSV", Pattern.compile("BZh\\d1AY|\u00FD7zXZ"),
+            "compressed with bzip2 or xz; decompress it, or use gzip or zstd");
+
+    private final InputStream in;
+    private final String start;
+    private final boolean compressed;
+    private @Nullable FileChannel spooled;
+    private @Nullable RowSource rows;
+
+    /** @param raw the bytes of the file, which {@link #close} closes */
+    public InputFile(InputStream raw) {
+        try {
+            InputStream buffered = new BufferedInputStream(raw, BUFFER_SIZE);
+            String magic = peek(buffered, 4);
+            boolean gzip = magic.startsWith("\u001F\u008B");
+            compressed = gzip || magic.equals("(\u00B5/\u00FD");
+            in = !compressed
+                    ? buffered
+                    : new BufferedInputStream(gzip ? gunzip(buffered) : new ZstdInputStream(buffered), BUFFER_SIZE);
+            start = peek(in, compressed ? 8 : BUFFER_SIZE);
+        } catch (IOException e) {
+            throw new InputException(TextLines.describe(e), e);
+        }
+    }
+
+    /** The JDK reads a further member of a gzip file only if bytes are available at once, which a pipe does not guarantee. */
+    private static InputStream gunzip(InputStream in) throws IOException {
+        return new GZIPInputStream(new FilterInputStream(in) {
+            @Override
+            public int available() {
+                return 1;
+            }
+        }, BUFFER_SIZE);
+    }
+
+    private static String peek(InputStream in, int count) throws IOException {
+        in.mark(count);
+        byte[] bytes = in.readNBytes(count);
+        in.reset();
+        return new String(bytes, ISO_8859_1);
+    }
+
+    /** Returns whether the file is the manifest of an S3 Inventory. */
+    public boolean isInventoryManifest() {
+        return start.replace("\u00EF\u00BB\u00BF", "").stripLeading().startsWith("{")
+                && start.contains("\"sourceBucket\"")
+                && (start.contains("\"fileFormat\"") || start.contains("\"files\""));
+    }
+
+    public boolean isParquet() {
+        return start.startsWith("PAR1") && (start.length() == 4 || start.charAt(4) < ' ' || start.charAt(4) > '~');
+    }
+
+    /** Returns the decompressed bytes. */
+    public InputStream stream() {
+        return in;
+    }
+
+    /**
+     * Returns the reader of the file. Call it at most once.
+     *
+     * @param name the file name, whose extension tells a table with one column from a plain list
+     * @param file the same bytes with random access, or null. Without it a Parquet file is copied to {@code scratch}.
+     */
+    public RowSource rows(String name, @Nullable FileChannel file, InputOptions options, KnownColumns known,
+            TempDirectory scratch) {
+        try {
+            InputFormat format = options.format();
+            boolean parquet = isParquet();
+            if (format == InputFormat.PARQUET
+                    || (parquet && (format == InputFormat.AUTO || format == InputFormat.S3_INVENTORY))) {
+                if (file == null || compressed) {
+                    spooled = scratch.copy(in);
+                    rows = new ParquetRows(spooled);
+                } else {
+                    rows = new ParquetRows(file);
+                }
+                return rows;
+            }
+            UNSUPPORTED.forEach((magic, description) -> {
+                if (magic.matcher(start).lookingAt()) {
+                    throw new InputException("the file is " + description);
+                }
+            });
+            if (parquet) {
+                throw new InputException("the file is in the Parquet format, not " + format.label());
+            }
+            rows = text(TextLines.open(in, options), name, options, known);
+            return rows;
+        } catch (IOException e) {
+            throw new InputException(TextLines.describe(e), e);
+        }
+    }
+
+    private static RowSource text(TextLines lines, String name, InputOptions given, KnownColumns known) {
+        InputFormat format = given.format();
+        InputOptions options = format == InputFormat.HDFS ? DelimitedRows.forHdfs(lines, given) : given;
+        String printf = options.printf();
+        boolean detect = format == InputFormat.AUTO && options.delimiter() == null;
+        if (printf != null) {
+            return new FindRows(lines, printf);
+        }
+        if (format == InputFormat.JSONL || (detect && JSON_START.matcher(lines.start()).lookingAt())) {
+            return new JsonRows(lines);
+        }
+        if (format == InputFormat.LIST || (detect && ListRows.isNulTerminated(lines))) {
+            return new ListRows(lines, options);
+        }
+        if (format == InputFormat.S3_INVENTORY && options.columns().isEmpty()) {
+            throw new InputException("a CSV file of an S3 Inventory has no header; load its manifest.json, or pass the"
+                    + " manifest's fileSchema, as in " + options.example("columns", "Bucket,Key,Size"));
+        }
+        DelimitedLayout layout = DelimitedLayout.detect(lines, options, known,
+                !detect || TABLE_NAME.matcher(name).matches());
+        return layout == null ? new ListRows(lines, options) : new DelimitedRows(lines, layout, options);
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (InputStream _ = in; FileChannel _ = spooled) {
+            if (rows != null) {
+                rows.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.nokv.load.input;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A sequence of rows with named columns. */
+public interface RowSource extends AutoCloseable {
+    int MAX_COLUMNS = 10_000;
+
+    InputFormat format();
+
+    /** Returns the column names. In JSON Lines the list grows when a row has a new field. */
+    List<String> columns();
+
+    /**
+     * Returns the next row, or null at the end.
+     *
+     * @throws InputException if the rest of the input is unreadable
+     */
+    @Nullable
+    Row next();
+
+    /** Returns whether the text of the file writes backslashes and invalid UTF-8 as {@code \xNN}. */
+    default boolean hasEscapes() {
+        return false;
+    }
+
+    /** Returns whether a comma in a number may be a decimal separator. */
+    default boolean mayHaveDecimalCommas() {
+        return false;
+    }
+
+    /** Returns messages about lines that were skipped, such as a title. */
+    default List<String> notices() {
+        return List.of();
+    }
+
+    /** Releases the reader's resources. The caller closes the stream or file. */
+    @Override
+    default void close() {}
+}

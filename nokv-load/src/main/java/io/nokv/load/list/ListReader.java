@@ -1,0 +1,148 @@
+package io.nokv.load.list;
+
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.load.input.Cells;
+import io.nokv.load.input.InputFormat;
+import io.nokv.load.input.InputOptions;
+import io.nokv.load.input.KnownColumns;
+import io.nokv.load.input.Row;
+import io.nokv.load.input.RowSource;
+import io.nokv.load.list.ColumnMapping.Column;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Reads the rows of one or more files into a {@link PathList}. */
+public final class ListReader {
+    private static final int SAMPLE_ROWS = 1_000;
+    private static final long MAX_SAMPLE_CHARS = 4 << 20;
+    /** Fields whose names are also common for labels, as in "type: cat" or "mode: train". */
+    private static final Set<PathField> AMBIGUOUS_NAMES = Set.of(PathField.TYPE, PathField.MODE, PathField.UID,
+            PathField.TARGET, PathField.LAST, PathField.CHECKSUM, PathField.LOCATION);
+
+    private final PathList list;
+    private final String defaultMount;
+    private final Runnable onRow;
+    private long rows;
+    private long obsoleteRows;
+    private long truncatedAt;
+
+    /**
+     * @param defaultMount the mount of rows that name none
+     * @param onRow is called for each row; it may throw to end the work
+     */
+    public ListReader(PathList list, String defaultMount, Runnable onRow) {
+        this.list = list;
+        this.defaultMount = defaultMount;
+        this.onRow = onRow;
+    }
+
+    /** Returns the column names by which the header of a list is found. */
+    public static KnownColumns knownColumns(InputOptions options) {
+        return cells -> ColumnMapping.isHeader(cells, options);
+    }
+
+    /** Returns the number of rows read, including rejected ones. */
+    public long rows() {
+        return rows;
+    }
+
+    /** Returns the line at which an export ended although it announced more lines, or 0. */
+    public long truncatedAt() {
+        return truncatedAt;
+    }
+
+    /** Reads all rows of one file. Its name is for messages, and is empty if there is only one file. */
+    public void read(RowSource source, String name, InputOptions options) {
+        List<Row> sample = sample(source);
+        if (sample.isEmpty()) {
+            return;
+        }
+        ColumnMapping mapping = new ColumnMapping(source, options, sample);
+        EntryParser parser = new EntryParser(source, mapping, options, sample);
+        String label = (name.isEmpty() ? "" : name + ", ")
+                + (source.format() == InputFormat.PARQUET ? "row " : "line ");
+        int index = list.addSource(label);
+        long lastLine = 0;
+        Iterator<Row> sampled = sample.iterator();
+        for (Row row = sampled.next(); row != null; row = sampled.hasNext() ? sampled.next() : source.next()) {
+            lastLine = row.line();
+            rows++;
+            onRow.run();
+            add(row, parser, index, label, options);
+        }
+        truncatedAt = parser.expectsMore ? lastLine : truncatedAt;
+        source.notices().forEach(list::addNotice);
+        declareColumns(mapping);
+        if (parser.assumedUtc()) {
+            list.addNotice(
+                    "times without a zone are read as UTC; " + options.name("time_zone") + " selects another zone");
+        }
+    }
+
+    private static List<Row> sample(RowSource source) {
+        List<Row> sample = new ArrayList<>();
+        long chars = 0;
+        while (sample.size() < SAMPLE_ROWS && chars < MAX_SAMPLE_CHARS) {
+            Row row = source.next();
+            if (row == null) {
+                break;
+            }
+            sample.add(row);
+            chars += row.values().size()
+                    + row.values().stream().filter(Objects::nonNull).mapToLong(value -> Cells.text(value).length())
+                            .sum();
+        }
+        return sample;
+    }
+
+    private void add(Row row, EntryParser parser, int source, String label, InputOptions options) {
+        if (row.error() != null) {
+            list.reject(new Rejection(Rejection.Kind.MALFORMED, label + row.line(), "", row.error()));
+            return;
+        }
+        try {
+            PathEntry entry = parser.parse(row);
+            if (parser.obsolete) {
+                obsoleteRows++;
+                return;
+            }
+            entry.source = source;
+            entry.line = row.line();
+            list.add(parser.mount == null ? defaultMount : parser.mount, entry);
+        } catch (InvalidValue e) {
+            Column column = parser.column;
+            String place = label + row.line() + (column == null ? "" : ", column \"" + column.name() + "\"");
+            String hint = column != null && column.field() != null && AMBIGUOUS_NAMES.contains(column.field())
+                    ? "; to load the column as an attribute, use "
+                            + options.example("map", "user." + column.field().label() + "=" + column.name())
+                    : "";
+            String path = parser.path == null ? "" : NameEscapes.escape(Cells.bytes(parser.path));
+            list.reject(new Rejection(e.kind, place, path, e.getMessage() + hint));
+        }
+    }
+
+    private void declareColumns(ColumnMapping mapping) {
+        for (Column column : mapping.columns()) {
+            if (column.attribute() != null) {
+                list.addAttributeColumn(column.attribute());
+            } else if (column.field() == PathField.XATTRS) {
+                list.setHasAllXattrs();
+            }
+        }
+        String description = mapping.describe();
+        if (description != null) {
+            list.addNotice(description);
+        }
+    }
+
+    /** Ends the input and checks the list. */
+    public void finish() {
+        if (obsoleteRows > 0) {
+            list.addNotice("skipped old versions and delete markers: " + obsoleteRows);
+        }
+        list.check();
+    }
+}

@@ -1,0 +1,122 @@
+package io.nokv.load.list;
+
+import io.nokv.fsmeta.api.FileType;
+import io.nokv.load.input.Cells;
+import io.nokv.load.input.InputOptions;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A parser for file types and permissions. The field {@code mode} is decimal, as in SQL, unless its values show that they are octal. */
+final class ModeValues {
+    private static final int PERMISSION_BITS = 07777;
+    private static final Pattern SYMBOLIC = Pattern
+            .compile("([-dlpscb]?)([-r][-w][-xsS][-r][-w][-xsS][-r][-w][-xtT])[+.@]?");
+    private static final Pattern OCTAL = Pattern.compile("(0o)?[0-7]{1,7}");
+    /** Values such as 644 and 100755. Read as decimal they would be modes that nobody uses. */
+    private static final Pattern CLEARLY_OCTAL = Pattern.compile("[67][0-7][0-7]|555|1[02][0-7]{4}");
+
+    private final InputOptions options;
+    private final boolean octal;
+    /** The latest valid text and its meaning. Most rows of a list repeat the mode of the previous row. */
+    private @Nullable Parsed latest;
+
+    private record Parsed(String text, boolean alwaysOctal, long mode, @Nullable FileType type) {}
+
+    /** @param sample the first values of the column {@code mode} */
+    ModeValues(InputOptions options, List<Object> sample) {
+        this.options = options;
+        List<String> texts = sample.stream().filter(value -> !(value instanceof Number))
+                .map(value -> Cells.text(value).strip()).toList();
+        this.octal = texts.stream().anyMatch(CLEARLY_OCTAL.asMatchPredicate())
+                && texts.stream().noneMatch(text -> text.contains("8") || text.contains("9"));
+    }
+
+    static FileType type(Object value) {
+        FileType type = typeOf(Cells.text(value).strip().toLowerCase(Locale.ROOT));
+        if (type == null) {
+            throw InvalidValue.expected("one of " + Arrays.toString(FileType.values()), value);
+        }
+        return type;
+    }
+
+    private static @Nullable FileType typeOf(String name) {
+        return switch (name) {
+            case "file", "f", "-", "regular", "regular file", "regular empty file" -> FileType.FILE;
+            case "directory", "d", "dir", "folder" -> FileType.DIRECTORY;
+            case "symlink", "l", "link", "symbolic link" -> FileType.SYMLINK;
+            case "fifo", "p" -> FileType.FIFO;
+            case "socket", "s" -> FileType.SOCKET;
+            case "char_device", "c", "character special file" -> FileType.CHAR_DEVICE;
+            case "block_device", "b", "block special file" -> FileType.BLOCK_DEVICE;
+            default -> null;
+        };
+    }
+
+    /**
+     * Sets the mode of an entry, and returns the type that the value includes, or null.
+     *
+     * @param alwaysOctal whether the value is of the field {@code permissions}
+     */
+    @Nullable
+    FileType read(Object value, boolean alwaysOctal, PathEntry entry) {
+        String text = Cells.text(value).strip();
+        if (value instanceof Number) {
+            return parse(value, text, alwaysOctal, entry);
+        }
+        Parsed parsed = latest;
+        if (parsed == null || parsed.alwaysOctal != alwaysOctal || !parsed.text.equals(text)) {
+            FileType type = parse(value, text, alwaysOctal, entry);
+            parsed = new Parsed(text, alwaysOctal, entry.get(PathField.MODE, 0), type);
+            latest = parsed;
+        }
+        entry.set(PathField.MODE, parsed.mode);
+        return parsed.type;
+    }
+
+    private @Nullable FileType parse(Object value, String text, boolean alwaysOctal, PathEntry entry) {
+        Matcher symbolic = SYMBOLIC.matcher(text);
+        if (symbolic.matches()) {
+            entry.set(PathField.MODE, bits(symbolic.group(2)));
+            return typeOf(symbolic.group(1));
+        }
+        boolean written = !(value instanceof Number);
+        long mode;
+        if (alwaysOctal || (written && (octal || text.startsWith("0")))) {
+            if (!OCTAL.matcher(text).matches()) {
+                throw InvalidValue.expected("permissions such as 0644 or rw-r--r--", value);
+            }
+            mode = Long.parseLong(text.replace("o", ""), 8);
+        } else if (written && CLEARLY_OCTAL.matcher(text).matches()) {
+            throw new InvalidValue(
+                    Cells.show(value) + " looks octal, but other values of the column are decimal; write 0"
+                            + text + ", or use " + options.example("map", "permissions=mode"));
+        } else {
+            mode = NumberValues.integer(value, 0, 0177777, false);
+        }
+        entry.set(PathField.MODE, mode & PERMISSION_BITS);
+        int typeBits = (int) (mode >>> 12);
+        FileType type = typeBits < 16 ? typeOf(String.valueOf("?pc?d?b?f?l?s???".charAt(typeBits))) : null;
+        if (typeBits != 0 && type == null) {
+            throw InvalidValue.expected("a mode with the bits of a known file type", value);
+        }
+        return type;
+    }
+
+    private static long bits(String symbols) {
+        long mode = 0;
+        for (int i = 0; i < 9; i++) {
+            char c = symbols.charAt(i);
+            if (Character.isLowerCase(c)) {
+                mode |= 0400 >> i;
+            }
+            if ("sStT".indexOf(c) >= 0) {
+                mode |= 04000 >> (i / 3);
+            }
+        }
+        return mode;
+    }
+}

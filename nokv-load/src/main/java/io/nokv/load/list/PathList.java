@@ -1,0 +1,185 @@
+package io.nokv.load.list;
+
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.fsmeta.api.XattrName;
+import io.nokv.load.input.InputException;
+import io.nokv.load.input.TempDirectory;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/** A list of paths of any size. Add entries in any order, call {@link #check}, and then read them in tree order. */
+public final class PathList implements AutoCloseable {
+    /** The default size of the sort buffer. A list with inode numbers uses two. */
+    public static final int SORT_BYTES = 32 << 20;
+
+    private static final int MAX_MOUNTS = 1 << 16;
+
+    private final ExternalSorter byPath;
+    private final HardLinks links;
+    private final Consumer<Rejection> rejects;
+    private final ByteWriter buffer = new ByteWriter();
+    private final CRC32C checksum = new CRC32C();
+    private final Map<String, Integer> mounts = new LinkedHashMap<>();
+    private final List<String> sources = new ArrayList<>();
+    private final Set<XattrName> attributeColumns = new HashSet<>();
+    private final Set<String> notices = new LinkedHashSet<>();
+    private boolean hasAllXattrs;
+    private boolean hasUnreadRows;
+    private boolean hasRejectedRows;
+    private long size;
+    private @Nullable TreeCursor cursor;
+    private @Nullable PathEntry pending;
+
+    /** @param rejects receives each row that cannot be loaded; it may throw to end the work */
+    public PathList(TempDirectory scratch, int sortBytes, Consumer<Rejection> rejects) {
+        this.byPath = new ExternalSorter(scratch, sortBytes);
+        this.links = new HardLinks(new ExternalSorter(scratch, sortBytes), this::sort, this::place);
+        this.rejects = rejects;
+    }
+
+    /** Registers an input file and returns its index. The label precedes a line number in messages. */
+    int addSource(String label) {
+        sources.add(label);
+        return sources.size() - 1;
+    }
+
+    /** Adds an entry whose path a tree can hold. */
+    public void add(String mount, PathEntry entry) {
+        entry.mount = mounts.computeIfAbsent(mount, _ -> mounts.size());
+        if (entry.mount >= MAX_MOUNTS) {
+            throw new InputException(place(entry) + ": the list has more than " + MAX_MOUNTS + " mounts");
+        }
+        size++;
+        links.add(entry);
+    }
+
+    private void sort(PathEntry entry) {
+        buffer.reset();
+        entry.encodeKey(buffer);
+        int keyLength = buffer.size();
+        entry.encodeFields(buffer);
+        checksum.update(buffer.array(), 0, buffer.size());
+        byPath.add(buffer.array(), keyLength, buffer.size());
+    }
+
+    /** Reports a row that is left out. */
+    public void reject(Rejection rejection) {
+        hasUnreadRows |= rejection.kind() == Rejection.Kind.MALFORMED
+                || rejection.kind() == Rejection.Kind.INVALID_VALUE;
+        hasRejectedRows = true;
+        rejects.accept(rejection);
+    }
+
+    /** Reports an entry that contradicts another one, or the namespace. */
+    public void reject(PathEntry entry, String cause) {
+        reject(new Rejection(Rejection.Kind.CONFLICT, place(entry), entry.shownPath(), cause));
+    }
+
+    /** Ends the input, and reports the entries that contradict each other. */
+    public void check() {
+        links.finish();
+        TreeCursor checked = new TreeCursor(byPath.cursor(), this::place, this::reject);
+        size = 0;
+        while (checked.next() != null) {
+            size++;
+        }
+        if (checked.repeatedRows > 0) {
+            notices.add("skipped rows that repeat an earlier row: " + checked.repeatedRows);
+        }
+        PathEntry first = checked.firstInferredDirectory;
+        if (first != null) {
+            notices.add("paths without a type that were loaded as directories because they contain other paths: "
+                    + checked.inferredDirectories + ", the first is \"" + first.shownPath() + "\"");
+        }
+        cursor = new TreeCursor(byPath.cursor(), this::place, (_, _) -> {});
+        pending = cursor.next();
+    }
+
+    /** Passes the entries of a mount to {@code consumer}, depth first. Call it once for each of the {@link #mounts}, in their order. */
+    public void read(String mount, Consumer<PathEntry> consumer) {
+        int index = mounts.getOrDefault(mount, -1);
+        while (cursor != null && pending != null && pending.mount == index) {
+            consumer.accept(pending);
+            pending = cursor.next();
+        }
+    }
+
+    /** Passes the entries of a mount to {@code visitor} until it returns false. It reads the list from its start, independently of {@link #read}. */
+    public void scan(String mount, Predicate<PathEntry> visitor) {
+        int index = mounts.getOrDefault(mount, -1);
+        TreeCursor entries = new TreeCursor(byPath.cursor(), this::place, (_, _) -> {});
+        for (PathEntry entry = entries.next(); entry != null && entry.mount <= index; entry = entries.next()) {
+            if (entry.mount == index && !visitor.test(entry)) {
+                return;
+            }
+        }
+    }
+
+    /** Returns the file and line of an entry, or an empty string if it has none. */
+    public String place(PathEntry entry) {
+        return entry.line == 0 ? "" : sources.get(entry.source) + entry.line;
+    }
+
+    public List<String> mounts() {
+        return List.copyOf(mounts.keySet());
+    }
+
+    /** Returns the number of entries. */
+    public long size() {
+        return size;
+    }
+
+    /** Returns a text that identifies the contents, so that a repeated command recognizes its own unfinished work. */
+    public String fingerprint() {
+        return size + "-" + Long.toHexString(checksum.getValue());
+    }
+
+    /** Declares that the list has a column for an extended attribute. An entry without a value then does not have the attribute. */
+    void addAttributeColumn(XattrName name) {
+        attributeColumns.add(name);
+    }
+
+    public Set<XattrName> attributeColumns() {
+        return attributeColumns;
+    }
+
+    void setHasAllXattrs() {
+        hasAllXattrs = true;
+    }
+
+    /** Returns whether the list has the column {@code xattrs}, which holds all extended attributes of an entry. */
+    public boolean hasAllXattrs() {
+        return hasAllXattrs;
+    }
+
+    /** Returns whether a rejected row may name an entry that exists. The list then does not show what the source has lost. */
+    public boolean hasUnreadRows() {
+        // If no row was accepted, a wrong prefix is more likely than an empty source.
+        return hasUnreadRows || (hasRejectedRows && size == 0);
+    }
+
+    void addNotice(String notice) {
+        notices.add(notice);
+    }
+
+    /** Returns messages about how the input was interpreted. */
+    public List<String> notices() {
+        return List.copyOf(notices);
+    }
+
+    @Override
+    public void close() {
+        try (byPath) {
+            links.close();
+        }
+    }
+}
