@@ -32,7 +32,9 @@ public final class ServerSettings {
             Map.entry("default_transaction_isolation", "repeatable read"), Map.entry("jit", "off"),
             Map.entry("synchronous_commit", "on"), Map.entry("row_security", "on"), Map.entry("geqo", "on"),
             Map.entry("work_mem", "64MB"), Map.entry("quote_all_identifiers", "off"),
-            Map.entry("enable_seqscan", "on"), Map.entry("max_parallel_workers_per_gather", "1"),
+            Map.entry("enable_seqscan", "on"), Map.entry("enable_indexscan", "on"),
+            Map.entry("nokv.enable_lookup", "on"), Map.entry("nokv.enable_walk", "on"),
+            Map.entry("nokv.enable_totals", "on"), Map.entry("max_parallel_workers_per_gather", "1"),
             Map.entry("password_encryption", "scram-sha-256"), Map.entry("session_authorization", ""),
             Map.entry("backslash_quote", "safe_encoding"), Map.entry("tcp_keepalives_idle", "0"),
             Map.entry("nokv.dialect", "nokv"), Map.entry(SNAPSHOT, ""));

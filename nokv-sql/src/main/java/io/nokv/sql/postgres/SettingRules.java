@@ -68,9 +68,11 @@ final class SettingRules {
             case Dialect.SETTING -> Dialect.parse(text).label();
             case "statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout", "idle_session_timeout" ->
                 duration(inRange(name, text, millis(name, text), 0, Integer.MAX_VALUE));
-            // Only SERIALIZABLE defers. NoKV has no row policies, and the last three permit plans without requiring them.
+            // Only SERIALIZABLE defers. NoKV has no row policies, and the last two permit plans without requiring them.
             case Settings.READ_ONLY, "default_transaction_read_only", Settings.DEFERRABLE,
-                    "default_transaction_deferrable", "row_security", "jit", "geqo", "enable_seqscan" ->
+                    "default_transaction_deferrable", "row_security", "jit", "geqo" ->
+                onOrOff(name, text);
+            case "enable_seqscan", "enable_indexscan", "nokv.enable_lookup", "nokv.enable_walk", "nokv.enable_totals" ->
                 onOrOff(name, text);
             case Settings.ISOLATION, "default_transaction_isolation" -> isolation(name, text);
             case "client_min_messages" -> oneOf(name, text.equalsIgnoreCase("debug") ? "debug2" : text, "debug5",
