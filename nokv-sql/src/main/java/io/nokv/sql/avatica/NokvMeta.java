@@ -11,10 +11,11 @@ import io.nokv.sql.api.SqlCatalog;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlResult;
 import io.nokv.sql.api.SqlSession;
-import io.nokv.sql.catalog.ServerSettings;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.limit.SharedLimit;
+import io.nokv.sql.setting.SettingRegistry;
 import io.nokv.sql.type.Dialect;
+import java.security.Signature;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -210,7 +211,7 @@ public final class NokvMeta extends MetadataCalls implements AutoCloseable {
                     open.zone()).withMaxStalenessMillis(open.maxStalenessMillis()));
             if (open.dialect() != Dialect.NOKV || !open.snapshot().isEmpty()) {
                 session.setSettings(
-                        Map.of(Dialect.SETTING, open.dialect().label(), ServerSettings.SNAPSHOT, open.snapshot()));
+                        Map.of(Dialect.SETTING, open.dialect().label(), SettingRegistry.SNAPSHOT, open.snapshot()));
             }
             if (!open.snapshot().isEmpty()) {
                 // The first query resolves the snapshot, so a wrong name fails the connection attempt.

@@ -4,15 +4,15 @@ import io.nokv.base.port.Clock;
 import io.nokv.base.system.WaitFree;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.sql.api.SqlEngine;
-import io.nokv.sql.catalog.ServerSettings;
 import io.nokv.sql.dataset.VersionNames;
 import io.nokv.sql.exec.VersionTime;
+import io.nokv.sql.setting.SettingRegistry;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The version to which the setting {@value #SETTING} pins a session. It is resolved once, so a label that moves does not move the session. */
 final class SnapshotPin {
-    static final String SETTING = ServerSettings.SNAPSHOT;
+    static final String SETTING = SettingRegistry.SNAPSHOT;
 
     private String name = "";
     private @Nullable Long version;

@@ -5,7 +5,6 @@ import io.nokv.fsmeta.api.Privilege;
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.catalog.IndexDefinition;
-import io.nokv.sql.catalog.ServerSettings;
 import io.nokv.sql.catalog.StoredViewDefinitions;
 import io.nokv.sql.catalog.SystemTable;
 import io.nokv.sql.catalog.TempDefinitions;
@@ -13,6 +12,8 @@ import io.nokv.sql.catalog.ViewDefinition;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.expr.Frame;
+import io.nokv.sql.setting.Setting;
+import io.nokv.sql.setting.SettingRegistry;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -187,7 +188,8 @@ final class CatalogSnapshot {
         if (value == null && key.equals("timezone")) {
             return execution.zone().getId().equals("Z") ? "UTC" : execution.zone().getId();
         }
-        return value != null ? value : ServerSettings.find(name);
+        Setting setting = SettingRegistry.find(key);
+        return value == null && setting != null ? setting.initial() : value;
     }
 
     /** Changes a setting of the session, and returns the new value. */

@@ -2,8 +2,8 @@ package io.nokv.sql.pgcatalog;
 
 import io.nokv.fsmeta.api.User;
 import io.nokv.sql.api.Backend;
-import io.nokv.sql.catalog.ServerSettings;
 import io.nokv.sql.pgcatalog.CatalogSnapshot.Role;
+import io.nokv.sql.setting.SettingRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -85,10 +85,12 @@ final class ServerRows {
     }
 
     private static void settings(CatalogSnapshot catalog, SystemRows rows) {
-        ServerSettings.values().forEach((name, initial) -> {
+        SettingRegistry.all().forEach(setting -> {
+            String name = setting.label();
+            String initial = setting.initial();
             String value = catalog.setting(name);
             rows.add().set("name", name).set("setting", value)
-                    .set("context", ServerSettings.fixed().containsKey(name) ? "internal" : "user")
+                    .set("context", setting.rule() == null ? "internal" : "user")
                     .set("vartype", initial.equals("on") || initial.equals("off") ? "bool" : "string")
                     .set("source", value == null || value.equals(initial) ? "default" : "session")
                     .set("boot_val", initial).set("reset_val", initial).set("pending_restart", false);

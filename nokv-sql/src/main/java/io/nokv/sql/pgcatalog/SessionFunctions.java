@@ -10,9 +10,9 @@ import static io.nokv.sql.api.Column.Type.TIMESTAMP;
 
 import io.nokv.sql.api.Backend;
 import io.nokv.sql.api.Column;
-import io.nokv.sql.catalog.ServerSettings;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.pgcatalog.CatalogFunctions.Arguments;
+import io.nokv.sql.setting.SettingRegistry;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -23,8 +23,8 @@ final class SessionFunctions {
     private SessionFunctions() {}
 
     static void register(CatalogFunctions into) {
-        String product = "NoKV " + ServerSettings.PRODUCT_VERSION;
-        String postgres = "PostgreSQL " + ServerSettings.POSTGRES_VERSION + " (" + product + ")";
+        String product = "NoKV " + SettingRegistry.PRODUCT_VERSION;
+        String postgres = "PostgreSQL " + SettingRegistry.POSTGRES_VERSION + " (" + product + ")";
         // Clients of PostgreSQL parse this text.
         into.add("version", TEXT, List.of(), (catalog, _) -> catalog.execution().isOfPostgres() ? postgres : product);
         into.add("pg_version", TEXT, List.of(), (_, _) -> postgres);

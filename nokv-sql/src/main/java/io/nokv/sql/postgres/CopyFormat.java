@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.expr.DataTypes;
+import io.nokv.sql.setting.SettingRules;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Locale;

@@ -5,6 +5,7 @@ import io.nokv.sql.api.PreparedSql;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.setting.Settings;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -10,6 +10,8 @@ import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.SqlSession;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.setting.SettingRules;
+import io.nokv.sql.setting.Settings;
 import io.nokv.sql.type.Dialect;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

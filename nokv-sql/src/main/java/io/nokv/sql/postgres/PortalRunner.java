@@ -11,6 +11,7 @@ import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.setting.Settings;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -17,6 +17,7 @@ import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
+import io.nokv.sql.setting.Settings;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

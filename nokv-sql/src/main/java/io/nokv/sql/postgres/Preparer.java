@@ -12,6 +12,7 @@ import io.nokv.sql.parse.CopyStatement;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
 import io.nokv.sql.parse.syntax.StatementParser;
+import io.nokv.sql.setting.Settings;
 import io.nokv.sql.type.DataType;
 import java.util.Arrays;
 import java.util.List;

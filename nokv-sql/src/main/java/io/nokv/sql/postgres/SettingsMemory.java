@@ -2,6 +2,7 @@ package io.nokv.sql.postgres;
 
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.limit.SessionMemory;
+import io.nokv.sql.setting.Settings;
 
 /** The memory of a session's settings and savepoints. Each savepoint keeps the settings that were in effect. Not thread-safe. */
 final class SettingsMemory {

@@ -5,6 +5,8 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.limit.SessionMemory;
 import io.nokv.sql.parse.CursorStatement;
 import io.nokv.sql.parse.SessionCommand;
+import io.nokv.sql.setting.SettingRules;
+import io.nokv.sql.setting.Settings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -478,8 +480,7 @@ final class Transaction {
         } else if (Settings.isMode(name)) {
             throw SqlState.NOT_SUPPORTED.failure("parameter \"" + name + "\" cannot be reset");
         } else {
-            SettingRules.requireChangeable(name, settings.current.get(name));
-            next = settings.current.withValueOf(name, initial);
+            next = settings.current.reset(name, initial);
         }
         memory.grow(next, savepointBytes());
         if (Settings.isMode(name)) {

@@ -1,10 +1,7 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.setting;
 
 import io.nokv.jdbc.lexer.SqlLexer;
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.catalog.ServerSettings;
-import io.nokv.sql.parse.CopyStatement;
-import io.nokv.sql.type.Dialect;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The rules for the values of settings. A value is accepted only if NoKV honours it. A value that PostgreSQL rejects fails with 22023, and one
- * that only NoKV rejects fails with 0A000. A setting without a rule is read-only.
- */
-final class SettingRules {
+/** The parsers for the values of settings. A value that PostgreSQL rejects fails with 22023, and one that only NoKV rejects fails with 0A000. */
+public final class SettingRules {
     private static final List<Map.Entry<String, Long>> TIME_UNITS = List.of(Map.entry("d", 86_400_000L),
             Map.entry("h", 3_600_000L), Map.entry("min", 60_000L), Map.entry("s", 1_000L), Map.entry("ms", 1L));
     /** Entries of a search path that mean the session's tables. Tools send PostgreSQL's default path without being asked to. */
@@ -41,16 +35,16 @@ final class SettingRules {
     private static String identifier(String name) {
         SqlLexer lexer = new SqlLexer(name);
         boolean plain = lexer.next() == SqlLexer.Kind.WORD && lexer.text().equals(name.toLowerCase(Locale.ROOT));
-        return plain ? name : CopyStatement.quoted(name);
+        return plain ? name : '"' + name.replace("\"", "\"\"") + '"';
     }
 
     /** Splits a value that was given as one text into the elements that SET would have written. */
-    static List<String> split(String name, String value) {
+    public static List<String> split(String name, String value) {
         return name.equals("search_path") ? names(value) : List.of(value);
     }
 
     /** Splits a comma-separated list of identifiers, and removes their quotes. */
-    static List<String> names(String list) {
+    public static List<String> names(String list) {
         List<String> names = new ArrayList<>();
         for (String entry : list.split(",", -1)) {
             String name = entry.strip();
@@ -61,60 +55,24 @@ final class SettingRules {
         return names;
     }
 
-    /** Validates a value, and returns it as SHOW prints it. */
-    static String canonical(String name, String text, String current) {
-        return switch (name) {
-            case "application_name", ServerSettings.SNAPSHOT -> text;
-            case Dialect.SETTING -> Dialect.parse(text).label();
-            case "statement_timeout", "lock_timeout", "idle_in_transaction_session_timeout", "idle_session_timeout" ->
-                duration(inRange(name, text, millis(name, text), 0, Integer.MAX_VALUE));
-            // Only SERIALIZABLE defers. NoKV has no row policies, and the last two permit plans without requiring them.
-            case Settings.READ_ONLY, "default_transaction_read_only", Settings.DEFERRABLE,
-                    "default_transaction_deferrable", "row_security", "jit", "geqo" ->
-                onOrOff(name, text);
-            case "enable_seqscan", "enable_indexscan", "nokv.enable_lookup", "nokv.enable_walk", "nokv.enable_totals" ->
-                onOrOff(name, text);
-            case Settings.ISOLATION, "default_transaction_isolation" -> isolation(name, text);
-            case "client_min_messages" -> oneOf(name, text.equalsIgnoreCase("debug") ? "debug2" : text, "debug5",
-                    "debug4", "debug3", "debug2", "debug1", "log", "info", "notice", "warning", "error");
-            // Every commit is durable and visible on all nodes, which satisfies each level.
-            case "synchronous_commit" -> bool(text) != null
-                    ? onOrOff(name, text)
-                    : oneOf(name, text, "local", "remote_write", "remote_apply");
-            case "max_parallel_workers_per_gather" -> Long.toString(integer(name, text, 0, 1_024));
-            // These have no effect. Floating-point numbers are always printed in their shortest exact form.
-            case "extra_float_digits" -> Long.toString(integer(name, text, -15, 3));
-            case "work_mem" -> matching(name, text, "\\d{1,10} *([kMGT]?B)?");
-            case "tcp_keepalives_idle" -> matching(name, text, "\\d{1,10} *(ms|s|min|h|d)?");
-            case "quote_all_identifiers" -> onOrOff(name, text);
-            case "password_encryption" -> oneOf(name, text, "md5", "scram-sha-256");
-            case "datestyle" -> dateStyle(text, current);
-            case "search_path" -> searchPath(text);
-            case "client_encoding" -> encoding(name, text);
-            case "standard_conforming_strings" -> only(name, onOrOff(name, text), current);
-            case "backslash_quote" -> bool(text) == null
-                    ? oneOf(name, text, "safe_encoding")
-                    : only(name, onOrOff(name, text), "on");
-            case "bytea_output" -> only(name, oneOf(name, text, "hex", "escape"), current);
-            case "intervalstyle" ->
-                only(name, oneOf(name, text, "postgres", "postgres_verbose", "sql_standard", "iso_8601"), current);
-            case "session_authorization", "role" -> only(name, text, current);
-            default -> throw cannotChange(name);
-        };
+    static String timeout(String name, String text) {
+        return duration(inRange(name, text, millis(name, text), 0, Integer.MAX_VALUE));
     }
 
-    /** Fails with 55P02 for a read-only setting. */
-    static void requireChangeable(String name, String current) {
-        if (!name.equals("timezone")) {
-            canonical(name, current, current);
-        }
+    static String messageLevel(String name, String text) {
+        return oneOf(name, text.equalsIgnoreCase("debug") ? "debug2" : text, "debug5", "debug4", "debug3", "debug2",
+                "debug1", "log", "info", "notice", "warning", "error");
     }
 
-    private static SqlFailure cannotChange(String name) {
-        return new SqlFailure("55P02", "READ_ONLY_SETTING", "parameter \"" + name + "\" cannot be changed", null);
+    static String commitLevel(String name, String text) {
+        return bool(text) != null ? onOrOff(name, text) : oneOf(name, text, "local", "remote_write", "remote_apply");
     }
 
-    private static String isolation(String name, String text) {
+    static String backslashQuote(String name, String text) {
+        return bool(text) == null ? oneOf(name, text, "safe_encoding") : only(name, onOrOff(name, text), "on");
+    }
+
+    static String isolation(String name, String text) {
         String level = oneOf(name, text, "serializable", "repeatable read", "read committed", "read uncommitted");
         if (level.equals("serializable")) {
             throw unsupported(name, level, "repeatable read");
@@ -122,7 +80,7 @@ final class SettingRules {
         return level;
     }
 
-    private static String matching(String name, String text, String regex) {
+    static String matching(String name, String text, String regex) {
         if (!text.matches(regex)) {
             throw invalid(name, text);
         }
@@ -130,7 +88,7 @@ final class SettingRules {
     }
 
     /** The field order has no effect on ISO dates, which are the only ones that NoKV reads. */
-    private static String dateStyle(String text, String current) {
+    static String dateStyle(String text, String current) {
         String order = current.substring("ISO, ".length());
         for (String part : text.toUpperCase(Locale.ROOT).split(",", -1)) {
             order = switch (part.strip()) {
@@ -146,7 +104,7 @@ final class SettingRules {
     }
 
     /** Unqualified names always resolve in the schema nokv, so no schema with other tables may precede it. As in PostgreSQL, unknown schemas are skipped. */
-    private static String searchPath(String text) {
+    static String searchPath(String text) {
         if (names(text).stream().takeWhile(schema -> !OWN_SCHEMA.contains(schema))
                 .anyMatch(QUALIFIED_SCHEMAS::contains)) {
             throw unsupported("search_path", text, "nokv, and qualify the tables of other schemas");
@@ -155,7 +113,7 @@ final class SettingRules {
     }
 
     /** SQL_ASCII means that the server does not convert. */
-    private static String encoding(String name, String text) {
+    static String encoding(String name, String text) {
         StringBuilder plain = new StringBuilder();
         text.toLowerCase(Locale.ROOT).chars().filter(Character::isLetterOrDigit).forEach(plain::appendCodePoint);
         return switch (plain.toString()) {
@@ -165,14 +123,14 @@ final class SettingRules {
         };
     }
 
-    private static String only(String name, String text, String supported) {
+    static String only(String name, String text, String supported) {
         if (!text.equals(supported)) {
             throw unsupported(name, text, supported);
         }
         return text;
     }
 
-    private static String oneOf(String name, String text, String... choices) {
+    static String oneOf(String name, String text, String... choices) {
         String choice = text.toLowerCase(Locale.ROOT);
         if (!List.of(choices).contains(choice)) {
             throw invalid(name, text);
@@ -180,7 +138,7 @@ final class SettingRules {
         return choice;
     }
 
-    private static String onOrOff(String name, String text) {
+    static String onOrOff(String name, String text) {
         Boolean value = bool(text);
         if (value == null) {
             throw invalid(name, text);
@@ -197,7 +155,7 @@ final class SettingRules {
         };
     }
 
-    private static long integer(String name, String text, long min, long max) {
+    static long integer(String name, String text, long min, long max) {
         return inRange(name, text, (long) Math.rint(number(name, text, text)), min, max);
     }
 
@@ -240,7 +198,7 @@ final class SettingRules {
         return millis == 0 ? "0" : (millis / unit.getValue()) + unit.getKey();
     }
 
-    static SqlFailure unsupported(String name, String text, String supported) {
+    public static SqlFailure unsupported(String name, String text, String supported) {
         return new SqlFailure("0A000", "NOT_SUPPORTED", name + " cannot be set to \"" + text + "\"; use " + supported,
                 null);
     }

@@ -1,4 +1,4 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.setting;
 
 import io.nokv.sql.api.SqlFailure;
 import java.time.ZoneId;

@@ -1,35 +1,23 @@
-package io.nokv.sql.postgres;
+package io.nokv.sql.setting;
 
 import io.nokv.sql.api.SqlFailure;
-import io.nokv.sql.catalog.ServerSettings;
 import io.nokv.sql.type.Dialect;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 
 /**
- * An immutable snapshot of a session's settings, including the modes of its transaction. {@link Transaction} restores an earlier snapshot to
- * undo a change. Names are in lower case.
+ * An immutable snapshot of a session's settings, including the modes of its transaction. A rollback restores an earlier
+ * snapshot. Names are in lower case.
  */
-final class Settings {
-    static final String READ_ONLY = "transaction_read_only";
-    static final String DEFERRABLE = "transaction_deferrable";
-    static final String ISOLATION = "transaction_isolation";
-
-    /** The settings that ParameterStatus reports. */
-    private static final List<String> REPORTED = List.of("application_name", "client_encoding", "datestyle",
-            "default_transaction_read_only", "in_hot_standby", "integer_datetimes", "intervalstyle", "is_superuser",
-            "server_encoding", "server_version", "session_authorization", "standard_conforming_strings", "timezone");
-
-    /** The names as PostgreSQL spells them. */
-    private static final Map<String, String> LABELS = ServerSettings.values().keySet().stream()
-            .collect(Collectors.toMap(name -> name.toLowerCase(Locale.ROOT), name -> name));
+public final class Settings {
+    public static final String READ_ONLY = "transaction_read_only";
+    public static final String DEFERRABLE = "transaction_deferrable";
+    public static final String ISOLATION = "transaction_isolation";
 
     /** Has no dialect until one is chosen, because choosing {@code nokv} changes the meaning of LIKE. */
     private final Map<String, String> values;
@@ -55,9 +43,9 @@ final class Settings {
     }
 
     /** Returns the settings of a session before the startup message is applied. */
-    static Settings defaults(String user, long timeoutMillis) {
+    public static Settings defaults(String user, long timeoutMillis) {
         Map<String, String> values = new TreeMap<>();
-        ServerSettings.values().forEach((name, value) -> values.put(name.toLowerCase(Locale.ROOT), value));
+        SettingRegistry.all().forEach(setting -> values.put(setting.key(), setting.initial()));
         values.remove(Dialect.SETTING);
         values.put("session_authorization", user);
         values.put("statement_timeout", SettingRules.duration(timeoutMillis));
@@ -69,55 +57,64 @@ final class Settings {
      *
      * @throws SqlFailure 42704 for an unknown name
      */
-    static String key(String written) {
-        String name = written.toLowerCase(Locale.ROOT);
-        if (!LABELS.containsKey(name)) {
-            throw new SqlFailure("42704", "UNDEFINED_SETTING",
-                    "unrecognized configuration parameter \"" + written + "\"", null);
-        }
-        return name;
+    public static String key(String written) {
+        return SettingRegistry.get(written).key();
     }
 
     /** Returns the name as SHOW and ParameterStatus spell it. */
-    static String label(String name) {
-        return LABELS.get(name);
+    public static String label(String name) {
+        return SettingRegistry.get(name).label();
     }
 
     /** Returns whether the setting is a mode of the current transaction. */
-    static boolean isMode(String name) {
+    public static boolean isMode(String name) {
         return name.equals(READ_ONLY) || name.equals(DEFERRABLE) || name.equals(ISOLATION);
     }
 
     /** Returns a copy with a new value. Fails if the value is invalid or NoKV cannot honour it. */
-    Settings with(String name, List<String> written) {
+    public Settings with(String name, List<String> written) {
         String text = SettingRules.join(name, written);
         if (name.equals("timezone")) {
             TimeZones.Zone parsed = TimeZones.parse(text);
             return new Settings(copyWith(name, parsed.name()), isolation, parsed.id());
         }
-        return put(name, SettingRules.canonical(name, text, get(name)));
+        return put(name, ruleOf(name).canonical(name, text, get(name)));
+    }
+
+    /** Returns a copy with the value that {@code initial} has. Fails with 55P02 for a read-only setting. */
+    public Settings reset(String name, Settings initial) {
+        ruleOf(name);
+        return withValueOf(name, initial);
+    }
+
+    private static Setting.Rule ruleOf(String name) {
+        Setting.Rule rule = SettingRegistry.get(name).rule();
+        if (rule == null) {
+            throw new SqlFailure("55P02", "READ_ONLY_SETTING", "parameter \"" + name + "\" cannot be changed", null);
+        }
+        return rule;
     }
 
     /** Returns a copy with the value that {@code other} has for the setting. */
-    Settings withValueOf(String name, Settings other) {
+    public Settings withValueOf(String name, Settings other) {
         return name.equals("timezone")
                 ? new Settings(copyWith(name, other.get(name)), isolation, other.zone)
                 : put(name, name.equals(ISOLATION) ? other.isolation : other.values.get(name));
     }
 
-    Settings withModesOf(Settings other) {
+    public Settings withModesOf(Settings other) {
         return withValueOf(READ_ONLY, other).withValueOf(DEFERRABLE, other).withValueOf(ISOLATION, other);
     }
 
     /** Returns the settings for a new transaction. */
-    Settings withDefaultModes() {
+    public Settings withDefaultModes() {
         return put(READ_ONLY, isStandby() ? "on" : get("default_transaction_read_only"))
                 .put(DEFERRABLE, get("default_transaction_deferrable"))
                 .put(ISOLATION, get("default_transaction_isolation"));
     }
 
     /** Returns the settings for a server that only reads. Clients use them to look for another server. */
-    Settings asStandby() {
+    public Settings asStandby() {
         return put("in_hot_standby", "on").put("default_transaction_read_only", "on");
     }
 
@@ -135,69 +132,70 @@ final class Settings {
     }
 
     /** Passes all reported settings to {@code report}. */
-    void report(BiConsumer<String, String> report) {
-        REPORTED.forEach(name -> report.accept(label(name), get(name)));
+    public void report(BiConsumer<String, String> report) {
+        SettingRegistry.all().stream().filter(Setting::reported)
+                .forEach(setting -> report.accept(setting.label(), get(setting.key())));
     }
 
     /** Passes the reported settings that differ from {@code earlier} to {@code report}. */
-    void reportChanges(Settings earlier, BiConsumer<String, String> report) {
-        for (String name : REPORTED) {
-            if (!get(name).equals(earlier.get(name))) {
-                report.accept(label(name), get(name));
+    public void reportChanges(Settings earlier, BiConsumer<String, String> report) {
+        report((label, value) -> {
+            if (!value.equals(earlier.get(key(label)))) {
+                report.accept(label, value);
             }
-        }
+        });
     }
 
-    String get(String name) {
+    public String get(String name) {
         return name.equals(Dialect.SETTING) ? Dialect.of(values, true).label() : values.get(name);
     }
 
     /** Returns the values as SHOW ALL lists them. */
-    Map<String, String> all() {
+    public Map<String, String> all() {
         return copyWith(Dialect.SETTING, get(Dialect.SETTING));
     }
 
     /** Returns the values for the engine, which applies its own default if no dialect was chosen. */
-    Map<String, String> chosen() {
+    public Map<String, String> chosen() {
         return values;
     }
 
-    ZoneId zone() {
+    public ZoneId zone() {
         return zone;
     }
 
-    String requestedIsolation() {
+    public String requestedIsolation() {
         return isolation;
     }
 
     /** Returns whether the current transaction is read-only. */
-    boolean readOnly() {
+    public boolean readOnly() {
         return readOnly;
     }
 
-    boolean isStandby() {
+    public boolean isStandby() {
         return get("in_hot_standby").equals("on");
     }
 
-    boolean sendsNotices() {
+    public boolean sendsNotices() {
         return sendsWarnings() && !get("client_min_messages").equals("warning");
     }
 
-    boolean sendsWarnings() {
+    public boolean sendsWarnings() {
         return !get("client_min_messages").equals("error");
     }
 
     /** Returns the statement timeout, or 0 for none. */
-    long timeoutMillis() {
+    public long timeoutMillis() {
         return timeoutMillis;
     }
 
-    long lockTimeoutMillis() {
+    public long lockTimeoutMillis() {
         return lockTimeoutMillis;
     }
 
     /** Returns how long the client may stay idle, or 0 for no limit. */
-    long idleMillis(boolean inBlock) {
+    public long idleMillis(boolean inBlock) {
         return inBlock ? idleInTransactionMillis : idleSessionMillis;
     }
 }
