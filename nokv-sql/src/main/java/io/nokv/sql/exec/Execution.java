@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
@@ -64,7 +65,7 @@ public final class Execution implements Frame, AutoCloseable {
     private final Terms terms;
     private final Object[] parameters;
     private final Object[][] outerRows;
-    private final SubQueryMemo[] memos;
+    private final Memo[] memos;
     private final boolean hasSubQueries;
     private final Map<Integer, List<Object[]>> workTables = new TreeMap<>();
     private final MemoryBudget budget;
@@ -87,7 +88,7 @@ public final class Execution implements Frame, AutoCloseable {
     private int freeCheckPoints;
     private IntConsumer rowLimit;
     /** The scan that {@link #open} is opening, and its input; null otherwise. */
-    private TableScan slicedScan;
+    private Fragment.Scan slicedScan;
     private ScanExtent.Slice slice;
     private long effects;
     private volatile boolean cancelled;
@@ -105,7 +106,7 @@ public final class Execution implements Frame, AutoCloseable {
         this.terms = terms;
         this.parameters = parameters;
         this.outerRows = new Object[outerSlots.count()][];
-        this.memos = new SubQueryMemo[outerSlots.count()];
+        this.memos = new Memo[outerSlots.count()];
         this.hasSubQueries = outerSlots.ofSubQueries();
         this.budget = new MemoryBudget(MemoryBudget.DEFAULT_BYTES, terms.memory());
         this.serverMemory = ports.memory();
@@ -123,7 +124,7 @@ public final class Execution implements Frame, AutoCloseable {
         this.terms = whole.terms;
         this.parameters = whole.parameters;
         this.outerRows = new Object[whole.outerRows.length][];
-        this.memos = new SubQueryMemo[0];
+        this.memos = new Memo[0];
         this.hasSubQueries = false;
         this.budget = new MemoryBudget(MemoryBudget.DEFAULT_BYTES, terms.memory());
         this.serverMemory = whole.serverMemory;
@@ -144,8 +145,8 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** Opens {@code operator} so that {@code scan}, which it must open at once, reads {@code input}. */
-    Cursor open(Operator operator, TableScan scan, ScanExtent.Slice input) {
-        TableScan outerScan = slicedScan;
+    Cursor open(Operator operator, Fragment.Scan scan, ScanExtent.Slice input) {
+        Fragment.Scan outerScan = slicedScan;
         ScanExtent.Slice outer = slice;
         slicedScan = scan;
         slice = input;
@@ -158,7 +159,7 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** Returns the input that {@link #open} gives to {@code scan}, or null. */
-    ScanExtent.Slice slice(TableScan scan) {
+    ScanExtent.Slice slice(Fragment.Scan scan) {
         return scan == slicedScan ? slice : null;
     }
 
@@ -370,12 +371,17 @@ public final class Execution implements Frame, AutoCloseable {
         return workTables.get(slot);
     }
 
+    /** The results that a subquery keeps until the execution ends. */
+    public interface Memo {
+        void close();
+    }
+
     /** What the subquery with this slot has answered so far. */
-    SubQueryMemo memo(int slot) {
+    <T extends Memo> T memo(int slot, Class<T> type, Function<MemoryBudget, T> create) {
         if (memos[slot] == null) {
-            memos[slot] = new SubQueryMemo(budget);
+            memos[slot] = create.apply(budget);
         }
-        return memos[slot];
+        return type.cast(memos[slot]);
     }
 
     /** Runs a function with an effect, once per execution and operator however often the operator is opened. */
@@ -555,7 +561,7 @@ public final class Execution implements Frame, AutoCloseable {
         }
         budget.close();
         rowMemory.close();
-        for (SubQueryMemo memo : memos) {
+        for (Memo memo : memos) {
             if (memo != null) {
                 memo.close();
             }

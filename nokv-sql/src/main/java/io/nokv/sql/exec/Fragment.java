@@ -1,8 +1,13 @@
 package io.nokv.sql.exec;
 
 import com.google.common.hash.Hashing;
+import io.nokv.fsmeta.api.DirectoryCount;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.RegionScans;
+import io.nokv.fsmeta.api.Rows;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A scan and the operators above it that can run in a region.
@@ -13,10 +18,25 @@ import java.util.stream.Stream;
  * @param reduces whether it can return much less than the scan reads
  * @param eager whether its consumer reads all of it
  */
-public record Fragment(StatementFragments statement, int number, long digest, TableScan scan, Operator rows,
+public record Fragment(StatementFragments statement, int number, long digest, Scan scan, Operator rows,
         List<MeasuredOperator> measured,
         boolean reduces, boolean eager) {
-    static Fragment of(StatementFragments statement, TableScan scan, String description) {
+    /** The scan at the bottom of a fragment. It reads the slice that {@link Execution#slice} gives it, if there is one. */
+    public interface Scan extends Operator {
+        /** Returns whether the scan evaluates conditions beyond its bounds. */
+        boolean filters();
+
+        /** Returns the table as the regions know it, or null if they cannot scan it. */
+        RegionScans.@Nullable Table regionTable();
+
+        /** Evaluates the bounds of the scan in each of its mounts. */
+        ScanExtent.Slice wholeSlice(Execution x);
+
+        /** Returns the counters of the directories that the scan covers in one mount. */
+        Rows<DirectoryCount> totals(Execution x, NamespaceView view, String mount);
+    }
+
+    static Fragment of(StatementFragments statement, Scan scan, String description) {
         return statement.add(number -> new Fragment(statement, number, digest(0, description), scan, scan, List.of(),
                 scan.filters(), false));
     }

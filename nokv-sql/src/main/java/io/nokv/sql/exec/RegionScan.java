@@ -40,7 +40,7 @@ public final class RegionScan implements Operator {
     }
 
     /** Returns {@code scan} as an operator that may run in the regions. Its residual condition must need nothing but the row and the parameters. */
-    public static Operator of(TableScan scan, String description) {
+    public static Operator of(Fragment.Scan scan, String description) {
         StatementFragments statement = StatementFragments.planned();
         return statement == null || scan.regionTable() == null
                 ? scan
@@ -104,7 +104,7 @@ public final class RegionScan implements Operator {
 
     @Override
     public Cursor open(Execution x) {
-        TableScan scan = fragment.scan();
+        Fragment.Scan scan = fragment.scan();
         if (x.slice(scan) != null || !x.view().hasRegions()) {
             return local.open(x);
         }

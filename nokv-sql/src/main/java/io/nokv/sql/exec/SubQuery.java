@@ -58,7 +58,7 @@ public final class SubQuery implements Expr {
         if (!remembered) {
             return run(plan, collector.get(), x).of(left);
         }
-        SubQueryMemo memo = x.memo(slot);
+        SubQueryMemo memo = x.memo(slot, SubQueryMemo.class, SubQueryMemo::new);
         RowKey key = new RowKey(outer);
         SubQueryAnswer answer = memo.get(key);
         if (answer == null && groups != null && memo.runs() >= SINGLE_RUNS) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * What a subquery answered in one execution, by its arguments. When it grows past its share of the memory, or somebody
  * needs that, it begins anew; the answer of a subquery without arguments stays, and so does a table for all of them.
  */
-final class SubQueryMemo {
+final class SubQueryMemo implements Execution.Memo {
     private static final int SHARE = 8;
 
     private final MemoryBudget budget;
@@ -85,7 +85,8 @@ final class SubQueryMemo {
         return rows;
     }
 
-    void close() {
+    @Override
+    public void close() {
         if (spilled != null) {
             spilled.close();
         }

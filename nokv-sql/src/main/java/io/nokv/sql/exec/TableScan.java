@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * Reads a table within bounds, in key order. A table keyed by mount is read mount by mount, in the order of their names;
  * a mount that does not exist has no rows.
  */
-public final class TableScan implements Operator {
+public final class TableScan implements Fragment.Scan {
     /** Into which the rest of a scan is divided: more than threads, so that all end at about the same time. */
     private static final int PARTS = 16;
     /** Among the key's columns: when it is bounded, entries may be looked up one by one. */
@@ -116,7 +116,8 @@ public final class TableScan implements Operator {
     }
 
     /** Returns the counts of a whole mount from its subtree totals, or null if its directories must be scanned. */
-    Rows<DirectoryCount> totals(Execution x, NamespaceView view, String mount) {
+    @Override
+    public Rows<DirectoryCount> totals(Execution x, NamespaceView view, String mount) {
         return merged && view.grantedDirectories(mount) == null
                 ? view.totalsBelow(mount, Namespace.ROOT_INODE, bytes, x::tick)
                 : null;
@@ -128,7 +129,8 @@ public final class TableScan implements Operator {
     }
 
     /** Returns the rows that this scans, or null if it looks them up or they are not spread over regions. */
-    RegionScans.Table regionTable() {
+    @Override
+    public RegionScans.Table regionTable() {
         if (way != Way.KEY || !bounds.pairs().isEmpty()) {
             return null;
         }
@@ -142,12 +144,14 @@ public final class TableScan implements Operator {
         };
     }
 
-    boolean filters() {
+    @Override
+    public boolean filters() {
         return residual != null || !conditions.isEmpty();
     }
 
     /** Evaluates the view and the bounds of a scan that has a {@link #regionTable}. */
-    ScanExtent.Slice wholeSlice(Execution x) {
+    @Override
+    public ScanExtent.Slice wholeSlice(Execution x) {
         NamespaceView view = x.tables(asOf);
         List<String> mounts = KeyRanges.texts(bounds, 0, null, x);
         return new ScanExtent.Slice(view,

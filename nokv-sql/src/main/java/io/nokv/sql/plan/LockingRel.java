@@ -1,10 +1,5 @@
 package io.nokv.sql.plan;
 
-import io.nokv.fsmeta.api.RowLockRequest.Mode;
-import io.nokv.fsmeta.api.RowLockRequest.Policy;
-import io.nokv.sql.expr.Expr;
-import io.nokv.sql.expr.ExprCompiler;
-import io.nokv.sql.lock.LockRows;
 import io.nokv.sql.lock.LockRows.Target;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,9 +25,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The node that locks rows, between ORDER BY and LIMIT. Its input also carries the mount and the inode of each locked table. No rule moves past it. */
 final class LockingRel extends SingleRel {
-    /** The estimate of a limited result. Changes then look up the claimed rows instead of scanning for them. */
-    private static final double CLAIMED_ROWS = 2;
-
     private final List<Target> targets;
     private final @Nullable RexNode offset;
     private final @Nullable RexNode fetch;
@@ -152,23 +144,15 @@ final class LockingRel extends SingleRel {
         return Stream.of(offset, fetch).filter(Objects::nonNull).map(ComputedCount::unwrap).toList();
     }
 
-    PlanNode lower(Lowering lowering) {
-        PlanNode rows = lowering.lowerCandidates(input, fetch);
-        ExprText text = ExprText.of(List.of());
-        String detail = String.join(", ", targets.stream().map(LockingRel::shown).distinct().toList())
-                + (fetch == null ? "" : " fetch " + text.of(ComputedCount.unwrap(fetch)))
-                + (offset == null ? "" : " offset " + text.of(ComputedCount.unwrap(offset)));
-        return new PlanNode("LockRows", detail, List.of(rows), getRowType(),
-                fetch == null ? rows.rows() : Math.min(rows.rows(), CLAIMED_ROWS), rows.ordering(),
-                new LockRows(rows.operator(), targets, compiled(offset), compiled(fetch)));
+    List<Target> targets() {
+        return targets;
     }
 
-    private static String shown(Target target) {
-        return (target.mode() == Mode.SHARE ? "for share" : "for update")
-                + (target.policy() == Policy.SKIP ? " skip locked" : target.policy() == Policy.NOWAIT ? " nowait" : "");
+    public @Nullable RexNode offset() {
+        return offset;
     }
 
-    private static @Nullable Expr compiled(@Nullable RexNode count) {
-        return count == null ? null : ExprCompiler.plain().compile(ComputedCount.unwrap(count));
+    public @Nullable RexNode fetch() {
+        return fetch;
     }
 }

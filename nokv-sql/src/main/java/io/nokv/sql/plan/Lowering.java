@@ -56,7 +56,7 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.util.ImmutableBitSet;
 
 /** One pass from logical to physical operators, and one for each subquery. One instance per statement. */
-final class Lowering {
+final class Lowering implements SubPlan.Planner {
     private static final double WORK_TABLE_ROWS = 16;
     private static final double SET_ROWS = 16;
 
@@ -84,7 +84,8 @@ final class Lowering {
         this.leaves = new LeafLowering(types, plain);
     }
 
-    boolean isPlain() {
+    @Override
+    public boolean isPlain() {
         return plain;
     }
 
@@ -123,7 +124,8 @@ final class Lowering {
      */
     record SubPlans(PlanNode single, SubPlanGroups groups) {}
 
-    SubPlans subPlan(SubPlan subPlan) {
+    @Override
+    public SubPlan.Operators operators(SubPlan subPlan) {
         SubPlans plans = subPlans.get(subPlan.number());
         if (plans == null) {
             PlanNode single = optimised(subPlan.rel());
@@ -133,7 +135,7 @@ final class Lowering {
                             : SubPlanGroups.of(subPlan.rel(), subPlan.slot(), single, this));
             subPlans.put(subPlan.number(), plans);
         }
-        return plans;
+        return new SubPlan.Operators(plans.single.operator(), plans.groups == null ? null : plans.groups.groups());
     }
 
     /** The plans of the subqueries that stayed ones, behind the statement's own. */
@@ -190,10 +192,10 @@ final class Lowering {
                 new PlanNode("Unnest", ExprText.of(List.of()).all(call.getOperands(), ", "), List.of(),
                         scan.getRowType(), SET_ROWS, RowOrdering.NONE,
                         unnest.scan(compiler().compileAll(call.getOperands())));
-            case LockingRel locking -> locking.lower(this);
-            case VolatileColumns columns -> columns.lower(this, needed);
-            case WithQuery with -> with.lower(this, needed);
-            case WithScope scope -> scope.lower(this, needed);
+            case LockingRel locking -> BarrierLowering.lower(this, locking);
+            case VolatileColumns columns -> BarrierLowering.lower(this, columns, needed);
+            case WithQuery with -> BarrierLowering.lower(this, with, needed);
+            case WithScope scope -> BarrierLowering.lower(this, scope, needed);
             case TableScan scan when TempLowering.applies(scan) -> TempLowering.lower(scan, List.of(), needed);
             case RepeatUnion recursion -> recursion(recursion);
             case TableSpool spool -> lower(spool.getInput());

@@ -1,8 +1,10 @@
 package io.nokv.sql.plan;
 
+import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.SubQuery;
 import io.nokv.sql.exec.SubQueryAnswer;
+import io.nokv.sql.exec.SubQueryGroups;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.SelfCompiled;
 import io.nokv.sql.spill.SortedRows;
@@ -18,6 +20,7 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.type.OperandTypes;
 import org.apache.calcite.sql.type.ReturnTypes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A subquery as a function. Its operands are first what is compared with the rows ({@code x IN (...)}), then the outer
@@ -37,7 +40,21 @@ final class SubPlan extends SqlFunction implements SelfCompiled {
         EVERY_ROW
     }
 
-    private final Lowering lowering;
+    /** The pass that plans the subquery when its call is first compiled. */
+    interface Planner {
+        Operators operators(SubPlan subPlan);
+
+        /** Returns whether the statement is planned without optimizations. */
+        boolean isPlain();
+    }
+
+    /**
+     * @param single runs the subquery for one outer row
+     * @param groups runs it for all outer rows at once; null if only single runs are used
+     */
+    record Operators(Operator single, @Nullable SubQueryGroups groups) {}
+
+    private final Planner planner;
     private final int number;
     private final SqlOperator form;
     private final RelNode rel;
@@ -49,10 +66,10 @@ final class SubPlan extends SqlFunction implements SelfCompiled {
      * @param form EXISTS, IN, SOME with a comparison, UNIQUE or the scalar subquery
      * @param compared how many operands are compared with the rows
      */
-    SubPlan(Lowering lowering, int number, SqlOperator form, RelNode rel, int slot, int compared, Runs runs) {
+    SubPlan(Planner planner, int number, SqlOperator form, RelNode rel, int slot, int compared, Runs runs) {
         super("SUBPLAN " + number, SqlKind.OTHER_FUNCTION, ReturnTypes.BOOLEAN_NULLABLE, null, OperandTypes.VARIADIC,
                 SqlFunctionCategory.SYSTEM);
-        this.lowering = lowering;
+        this.planner = planner;
         this.number = number;
         this.form = form;
         this.rel = rel;
@@ -113,14 +130,14 @@ final class SubPlan extends SqlFunction implements SelfCompiled {
 
     @Override
     public Expr compile(RexCall call, List<Expr> operands) {
-        Lowering.SubPlans plans = lowering.subPlan(this);
+        Operators plans = planner.operators(this);
         RowOrder order = SortedRows.byFields(IntStream.range(0, compared));
         SubQuery.SortedPlan onDisk = form() == SqlKind.IN && operands.size() == compared
-                ? new SubQuery.SortedPlan(SortedRows.firstOfEach(plans.single().operator(), order, compared), order)
+                ? new SubQuery.SortedPlan(SortedRows.firstOfEach(plans.single(), order, compared), order)
                 : null;
-        Expr value = new SubQuery(plans.single().operator(), slot, collector(), operands.subList(0, compared),
-                operands.subList(compared, operands.size()), runs == Runs.ANY ? !lowering.isPlain() : isDeterministic(),
-                plans.groups() == null ? null : plans.groups().groups(), onDisk);
+        Expr value = new SubQuery(plans.single(), slot, collector(), operands.subList(0, compared),
+                operands.subList(compared, operands.size()), runs == Runs.ANY ? !planner.isPlain() : isDeterministic(),
+                plans.groups(), onDisk);
         return isDeterministic() ? value : VolatileCall.oncePerRow(this, value);
     }
 

@@ -1,15 +1,9 @@
 package io.nokv.sql.plan;
 
-import io.nokv.sql.exec.Operator;
-import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.expr.Expr;
-import io.nokv.sql.expr.ExprCompiler;
 import io.nokv.sql.expr.SelfCompiled;
-import io.nokv.sql.spill.SortedRows;
 import io.nokv.sql.typing.VolatileCall;
-import java.util.ArrayList;
 import java.util.List;
-import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.plan.RelTraitSet;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelWriter;
@@ -24,8 +18,6 @@ import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.SqlOperator;
 import org.apache.calcite.sql.type.OperandTypes;
 import org.apache.calcite.sql.type.ReturnTypes;
-import org.apache.calcite.util.ImmutableBitSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A node that appends the values of volatile expressions to each row of its input. No rule sees these expressions or moves anything past the node, so
@@ -62,20 +54,6 @@ final class VolatileColumns extends SingleRel {
     @Override
     public RelWriter explainTerms(RelWriter writer) {
         return super.explainTerms(writer).item("expressions", expressions);
-    }
-
-    /** The operator is not divided between threads, so a seed determines its values. */
-    PlanNode lower(Lowering lowering, @Nullable ImmutableBitSet needed) {
-        int width = input.getRowType().getFieldCount();
-        PlanNode rows = lowering.lower(input,
-                needed == null ? null : needed.get(0, width).union(RelOptUtil.InputFinder.bits(expressions, null)));
-        List<RexNode> fields = new ArrayList<>(getCluster().getRexBuilder().identityProjects(input.getRowType()));
-        fields.addAll(expressions);
-        // An input may return one array several times, and the calls recognize a row by its array.
-        Operator copies = SortedRows.mapped(rows.operator(), _ -> Object[]::clone);
-        return new PlanNode("Volatile", ExprText.of(rows.type().getFieldNames()).all(expressions, ", "), List.of(rows),
-                getRowType(), rows.rows(), rows.ordering(),
-                RowOperators.project(copies, ExprCompiler.plain().compileAll(fields)));
     }
 
     private static final class NewRow extends SqlFunction implements SelfCompiled {

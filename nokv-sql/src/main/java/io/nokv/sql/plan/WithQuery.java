@@ -7,8 +7,6 @@ import org.apache.calcite.plan.RelTraitSet;
 import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.RelWriter;
 import org.apache.calcite.rel.SingleRel;
-import org.apache.calcite.util.ImmutableBitSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One use of a WITH query that runs once. Every use has a copy of the query as its input, and no rule moves anything past the node. The use that is
@@ -55,6 +53,10 @@ final class WithQuery extends SingleRel implements SameRows {
             return rows;
         }
 
+        boolean isReread() {
+            return isReread;
+        }
+
         /** Notes that the rows can be read more than once, and so must be stored. */
         void markReread() {
             isReread = true;
@@ -80,16 +82,5 @@ final class WithQuery extends SingleRel implements SameRows {
     @Override
     public RelWriter explainTerms(RelWriter writer) {
         return super.explainTerms(writer).item("item", item.number);
-    }
-
-    PlanNode lower(Lowering lowering, @Nullable ImmutableBitSet needed) {
-        if (!item.isReread) {
-            return lowering.lower(input, needed);
-        }
-        // A plan with a slot is not divided between threads, each of which would run the query.
-        lowering.newSlot();
-        PlanNode query = lowering.lower(input);
-        return new PlanNode("Materialize", item.name, List.of(query), getRowType(), query.rows(), query.ordering(),
-                item.rows.reader(query.operator()));
     }
 }
