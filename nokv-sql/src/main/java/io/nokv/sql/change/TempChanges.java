@@ -4,7 +4,7 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
-import io.nokv.sql.exec.TempScan;
+import io.nokv.sql.exec.scan.TempScan;
 import io.nokv.sql.parse.Change;
 import io.nokv.sql.temp.TempWriter;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.nokv.sql.composite;
 
 import io.nokv.sql.api.Column;
 import io.nokv.sql.error.SqlState;
-import io.nokv.sql.exec.Accumulators.Accumulator;
+import io.nokv.sql.exec.aggregate.Accumulators.Accumulator;
 import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.NamedType;

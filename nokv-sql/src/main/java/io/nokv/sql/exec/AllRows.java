@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** Reads an input to its end for an operator that keeps every row. Two threads read a long scan; the rows have the order that one gives. */
-final class AllRows {
+public final class AllRows {
     /** Charges a row to the memory of the execution that holds it. */
-    interface Keeper {
+    public interface Keeper {
         void keep(Object[] row, Execution holder);
     }
 
     private AllRows() {}
 
     /** @param keeper is told of every row with {@code x}; of a row that the other thread reads, with that thread's execution before */
-    static List<Object[]> of(Operator input, Execution x, Keeper keeper) {
+    public static List<Object[]> of(Operator input, Execution x, Keeper keeper) {
         Division.Work<TreeMap<Integer, List<Object[]>>> work = (part, cursor, holder, into) -> {
             List<Object[]> rows = new ArrayList<>();
             for (Object[] row = cursor.next(); row != null; row = cursor.next()) {

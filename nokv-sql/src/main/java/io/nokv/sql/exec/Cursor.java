@@ -1,6 +1,7 @@
 package io.nokv.sql.exec;
 
 import io.nokv.fsmeta.api.EntryBlock;
+import io.nokv.sql.exec.column.EntryRows;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;

@@ -11,9 +11,9 @@ import java.util.function.Supplier;
  * The rest of a long scan on two threads: another one begins with its parts at once, the statement's own joins in when it is
  * through with what it had. Each takes its parts in ascending order and gathers what they give in one place.
  */
-final class Division<T> implements AutoCloseable {
+public final class Division<T> implements AutoCloseable {
     /** What is done with the rows of a part. */
-    interface Work<T> {
+    public interface Work<T> {
         /** @param part from 1; 0 is what came before the division */
         void gather(int part, Cursor rows, Execution x, T into);
     }
@@ -36,7 +36,7 @@ final class Division<T> implements AutoCloseable {
      * @param another makes the place where the other thread gathers
      * @return what the other thread gathered, if there was one
      */
-    static <T> Optional<T> gather(Operator input, Execution x, T own, Supplier<T> another, Work<T> work) {
+    public static <T> Optional<T> gather(Operator input, Execution x, T own, Supplier<T> another, Work<T> work) {
         List<Division<T>> rest = new ArrayList<>(0);
         try (Cursor cursor = input.open(x)) {
             try {

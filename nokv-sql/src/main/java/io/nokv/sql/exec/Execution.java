@@ -145,7 +145,7 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** Opens {@code operator} so that {@code scan}, which it must open at once, reads {@code input}. */
-    Cursor open(Operator operator, Fragment.Scan scan, ScanExtent.Slice input) {
+    public Cursor open(Operator operator, Fragment.Scan scan, ScanExtent.Slice input) {
         Fragment.Scan outerScan = slicedScan;
         ScanExtent.Slice outer = slice;
         slicedScan = scan;
@@ -159,16 +159,16 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** Returns the input that {@link #open} gives to {@code scan}, or null. */
-    ScanExtent.Slice slice(Fragment.Scan scan) {
+    public ScanExtent.Slice slice(Fragment.Scan scan) {
         return scan == slicedScan ? slice : null;
     }
 
-    Object[] parameters() {
+    public Object[] parameters() {
         return parameters;
     }
 
     /** Adopts the start time of the statement whose fragment this executes. */
-    void setNowMillis(long millis) {
+    public void setNowMillis(long millis) {
         nowMillis = millis;
     }
 
@@ -176,11 +176,11 @@ public final class Execution implements Frame, AutoCloseable {
         return scheduler;
     }
 
-    Topology topology() {
+    public Topology topology() {
         return terms.topology().get();
     }
 
-    int longScan() {
+    public int longScan() {
         return terms.longScan();
     }
 
@@ -211,13 +211,13 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** As that many times {@link #tick}, for rows that take little each. */
-    void tick(int rows) {
+    public void tick(int rows) {
         ticks = ticks + rows & -TICKS_PER_CHECK_POINT;
         tick();
     }
 
     /** A {@link #tick} for a block of rows. */
-    void tickOfBlock() {
+    public void tickOfBlock() {
         tick(TICKS_PER_CHECK_POINT);
     }
 
@@ -255,7 +255,7 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** {@code order} with a {@link #tick} for each comparison. */
-    <T> Comparator<T> ticking(Comparator<T> order) {
+    public <T> Comparator<T> ticking(Comparator<T> order) {
         return (a, b) -> {
             tick();
             return order.compare(a, b);
@@ -289,7 +289,7 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** A view at {@code version}, shared by the statement and closed with it; the statement's own for its own version. */
-    NamespaceView viewAt(long version) {
+    public NamespaceView viewAt(long version) {
         if (version == STATEMENT_VERSION || version == view.version()) {
             return view;
         }
@@ -309,7 +309,7 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** The view at a snapshot argument; null means the statement's. */
-    NamespaceView viewOf(Object snapshot) {
+    public NamespaceView viewOf(Object snapshot) {
         return snapshot == null ? view : viewAt(Values.whole(snapshot));
     }
 
@@ -326,12 +326,12 @@ public final class Execution implements Frame, AutoCloseable {
      *
      * @param asOf a time; null: none
      */
-    NamespaceView tables(Expr asOf) {
+    public NamespaceView tables(Expr asOf) {
         // Its version is that of the first thing that is read.
         return tablesOf(asOf == null ? view : viewAsOf(asOf.eval(null, this)));
     }
 
-    NamespaceView tablesAt(long version) {
+    public NamespaceView tablesAt(long version) {
         return tablesOf(viewAt(version));
     }
 
@@ -358,16 +358,16 @@ public final class Execution implements Frame, AutoCloseable {
         return rowMemory;
     }
 
-    void setOuter(int slot, Object[] row) {
+    public void setOuter(int slot, Object[] row) {
         outerRows[slot] = row;
     }
 
-    void setWorkTable(int slot, List<Object[]> rows) {
+    public void setWorkTable(int slot, List<Object[]> rows) {
         workTables.put(slot, rows);
     }
 
     /** The last round of a recursive query. */
-    List<Object[]> workTable(int slot) {
+    public List<Object[]> workTable(int slot) {
         return workTables.get(slot);
     }
 
@@ -377,7 +377,7 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** What the subquery with this slot has answered so far. */
-    <T extends Memo> T memo(int slot, Class<T> type, Function<MemoryBudget, T> create) {
+    public <T extends Memo> T memo(int slot, Class<T> type, Function<MemoryBudget, T> create) {
         if (memos[slot] == null) {
             memos[slot] = create.apply(budget);
         }
@@ -385,7 +385,7 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** Runs a function with an effect, once per execution and operator however often the operator is opened. */
-    <T> T once(Operator function, boolean constant, Supplier<T> effect) {
+    public <T> T once(Operator function, boolean constant, Supplier<T> effect) {
         if (terms.effectsRefused() != null) {
             throw terms.effectsRefused().get();
         }
@@ -405,11 +405,11 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** Registers an action that releases such a state when the execution closes. */
-    void onClose(Runnable action) {
+    public void onClose(Runnable action) {
         closers.add(action);
     }
 
-    long monotonicNanos() {
+    public long monotonicNanos() {
         return clock.monotonicNanos();
     }
 

@@ -36,7 +36,7 @@ public record Fragment(StatementFragments statement, int number, long digest, Sc
         Rows<DirectoryCount> totals(Execution x, NamespaceView view, String mount);
     }
 
-    static Fragment of(StatementFragments statement, Scan scan, String description) {
+    public static Fragment of(StatementFragments statement, Scan scan, String description) {
         return statement.add(number -> new Fragment(statement, number, digest(0, description), scan, scan, List.of(),
                 scan.filters(), false));
     }
@@ -48,7 +48,7 @@ public record Fragment(StatementFragments statement, int number, long digest, Sc
      * @param step reads {@code input}
      * @param isBlocking whether {@code step} reads all of its input and returns less
      */
-    Fragment then(Operator input, Operator step, String description, boolean isBlocking) {
+    public Fragment then(Operator input, Operator step, String description, boolean isBlocking) {
         List<MeasuredOperator> below = input instanceof MeasuredOperator counted
                 ? Stream.concat(measured.stream(), Stream.of(counted)).toList()
                 : measured;

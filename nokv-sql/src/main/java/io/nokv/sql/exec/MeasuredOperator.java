@@ -1,6 +1,8 @@
 package io.nokv.sql.exec;
 
 import io.nokv.base.port.ReadMeter;
+import io.nokv.sql.exec.column.EntryColumn;
+import io.nokv.sql.exec.column.EntryRows;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -40,12 +42,12 @@ public final class MeasuredOperator implements Operator {
         }
 
         /** Counts an opening in the regions. */
-        void opened() {
+        public void opened() {
             loops++;
         }
 
         /** Adds what the operator did in a region. */
-        void add(long moreRows, long moreNanos) {
+        public void add(long moreRows, long moreNanos) {
             rows += moreRows;
             nanos += moreNanos;
         }

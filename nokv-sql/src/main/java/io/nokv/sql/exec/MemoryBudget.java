@@ -39,7 +39,7 @@ public final class MemoryBudget implements AutoCloseable {
         this.takenBytes = allowanceBytes;
     }
 
-    long limit() {
+    public long limit() {
         return limitBytes;
     }
 
@@ -67,7 +67,7 @@ public final class MemoryBudget implements AutoCloseable {
     }
 
     /** As {@link #charge}, for what outlives the operator that charges it; nothing is charged when it fails. */
-    void remember(long bytes) {
+    public void remember(long bytes) {
         rememberedBytes += bytes;
         try {
             require();
@@ -77,12 +77,12 @@ public final class MemoryBudget implements AutoCloseable {
         }
     }
 
-    void forget(long bytes) {
+    public void forget(long bytes) {
         rememberedBytes -= bytes;
     }
 
     /** @param forget forgets what can be found out again */
-    void forgettable(Runnable forget) {
+    public void forgettable(Runnable forget) {
         forgettable.add(forget);
     }
 

@@ -39,17 +39,17 @@ public record NamespacePath(String mount, String path) {
     }
 
     /** The path without its last name. */
-    NamespacePath parent() {
+    public NamespacePath parent() {
         return new NamespacePath(mount, path.substring(0, Math.max(1, path.lastIndexOf('/'))));
     }
 
     /** The last name; INVALID_NAME when there is none. */
-    FileName name() {
+    public FileName name() {
         return FileName.ofEscaped(path.substring(path.lastIndexOf('/') + 1));
     }
 
     /** As names are shown, and without a '/' at the end, so that {@code base() + "/" + name} is a path. */
-    String base() {
+    public String base() {
         String shown = path.indexOf('\\') < 0 ? path : NameEscapes.escape(NameEscapes.unescape(path));
         int end = shown.length();
         while (end > 0 && shown.charAt(end - 1) == '/') {

@@ -1,5 +1,6 @@
 package io.nokv.sql.exec;
 
+import io.nokv.sql.exec.column.EntryColumn;
 import java.util.List;
 
 /** A physical operator with its inputs. Immutable, shared by all executions of a plan. */

@@ -3,11 +3,11 @@ package io.nokv.sql.exec;
 import io.nokv.sql.expr.Values;
 
 /** Values as a key of a hash table; NULL equals NULL. */
-final class RowKey {
-    final Object[] values;
+public final class RowKey {
+    public final Object[] values;
     private final int hash;
 
-    RowKey(Object[] values) {
+    public RowKey(Object[] values) {
         this.values = values;
         int h = 1;
         for (Object value : values) {
@@ -17,7 +17,7 @@ final class RowKey {
     }
 
     /** The hash of the key that has the values of these fields, -1 for NULL. */
-    static int hash(Object[] row, int[] fields) {
+    public static int hash(Object[] row, int[] fields) {
         int h = 1;
         for (int field : fields) {
             h = 31 * h + (field < 0 ? 0 : Values.hash(row[field]));
@@ -25,7 +25,7 @@ final class RowKey {
         return h;
     }
 
-    static RowKey of(Object[] row, int[] fields) {
+    public static RowKey of(Object[] row, int[] fields) {
         Object[] values = new Object[fields.length];
         for (int i = 0; i < fields.length; i++) {
             values[i] = row[fields[i]];
@@ -33,7 +33,7 @@ final class RowKey {
         return new RowKey(values);
     }
 
-    boolean hasNull() {
+    public boolean hasNull() {
         for (Object value : values) {
             if (value == null) {
                 return true;

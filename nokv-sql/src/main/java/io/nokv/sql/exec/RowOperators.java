@@ -2,6 +2,8 @@ package io.nokv.sql.exec;
 
 import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.column.EntryColumn;
+import io.nokv.sql.exec.column.EntryRows;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.InputField;
 import io.nokv.sql.expr.Values;

@@ -6,8 +6,9 @@ import io.nokv.base.codec.Bytes;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.RegionScans;
-import io.nokv.sql.exec.KeyRanges.Longs;
-import io.nokv.sql.exec.KeyRanges.Names;
+import io.nokv.sql.exec.bounds.EntryEdge;
+import io.nokv.sql.exec.bounds.KeyRanges.Longs;
+import io.nokv.sql.exec.bounds.KeyRanges.Names;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,15 +20,15 @@ import org.jspecify.annotations.Nullable;
  * @param names the names in each directory
  * @param wanted the scan may skip other names
  */
-record ScanExtent(String mount, List<Longs> inodes, List<Names> names, EntryEdge.Window window, Names wanted) {
+public record ScanExtent(String mount, List<Longs> inodes, List<Names> names, EntryEdge.Window window, Names wanted) {
     /** The input of a scan in place of its own view and bounds. Only a scan whose view {@code isWhole} may be divided between threads. */
-    record Slice(NamespaceView view, List<ScanExtent> extents, boolean isWhole) {}
+    public record Slice(NamespaceView view, List<ScanExtent> extents, boolean isWhole) {}
 
-    List<RegionScans.Range> ranges() {
+    public List<RegionScans.Range> ranges() {
         return window.clip(inodes).stream().map(range -> new RegionScans.Range(range.from(), range.to())).toList();
     }
 
-    void write(ByteWriter out) {
+    public void write(ByteWriter out) {
         ValueCodec.writeText(out, mount);
         out.varint(inodes.size());
         inodes.forEach(range -> out.varint(range.from()).varint(range.to() - range.from()));
@@ -38,7 +39,7 @@ record ScanExtent(String mount, List<Longs> inodes, List<Names> names, EntryEdge
         write(out, wanted);
     }
 
-    static ScanExtent read(ByteReader in) {
+    public static ScanExtent read(ByteReader in) {
         String mount = ValueCodec.readText(in);
         List<Longs> inodes = new ArrayList<>();
         for (int left = in.varint(in.remaining()); left > 0; left--) {

@@ -65,7 +65,7 @@ public final class SelectedPaths {
     }
 
     /** Like {@link #lookup}, for a path that must lead to a directory. */
-    Entry directory(NamespacePath path, NamespaceView view) {
+    public Entry directory(NamespacePath path, NamespaceView view) {
         return path.requireDirectory(lookup(path, view, true));
     }
 }

@@ -58,7 +58,7 @@ public final class SessionRandom {
     }
 
     /** Notes that the numbers drawn since a position stay in use, so that {@link #restore} must not repeat them. */
-    synchronized void keepDrawnSince(@Nullable State earlier) {
+    public synchronized void keepDrawnSince(@Nullable State earlier) {
         if (state != null && !state.equals(earlier)) {
             state = new State(state.first, state.second, state.epoch + 1);
         }

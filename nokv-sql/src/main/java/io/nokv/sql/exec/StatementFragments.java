@@ -27,13 +27,13 @@ public final class StatementFragments {
             }
         }
 
-        void write(ByteWriter out) {
+        public void write(ByteWriter out) {
             ValueCodec.writeText(out, sql);
             ValueCodec.writeRow(out, declared.stream().map(Column.Type::name).toArray());
             ValueCodec.writeText(out, dialect.name());
         }
 
-        static Text read(ByteReader in) {
+        public static Text read(ByteReader in) {
             return new Text(ValueCodec.readText(in),
                     Stream.of(ValueCodec.readRow(in)).map(name -> Column.Type.valueOf((String) name)).toList(),
                     Dialect.valueOf(ValueCodec.readText(in)));
@@ -58,11 +58,11 @@ public final class StatementFragments {
     }
 
     /** Returns the collection of the statement that the calling thread plans, or null if its fragments are not collected. */
-    static @Nullable StatementFragments planned() {
+    public static @Nullable StatementFragments planned() {
         return PLANNED.isBound() && PLANNED.get().isSelfContained.getAsBoolean() ? PLANNED.get() : null;
     }
 
-    Text text() {
+    public Text text() {
         return text;
     }
 
@@ -74,7 +74,7 @@ public final class StatementFragments {
 
     /** Returns null if this plan differs from the caller's, as it may between releases. */
     @Nullable
-    Fragment find(int number, long digest) {
+    public Fragment find(int number, long digest) {
         return number < fragments.size() && fragments.get(number).digest() == digest ? fragments.get(number) : null;
     }
 }

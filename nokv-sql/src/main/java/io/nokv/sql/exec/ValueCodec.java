@@ -23,9 +23,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The encoding of SQL values between nodes. It is self-describing and lossless, down to the Java class of a number. */
-final class ValueCodec {
+public final class ValueCodec {
     /** Signals a value that has no encoding. Its fragment then runs on the gateway. */
-    static final class UnsupportedValueException extends RuntimeException {
+    public static final class UnsupportedValueException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         UnsupportedValueException(Object value) {
@@ -51,14 +51,14 @@ final class ValueCodec {
 
     private ValueCodec() {}
 
-    static void writeRow(ByteWriter out, @Nullable Object[] row) {
+    public static void writeRow(ByteWriter out, @Nullable Object[] row) {
         out.varint(row.length);
         for (Object value : row) {
             write(out, value);
         }
     }
 
-    static Object[] readRow(ByteReader in) {
+    public static Object[] readRow(ByteReader in) {
         Object[] row = new Object[in.varint(in.remaining())];
         for (int i = 0; i < row.length; i++) {
             row[i] = read(in);

@@ -1,7 +1,7 @@
 package io.nokv.sql.function;
 
-import io.nokv.sql.exec.Accumulators.Accumulator;
 import io.nokv.sql.exec.MemoryBudget;
+import io.nokv.sql.exec.aggregate.Accumulators.Accumulator;
 import io.nokv.sql.expr.Frame;
 import java.util.ArrayList;
 import java.util.Arrays;

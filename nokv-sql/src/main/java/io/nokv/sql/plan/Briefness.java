@@ -1,5 +1,6 @@
 package io.nokv.sql.plan;
 
+import io.nokv.sql.plan.physical.PlanNode;
 import java.util.EnumSet;
 import java.util.Set;
 import org.apache.calcite.rel.RelHomogeneousShuttle;

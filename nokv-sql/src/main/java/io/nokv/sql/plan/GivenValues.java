@@ -6,6 +6,8 @@ import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.expr.Casts;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.parse.GivenRows;
+import io.nokv.sql.plan.physical.PlanNode;
+import io.nokv.sql.plan.physical.RowOrdering;
 import io.nokv.sql.type.Dialect;
 import io.nokv.sql.type.NamedType;
 import io.nokv.sql.typing.Coercions;

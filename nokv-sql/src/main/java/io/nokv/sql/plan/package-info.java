@@ -1,11 +1,7 @@
 /**
- * From a validated tree to operators. {@link io.nokv.sql.plan.SqlPlanner} runs the pipeline: Calcite's conversion to
- * relational algebra, correlation taken out of it ({@link io.nokv.sql.plan.SubPlans}), subqueries as joins where that is
- * their definition ({@link io.nokv.sql.plan.SubQueryJoins}), heuristic rules
- * ({@link io.nokv.sql.plan.LogicalRules}), then one pass
- * ({@link io.nokv.sql.plan.Lowering}) that chooses physical operators bottom-up: key access from conditions
- * ({@link io.nokv.sql.plan.KeyAccessFinder}), joins by lookups or hashing ({@link io.nokv.sql.plan.JoinLowering}), and no
- * sort where the input is already in order. The result is a tree of {@link io.nokv.sql.plan.PlanNode}: the physical
- * convention, with order as its only trait, and also what EXPLAIN shows. No code is generated. One thread per statement.
+ * From the text of a statement to operators. {@link io.nokv.sql.plan.SqlPlanner} runs the pipeline on one thread, and generates no code. After parsing and
+ * validation ({@code io.nokv.sql.parse}), {@code io.nokv.sql.plan.convert} builds relational algebra, {@code io.nokv.sql.plan.rewrite} simplifies it, and
+ * {@code io.nokv.sql.plan.physical} chooses the operators. The resulting {@link io.nokv.sql.plan.PlannedStatement} is cached, and runs in
+ * {@code io.nokv.sql.exec}.
  */
 package io.nokv.sql.plan;

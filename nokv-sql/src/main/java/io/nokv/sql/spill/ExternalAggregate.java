@@ -1,11 +1,11 @@
 package io.nokv.sql.spill;
 
-import io.nokv.sql.exec.Aggregate;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
-import io.nokv.sql.exec.SharedRows;
+import io.nokv.sql.exec.aggregate.Aggregate;
+import io.nokv.sql.exec.subquery.SharedRows;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;

@@ -2,10 +2,10 @@ package io.nokv.sql.spill;
 
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
-import io.nokv.sql.exec.HashJoin;
-import io.nokv.sql.exec.JoinKind;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOrder;
+import io.nokv.sql.exec.join.HashJoin;
+import io.nokv.sql.exec.join.JoinKind;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.scratch.RowLog;
 import java.util.Arrays;

@@ -5,7 +5,7 @@ import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
-import io.nokv.sql.exec.Window;
+import io.nokv.sql.exec.window.Window;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;

@@ -1,0 +1,402 @@
+package io.nokv.sql.exec.aggregate;
+
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.MemoryBudget;
+import io.nokv.sql.exec.RowKey;
+import io.nokv.sql.expr.Frame;
+import io.nokv.sql.expr.Values;
+import java.math.BigDecimal;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Aggregate functions. One instance per group; values arrive without NULLs unless said otherwise. */
+public final class Accumulators {
+    static final Object[] NO_ARGUMENTS = {};
+
+    private Accumulators() {}
+
+    /** The state of one aggregate in one group. */
+    public interface Accumulator {
+        /** @param arguments none is null, except for {@link #singleValue} */
+        void add(Object[] arguments, MemoryBudget budget);
+
+        /** As {@link #add}, for one argument. */
+        default void addOne(Object argument, MemoryBudget budget) {
+            add(new Object[]{argument}, budget);
+        }
+
+        /** As {@link #addOne}, for a BIGINT. */
+        default void addBigint(long argument, MemoryBudget budget) {
+            addOne(argument, budget);
+        }
+
+        /** Returns whether adding the sum of some BIGINTs has the same effect as adding each of them. */
+        default boolean isAdditive() {
+            return false;
+        }
+
+        /** As that many times {@link #add} without arguments. */
+        default void addRows(long rows, MemoryBudget budget) {
+            for (long i = 0; i < rows; i++) {
+                add(NO_ARGUMENTS, budget);
+            }
+        }
+
+        /** Returns the state as a value or as nested arrays of values. Only for a call that is mergeable. */
+        default Object partial() {
+            return result();
+        }
+
+        /** Adds the {@link #partial} of another accumulator of the same function. By default a state is one more argument. */
+        default void merge(Object partial, MemoryBudget budget) {
+            if (partial != null) {
+                addOne(partial, budget);
+            }
+        }
+
+        /** Returns whether rows with a NULL argument are added too. */
+        default boolean takesNulls() {
+            return false;
+        }
+
+        Object result();
+
+        /** Returns the result for a statement. Operators call this method, because some results depend on the session. */
+        default Object result(Frame frame) {
+            return result();
+        }
+    }
+
+    /** COUNT(*) and COUNT(x). */
+    public static Supplier<Accumulator> count() {
+        return () -> new Accumulator() {
+            private long count;
+
+            @Override
+            public void merge(Object partial, MemoryBudget budget) {
+                count += (Long) partial;
+            }
+
+            @Override
+            public void add(Object[] arguments, MemoryBudget budget) {
+                count++;
+            }
+
+            @Override
+            public void addOne(Object argument, MemoryBudget budget) {
+                count++;
+            }
+
+            @Override
+            public void addBigint(long argument, MemoryBudget budget) {
+                count++;
+            }
+
+            @Override
+            public void addRows(long rows, MemoryBudget budget) {
+                count += rows;
+            }
+
+            @Override
+            public Object result() {
+                return count;
+            }
+        };
+    }
+
+    /**
+    * @param whenEmpty NULL, or 0 for $SUM0
+    * @param unbounded whether the sum is a NUMERIC, which may exceed a BIGINT
+    */
+    public static Supplier<Accumulator> sum(Object whenEmpty, boolean unbounded) {
+        return () -> new Accumulator() {
+            private boolean seen;
+            private long whole;
+            /** The sum once values that are not whole came; null before. */
+            private Number other;
+
+            @Override
+            public Object partial() {
+                return seen ? result() : null;
+            }
+
+            @Override
+            public void add(Object[] arguments, MemoryBudget budget) {
+                addOne(arguments[0], budget);
+            }
+
+            @Override
+            public void addOne(Object argument, MemoryBudget budget) {
+                if (other == null && (argument instanceof Long || argument instanceof Integer)) {
+                    addWhole(((Number) argument).longValue());
+                } else {
+                    other = other != null || seen
+                            ? plus(other == null ? whole : other, (Number) argument)
+                            : (Number) argument;
+                    seen = true;
+                }
+            }
+
+            @Override
+            public void addBigint(long argument, MemoryBudget budget) {
+                if (other == null) {
+                    addWhole(argument);
+                } else {
+                    addOne(argument, budget);
+                }
+            }
+
+            @Override
+            public boolean isAdditive() {
+                return true;
+            }
+
+            private void addWhole(long value) {
+                long sum = whole + value;
+                if (((whole ^ sum) & (value ^ sum)) < 0) {
+                    if (!unbounded) {
+                        throw tooLarge();
+                    }
+                    other = BigDecimal.valueOf(whole).add(BigDecimal.valueOf(value));
+                }
+                whole = sum;
+                seen = true;
+            }
+
+            @Override
+            public Object result() {
+                return !seen ? whenEmpty : other == null ? (Object) whole : other;
+            }
+        };
+    }
+
+    private static Number plus(Number a, Number b) {
+        if (a instanceof Double || b instanceof Double) {
+            return a.doubleValue() + b.doubleValue();
+        }
+        if (a instanceof BigDecimal || b instanceof BigDecimal) {
+            return decimal(a).add(decimal(b));
+        }
+        try {
+            return Math.addExact(a.longValue(), b.longValue());
+        } catch (ArithmeticException _) {
+            throw tooLarge();
+        }
+    }
+
+    private static RuntimeException tooLarge() {
+        return SqlState.NUMERIC_OUT_OF_RANGE.failure("the result of SUM is out of range for type BIGINT");
+    }
+
+    private static BigDecimal decimal(Number n) {
+        return n instanceof BigDecimal d ? d : BigDecimal.valueOf(n.longValue());
+    }
+
+    public static Supplier<Accumulator> extreme(boolean greatest) {
+        return () -> new Accumulator() {
+            private Object best;
+
+            @Override
+            public void add(Object[] arguments, MemoryBudget budget) {
+                addOne(arguments[0], budget);
+            }
+
+            @Override
+            public void addOne(Object argument, MemoryBudget budget) {
+                if (best == null || (greatest
+                        ? Values.compare(argument, best) > 0
+                        : Values.compare(argument, best) < 0)) {
+                    best = argument;
+                }
+            }
+
+            @Override
+            public void addBigint(long argument, MemoryBudget budget) {
+                if (!(best instanceof Long known) || (greatest ? argument > known : argument < known)) {
+                    addOne(argument, budget);
+                }
+            }
+
+            @Override
+            public Object result() {
+                return best;
+            }
+        };
+    }
+
+    /** ANY_VALUE, FIRST_VALUE. */
+    public static Supplier<Accumulator> first() {
+        return () -> new Accumulator() {
+            private Object first;
+            private boolean seen;
+
+            @Override
+            public void add(Object[] arguments, MemoryBudget budget) {
+                if (!seen) {
+                    first = arguments[0];
+                    seen = true;
+                }
+            }
+
+            @Override
+            public Object result() {
+                return first;
+            }
+        };
+    }
+
+    /** A scalar subquery: 21000 for a second row. Takes NULLs. */
+    public static Supplier<Accumulator> singleValue() {
+        return () -> new Accumulator() {
+            private Object value;
+            private boolean seen;
+
+            @Override
+            public void add(Object[] arguments, MemoryBudget budget) {
+                if (seen) {
+                    throw SqlState.CARDINALITY_VIOLATION.failure("a scalar subquery returned more than one row");
+                }
+                value = arguments[0];
+                seen = true;
+            }
+
+            @Override
+            public Object result() {
+                return value;
+            }
+        };
+    }
+
+    /** AVG, and with Welford's method VAR and STDDEV. */
+    public static Supplier<Accumulator> moments(boolean variance, boolean sample, boolean root) {
+        return () -> new Accumulator() {
+            private long count;
+            private double mean;
+            private double squares;
+            private long wholeSum;
+            private boolean whole = true;
+
+            @Override
+            public void add(Object[] arguments, MemoryBudget budget) {
+                Number value = (Number) arguments[0];
+                if (whole && (value instanceof Long || value instanceof Integer)) {
+                    long sum = wholeSum + value.longValue();
+                    whole = ((wholeSum ^ sum) & (value.longValue() ^ sum)) >= 0;
+                    wholeSum = sum;
+                } else {
+                    whole = false;
+                }
+                double x = value.doubleValue();
+                count++;
+                double delta = x - mean;
+                mean += delta / count;
+                squares += delta * (x - mean);
+            }
+
+            @Override
+            public Object result() {
+                if (!variance) {
+                    return count == 0 ? null : whole ? (Double) ((double) wholeSum / count) : (Double) mean;
+                }
+                long divisor = sample ? count - 1 : count;
+                if (divisor <= 0) {
+                    return null;
+                }
+                double result = squares / divisor;
+                return root ? Math.sqrt(result) : result;
+            }
+        };
+    }
+
+    /** LISTAGG. */
+    public static Supplier<Accumulator> joined() {
+        return () -> new Accumulator() {
+            private StringBuilder text;
+
+            @Override
+            public void add(Object[] arguments, MemoryBudget budget) {
+                String next = (String) arguments[0];
+                String separator = text == null ? "" : arguments.length > 1 ? (String) arguments[1] : ",";
+                budget.charge(2 * (textBytes(separator) + textBytes(next)));
+                text = text == null ? new StringBuilder() : text;
+                text.append(separator).append(next);
+            }
+
+            private static long textBytes(String part) {
+                return part == null ? 0 : Math.max(part.length(), Values.weightIfLarge(part));
+            }
+
+            @Override
+            public Object result(Frame frame) {
+                frame.rowMemory().require(text == null ? 0 : text.length());
+                return result();
+            }
+
+            @Override
+            public Object result() {
+                return text == null ? null : text.toString();
+            }
+        };
+    }
+
+    /** BIT_AND (0), BIT_OR (1), BIT_XOR (2). */
+    public static Supplier<Accumulator> bits(int operation) {
+        return () -> new Accumulator() {
+            private Number bits;
+
+            @Override
+            public void add(Object[] arguments, MemoryBudget budget) {
+                long value = ((Number) arguments[0]).longValue();
+                long before = bits == null ? value : bits.longValue();
+                long after = switch (operation) {
+                    case 0 -> before & value;
+                    case 1 -> before | value;
+                    default -> bits == null ? value : before ^ value;
+                };
+                bits = arguments[0] instanceof Integer ? (Number) (int) after : (Number) after;
+            }
+
+            @Override
+            public Object result() {
+                return bits;
+            }
+        };
+    }
+
+    static Accumulator distinct(Accumulator inner) {
+        return new Distinct(inner, new LinkedHashSet<>());
+    }
+
+    private record Distinct(Accumulator inner, Set<RowKey> seen) implements Accumulator {
+        @Override
+        public void add(Object[] arguments, MemoryBudget budget) {
+            if (seen.add(new RowKey(arguments))) {
+                budget.charge(MemoryBudget.weight(arguments) + 64);
+                inner.add(arguments, budget);
+            }
+        }
+
+        @Override
+        public Object partial() {
+            return seen.stream().map(key -> key.values).toArray();
+        }
+
+        @Override
+        public void merge(Object partial, MemoryBudget budget) {
+            for (Object arguments : (Object[]) partial) {
+                add((Object[]) arguments, budget);
+            }
+        }
+
+        @Override
+        public Object result() {
+            return inner.result();
+        }
+
+        @Override
+        public Object result(Frame frame) {
+            return inner.result(frame);
+        }
+    }
+}

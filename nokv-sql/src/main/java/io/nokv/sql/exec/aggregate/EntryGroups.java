@@ -1,0 +1,219 @@
+package io.nokv.sql.exec.aggregate;
+
+import io.nokv.fsmeta.api.EntryBlock;
+import io.nokv.sql.exec.column.EntryColumn;
+import io.nokv.sql.exec.column.EntryRows;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.function.Consumer;
+
+/** Numbers the groups of entries by some columns, in the order in which they come. An entry of a known group costs no object. */
+final class EntryGroups {
+    private static final int FIRST_SIZE = 64;
+    /** A power of two. */
+    private static final int RECENT = 1_024;
+    private static final long MIX = 0x9E3779B97F4A7C15L;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private final EntryColumn[] columns;
+    private final boolean[] isNumber;
+    /** Of the entries at hand, by column. */
+    private final long[][] cells;
+    private long[] hashes = new long[0];
+
+    private int groups;
+    /** A direct-mapped cache from a value to its group, counted from 1. Null unless the only column is a number. */
+    private final long[] recentCells;
+    private final int[] recentGroups;
+    /** By group, side by side: the hash, then the cell of each column, of which bytes lie in {@link #bytes}. */
+    private long[] keys;
+    private final int width;
+    private byte[] bytes = new byte[FIRST_SIZE];
+    private int bytesUsed;
+    /** Numbers of groups from 1 on, 0 where there is none; a power of two, at most half of it used. */
+    private int[] slots = new int[FIRST_SIZE];
+
+    EntryGroups(EntryColumn[] columns) {
+        this.columns = columns;
+        this.isNumber = new boolean[columns.length];
+        for (int c = 0; c < columns.length; c++) {
+            isNumber[c] = columns[c].isNumber();
+        }
+        this.cells = new long[columns.length][0];
+        boolean isOneNumber = columns.length == 1 && isNumber[0];
+        this.recentCells = isOneNumber ? new long[RECENT] : null;
+        this.recentGroups = isOneNumber ? new int[RECENT] : null;
+        this.width = 1 + columns.length;
+        this.keys = new long[width * FIRST_SIZE / 2];
+    }
+
+    int count() {
+        return groups;
+    }
+
+    /**
+     * The number of each entry's group.
+     *
+     * @param whenNew gets the values of a group that was not there before
+     */
+    void find(EntryRows rows, int[] numbers, Consumer<Object[]> whenNew) {
+        int count = rows.count();
+        EntryBlock block = rows.block();
+        if (hashes.length < count) {
+            hashes = new long[count];
+            for (int c = 0; c < cells.length; c++) {
+                cells[c] = new long[count];
+            }
+        }
+        if (recentCells != null && groups <= RECENT) {
+            findByNumber(rows, numbers, whenNew);
+            return;
+        }
+        hash(rows);
+        int[] found = slots;
+        for (int i = 0; i < count; i++) {
+            // One after the other, so that the processor waits for many of them at the same time.
+            numbers[i] = found[(int) (hashes[i] >>> 32) & found.length - 1] - 1;
+        }
+        for (int i = 0; i < count; i++) {
+            if (numbers[i] < 0 || !isIn(block, i, numbers[i])) {
+                numbers[i] = search(block, i, whenNew);
+            }
+        }
+    }
+
+    /** Finds the groups of a single number with few distinct values, mostly without hashing. */
+    private void findByNumber(EntryRows rows, int[] numbers, Consumer<Object[]> whenNew) {
+        long[] values = cells[0];
+        columns[0].read(rows, values);
+        for (int i = 0; i < rows.count(); i++) {
+            long value = values[i];
+            int slot = (int) (value ^ value >>> 24) & RECENT - 1;
+            if (recentCells[slot] != value || recentGroups[slot] == 0) {
+                hashes[i] = mixed(value);
+                recentGroups[slot] = search(rows.block(), i, whenNew) + 1;
+                recentCells[slot] = value;
+            }
+            numbers[i] = recentGroups[slot] - 1;
+        }
+    }
+
+    private int search(EntryBlock block, int i, Consumer<Object[]> whenNew) {
+        int slot = (int) (hashes[i] >>> 32) & slots.length - 1;
+        while (slots[slot] != 0) {
+            if (isIn(block, i, slots[slot] - 1)) {
+                return slots[slot] - 1;
+            }
+            slot = slot + 1 & slots.length - 1;
+        }
+        Object[] values = new Object[columns.length];
+        for (int c = 0; c < values.length; c++) {
+            values[c] = columns[c].value(block.names(), cells[c][i]);
+        }
+        whenNew.accept(values);
+        return add(block, i, slot);
+    }
+
+    private void hash(EntryRows rows) {
+        int count = rows.count();
+        Arrays.fill(hashes, 0, count, 0);
+        for (int c = 0; c < columns.length; c++) {
+            columns[c].read(rows, cells[c]);
+            addToHashes(hashes, count, cells[c], isNumber[c], rows.block().names());
+        }
+    }
+
+    /** Mixes the cells of one column into the hashes of their entries. */
+    static void addToHashes(long[] hashes, int count, long[] cells, boolean isNumber, byte[] names) {
+        if (isNumber) {
+            for (int i = 0; i < count; i++) {
+                hashes[i] = mixed(hashes[i] + cells[i]);
+            }
+        } else {
+            for (int i = 0; i < count; i++) {
+                hashes[i] = hash(hashes[i], names, EntryColumn.from(cells[i]), EntryColumn.to(cells[i]));
+            }
+        }
+    }
+
+    private static long mixed(long hash) {
+        long h = hash * MIX;
+        return h ^ h >>> 32;
+    }
+
+    private static long hash(long seed, byte[] names, int from, int to) {
+        long hash = seed + to - from;
+        int at = from;
+        for (; at < to - Long.BYTES; at += Long.BYTES) {
+            hash = mixed(hash ^ (long) LONGS.get(names, at));
+        }
+        if (to - from >= Long.BYTES) {
+            return mixed(hash ^ (long) LONGS.get(names, to - Long.BYTES));
+        }
+        long rest = 0;
+        for (; at < to; at++) {
+            rest = rest << 8 | names[at] & 0xFF;
+        }
+        return mixed(hash ^ rest);
+    }
+
+    private boolean isIn(EntryBlock block, int i, int group) {
+        int at = group * width;
+        if (keys[at] != hashes[i]) {
+            return false;
+        }
+        for (int c = 0; c < isNumber.length; c++) {
+            long cell = cells[c][i];
+            long key = keys[++at];
+            boolean same = isNumber[c]
+                    ? cell == key
+                    : Arrays.equals(block.names(), EntryColumn.from(cell), EntryColumn.to(cell), bytes,
+                            EntryColumn.from(key), EntryColumn.to(key));
+            if (!same) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private int add(EntryBlock block, int i, int slot) {
+        int group = groups++;
+        int at = group * width;
+        if (at == keys.length) {
+            keys = Arrays.copyOf(keys, 2 * at);
+        }
+        keys[at] = hashes[i];
+        for (int c = 0; c < columns.length; c++) {
+            keys[++at] = isNumber[c] ? cells[c][i] : kept(block.names(), cells[c][i]);
+        }
+        slots[slot] = groups;
+        if (groups * 2 > slots.length) {
+            grow();
+        }
+        return group;
+    }
+
+    private long kept(byte[] names, long cell) {
+        int length = EntryColumn.to(cell) - EntryColumn.from(cell);
+        if (bytesUsed + length > bytes.length) {
+            bytes = Arrays.copyOf(bytes, Math.max(bytesUsed + length, 2 * bytes.length));
+        }
+        System.arraycopy(names, EntryColumn.from(cell), bytes, bytesUsed, length);
+        long key = (long) bytesUsed << 32 | bytesUsed + length;
+        bytesUsed += length;
+        return key;
+    }
+
+    private void grow() {
+        slots = new int[slots.length * 2];
+        for (int group = 0; group < groups; group++) {
+            int slot = (int) (keys[group * width] >>> 32) & slots.length - 1;
+            while (slots[slot] != 0) {
+                slot = slot + 1 & slots.length - 1;
+            }
+            slots[slot] = group + 1;
+        }
+    }
+}

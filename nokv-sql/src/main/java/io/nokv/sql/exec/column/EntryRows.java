@@ -1,0 +1,73 @@
+package io.nokv.sql.exec.column;
+
+import io.nokv.fsmeta.api.EntryBlock;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/** Some entries of a block, in order: rows that nobody has made yet. Overwritten by the next ones. */
+public final class EntryRows {
+    private EntryBlock block;
+    private int[] places = new int[0];
+    private int count;
+    /** The length of the start of {@link #places} in which each element is its own index. */
+    private int numbered;
+
+    /** Takes the entries of {@code next} that {@code conditions} let through. */
+    public void choose(EntryBlock next, List<BlockConditions.Condition> conditions) {
+        chooseNone(next);
+        for (int c = 0; c < conditions.size(); c++) {
+            if (!conditions.get(c).mayHoldIn(next)) {
+                return;
+            }
+        }
+        count = next.count();
+        if (places.length < count) {
+            places = new int[count];
+            numbered = 0;
+        }
+        for (int i = numbered; i < count; i++) {
+            places[i] = i;
+        }
+        numbered = conditions.isEmpty() ? Math.max(numbered, count) : 0;
+        for (int c = 0; c < conditions.size() && count > 0; c++) {
+            count = conditions.get(c).select(next, places, count);
+        }
+    }
+
+    public void chooseNone(EntryBlock next) {
+        block = next;
+        count = 0;
+    }
+
+    /** Keeps only the entries whose places a predicate accepts. */
+    public void retain(IntPredicate wanted) {
+        int left = 0;
+        for (int k = 0; k < count; k++) {
+            if (wanted.test(places[k])) {
+                places[left++] = places[k];
+            }
+        }
+        count = left;
+        numbered = 0;
+    }
+
+    public EntryBlock block() {
+        return block;
+    }
+
+    /** Of the entries in the block, ascending; the first {@link #count}. */
+    public int[] places() {
+        return places;
+    }
+
+    public int count() {
+        return count;
+    }
+
+    /** Leaves out all from the first one in a directory behind {@code lastParent} on. */
+    public void endBehind(long lastParent) {
+        while (count > 0 && block.number(EntryBlock.Field.PARENT, places[count - 1]) > lastParent) {
+            count--;
+        }
+    }
+}

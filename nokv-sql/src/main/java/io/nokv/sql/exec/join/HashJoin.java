@@ -1,0 +1,304 @@
+package io.nokv.sql.exec.join;
+
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.sql.api.SqlFailure;
+import io.nokv.sql.exec.AllRows;
+import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.MemoryBudget;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.RowKey;
+import io.nokv.sql.exec.join.JoinTable.Kept;
+import io.nokv.sql.expr.Expr;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Keeps the right side in a hash table within the budget and streams the left. Without keys it is a nested loop over the
+ * kept rows. NULL keys match nothing. Keeps the order of the left side; a FULL join gives unmatched right rows last.
+ *
+ * <p>The planner cannot know which side is the smaller. When the right one proves long, the left one is read ahead; if that fits, only right rows
+ * with one of its keys are kept. Once the right side has taken as long as lookups of these keys would, the lookups take its place.
+ */
+public final class HashJoin implements Operator {
+    private static final long MOST_BYTES_AHEAD = MemoryBudget.DEFAULT_BYTES / 4;
+    /** A lookup takes as long as so many rows of a scan. */
+    private static final long ROWS_PER_LOOKUP = 24;
+
+    /**
+     * What must be equal, over the rows of each side.
+     *
+     * @param computed whether they can fail for a row that another condition leaves out. Such a row meets all of the other side, so the condition of
+     *     the join has to compare the keys, too
+     */
+    public record Keys(List<Expr> left, List<Expr> right, boolean computed) {
+        /** Null when it cannot be computed. */
+        static RowKey of(List<Expr> parts, Object[] row, Execution x) {
+            Object[] values = new Object[parts.size()];
+            try {
+                for (int i = 0; i < values.length; i++) {
+                    values[i] = parts.get(i).eval(row, x);
+                }
+            } catch (SqlFailure | ArithmeticException | NamespaceException e) {
+                // The condition fails with it, if it comes that far.
+                return null;
+            }
+            return new RowKey(values);
+        }
+    }
+
+    /** The right rows that have the key of one left row, which {@code right} sees as the outer row in {@code slot}. */
+    public record Lookup(Operator right, int slot) {}
+
+    /** The left side does not fit into the memory for reading ahead. */
+    private static final class TooLong extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        TooLong() {
+            super(null, null, false, false);
+        }
+    }
+
+    private final Operator left;
+    private final Operator right;
+    private final Lookup lookup;
+    private final Keys keys;
+    private final int leftFields;
+    private final int rightFields;
+    private final JoinKind kind;
+    private final Expr condition;
+
+    /**
+     * @param lookup null when the right side has no access by the keys, or these are computed
+     * @param condition over left and right fields, besides the keys; null: none
+     */
+    public HashJoin(Operator left, Operator right, Lookup lookup, Keys keys, int leftFields, int rightFields,
+            JoinKind kind, Expr condition) {
+        this.left = left;
+        this.right = right;
+        this.lookup = lookup;
+        this.keys = keys;
+        this.leftFields = leftFields;
+        this.rightFields = rightFields;
+        this.kind = kind;
+        this.condition = condition;
+    }
+
+    @Override
+    public Cursor open(Execution x) {
+        return new Running(x);
+    }
+
+    /** Builds the table when the first row is asked for. */
+    private final class Running implements Cursor {
+        private final Execution x;
+        private Consumer<List<Operator>> whenLong;
+        /** The left side when all of it was read ahead, and a row for each of its keys; else null. */
+        private List<Object[]> leftRows;
+        private Map<RowKey, Object[]> wanted;
+        private MemoryBudget ahead;
+        private Cursor probe;
+
+        Running(Execution x) {
+            this.x = x;
+        }
+
+        @Override
+        public void whenLong(Consumer<List<Operator>> rest) {
+            whenLong = kind == JoinKind.FULL ? null : rest;
+        }
+
+        @Override
+        public Object[] next() {
+            if (probe == null) {
+                JoinTable table = build();
+                Cursor input = leftRows == null ? left.open(x) : Cursor.of(leftRows);
+                probe = new Probe(table, input, x);
+                if (whenLong != null) {
+                    input.whenLong(parts -> whenLong.accept(parts.stream()
+                            .<Operator>map(part -> in -> new Probe(table, part.open(in), in)).toList()));
+                }
+            }
+            return probe.next();
+        }
+
+        private JoinTable build() {
+            JoinTable table = new JoinTable(keys, kind);
+            if (addScanned(table)) {
+                return table;
+            }
+            x.budget().release(table.bytes());
+            return lookedUp();
+        }
+
+        /** False when it stops because lookups are cheaper. */
+        private boolean addScanned(JoinTable table) {
+            long rows = 0;
+            try (Cursor cursor = right.open(x)) {
+                for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
+                    x.tick();
+                    if (rows++ == x.longScan() && table.isHashed() && kind != JoinKind.FULL) {
+                        readLeftAhead();
+                    }
+                    if (lookup != null && wanted != null && rows > ROWS_PER_LOOKUP * wanted.size()) {
+                        return false;
+                    }
+                    RowKey key = table.isHashed() ? Keys.of(keys.right, row, x) : null;
+                    if (key == null || wanted == null || wanted.containsKey(key)) {
+                        table.add(key, row, x);
+                    }
+                }
+            }
+            return true;
+        }
+
+        private JoinTable lookedUp() {
+            JoinTable table = new JoinTable(keys, kind);
+            wanted.forEach((key, leftRow) -> {
+                x.setOuter(lookup.slot, leftRow);
+                try (Cursor cursor = key.hasNull() ? Cursor.empty() : lookup.right.open(x)) {
+                    for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
+                        table.add(key, row, x);
+                    }
+                }
+            });
+            return table;
+        }
+
+        /** With a budget of its own, so that the right side has as much as without it. */
+        private void readLeftAhead() {
+            long before = x.budget().used();
+            ahead = x.furtherBudget();
+            try {
+                List<Object[]> rows = AllRows.of(left, x,
+                        (row, holder) -> charge(holder == x ? ahead : holder.budget(), MemoryBudget.weight(row)));
+                Map<RowKey, Object[]> seen = new LinkedHashMap<>();
+                for (Object[] row : rows) {
+                    x.tick();
+                    RowKey key = Keys.of(keys.left, row, x);
+                    if (key == null) {
+                        ahead.close();
+                        return;
+                    }
+                    charge(ahead, seen.putIfAbsent(key, row) == null ? JoinTable.BYTES_PER_ROW : 0);
+                }
+                leftRows = rows;
+                wanted = seen;
+            } catch (TooLong _) {
+                ahead.close();
+            } finally {
+                x.budget().release(x.budget().used() - before);
+            }
+        }
+
+        private static void charge(MemoryBudget budget, long bytes) {
+            if (budget.used() > MOST_BYTES_AHEAD || !budget.tryCharge(bytes)) {
+                throw new TooLong();
+            }
+        }
+
+        @Override
+        public void close() {
+            if (probe != null) {
+                probe.close();
+            }
+            if (ahead != null) {
+                ahead.close();
+            }
+            probe = Cursor.empty();
+            leftRows = null;
+            wanted = null;
+        }
+    }
+
+    /** Joins left rows with the table. */
+    private final class Probe implements Cursor {
+        private final JoinTable table;
+        private final Cursor input;
+        private final Execution x;
+        private Object[] leftRow;
+        private Iterator<Kept> candidates;
+        private boolean matched;
+        private Iterator<Kept> leftovers;
+
+        Probe(JoinTable table, Cursor input, Execution x) {
+            this.table = table;
+            this.input = input;
+            this.x = x;
+        }
+
+        @Override
+        public Object[] next() {
+            while (leftovers == null) {
+                if (leftRow == null) {
+                    leftRow = input.next();
+                    if (leftRow == null) {
+                        leftovers = kind == JoinKind.FULL ? table.all().iterator() : Collections.emptyIterator();
+                        break;
+                    }
+                    matched = false;
+                    candidates = table.candidates(leftRow, x).iterator();
+                }
+                Object[] row = advance();
+                if (row != null) {
+                    return row;
+                }
+            }
+            return leftover();
+        }
+
+        /** The next row that the current left row gives; null when it gives no more, and then it is done with. */
+        private Object[] advance() {
+            Object[] current = leftRow;
+            while (candidates.hasNext()) {
+                x.tick();
+                Kept kept = candidates.next();
+                Object[] row = JoinKind.concat(current, kept.row, rightFields);
+                if (condition != null && !condition.holds(row, x)) {
+                    continue;
+                }
+                matched = true;
+                if (kind == JoinKind.FULL) {
+                    kept.matched = true;
+                }
+                if (kind.showsRight()) {
+                    return row;
+                }
+                leftRow = null;
+                return kind == JoinKind.SEMI ? current : null;
+            }
+            leftRow = null;
+            if (matched) {
+                return null;
+            }
+            return switch (kind) {
+                case LEFT, FULL -> JoinKind.concat(current, null, rightFields);
+                case ANTI -> current;
+                case INNER, SEMI -> null;
+            };
+        }
+
+        private Object[] leftover() {
+            while (leftovers.hasNext()) {
+                x.tick();
+                Kept kept = leftovers.next();
+                if (!kept.matched) {
+                    Object[] row = new Object[leftFields + rightFields];
+                    System.arraycopy(kept.row, 0, row, leftFields, rightFields);
+                    return row;
+                }
+            }
+            return null;
+        }
+
+        @Override
+        public void close() {
+            input.close();
+            leftovers = Collections.emptyIterator();
+        }
+    }
+}

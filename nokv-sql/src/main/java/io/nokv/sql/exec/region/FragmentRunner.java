@@ -1,0 +1,165 @@
+package io.nokv.sql.exec.region;
+
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.MemoryPool;
+import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.LocalNamespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.RegionScans;
+import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Fragment;
+import io.nokv.sql.exec.OuterSlots;
+import io.nokv.sql.exec.ScanExtent;
+import io.nokv.sql.exec.StatementFragments;
+import io.nokv.sql.exec.ValueCodec;
+import io.nokv.sql.expr.ObjectNames;
+import java.lang.reflect.Proxy;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the fragments of other nodes' statements, and defines their messages. It declines a fragment that fails for any reason. The gateway then runs that
+ * part itself, and so meets an error at the same row as a single server would, or not at all. Thread-safe.
+ *
+ * <pre>
+ * request = text varint:number u64:digest mount user zone u8:postgres u64:now parameters extent varint:pageBytes
+ * result  = (varint:rows varint:nanos)* row*
+ * </pre>
+ */
+public final class FragmentRunner implements RegionScans.Program {
+    private static final System.Logger LOG = System.getLogger(FragmentRunner.class.getName());
+    /** A call stops scanning after this time, or when it holds so much memory, and the next call continues. */
+    private static final long SLICE_NANOS = 500_000_000L;
+    private static final long SLICE_MEMORY_BYTES = 4 << 20;
+    /** Bounds the work for a single block of rows, which a cancelled statement cannot stop. */
+    private static final long TIMEOUT_NANOS = 20_000_000_000L;
+    private static final int MAX_RESULT_BYTES = 16 << 20;
+    private static final int STEPS_PER_CLOCK_READ = 16;
+
+    /** A fragment has no session and must not read more than its scan, because no rights are checked here. These objects fail on any use. */
+    private static final LocalNamespace NO_NAMESPACE = unavailable(LocalNamespace.class);
+    private static final NamespaceView NO_VIEW = unavailable(NamespaceView.class);
+    private static final ObjectNames NO_NAMES = unavailable(ObjectNames.class);
+    @SuppressWarnings("unchecked")
+    private static final Map<String, String> NO_SETTINGS = unavailable(Map.class);
+
+    private final Function<StatementFragments.Text, StatementFragments> planner;
+    private final Ports ports;
+    private final MemoryPool memory;
+
+    public FragmentRunner(Function<StatementFragments.Text, StatementFragments> planner, Ports ports,
+            MemoryPool memory) {
+        this.planner = planner;
+        this.ports = ports;
+        this.memory = memory;
+    }
+
+    private static <T> T unavailable(Class<T> type) {
+        return type.cast(Proxy.newProxyInstance(FragmentRunner.class.getClassLoader(), new Class<?>[]{type},
+                (_, _, _) -> needsSession()));
+    }
+
+    @SuppressWarnings("TypeParameterUnusedInFormals") // It never returns.
+    private static <T> T needsSession() {
+        throw new IllegalStateException("a query fragment cannot run on a remote node, because it uses session state");
+    }
+
+    /** Returns the part of the request that is the same for all calls of an execution, or null if a parameter cannot be sent. */
+    static byte @Nullable [] request(Fragment fragment, Execution x) {
+        ByteWriter out = new ByteWriter();
+        fragment.statement().text().write(out);
+        out.varint(fragment.number()).u64(fragment.digest());
+        ValueCodec.writeRow(out, new Object[]{x.mount(), x.user(), x.zone().getId(), x.isOfPostgres(), x.nowMillis()});
+        try {
+            ValueCodec.writeRow(out, x.parameters());
+        } catch (ValueCodec.UnsupportedValueException _) {
+            return null;
+        }
+        return out.finish();
+    }
+
+    /** Returns the request of one call. */
+    static byte[] forCall(byte[] request, ScanExtent extent, int pageBytes) {
+        ByteWriter out = new ByteWriter(request.length + 64).raw(request);
+        extent.write(out);
+        return out.varint(pageBytes).finish();
+    }
+
+    /** Returns the rows of a result, and adds its counts to those of the measured operators. */
+    static Cursor rows(Fragment fragment, byte[] result, Execution x) {
+        ByteReader in = new ByteReader(result);
+        fragment.measured().forEach(operator -> operator.counts(x).add(in.varint(), in.varint()));
+        return new Cursor() {
+            @Override
+            public Object @Nullable [] next() {
+                return in.remaining() == 0 ? null : ValueCodec.readRow(in);
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    @Override
+    public byte @Nullable [] run(NamespaceView view, byte[] request, Consumer<BooleanSupplier> stopWhen) {
+        try {
+            ByteReader in = new ByteReader(request);
+            Fragment fragment = planner.apply(StatementFragments.Text.read(in)).find(in.varint(Integer.MAX_VALUE),
+                    in.u64());
+            return fragment == null ? null : run(fragment, view, in, stopWhen);
+        } catch (RuntimeException | StackOverflowError e) {
+            if (e instanceof NamespaceException && e.getCause() instanceof NokvException below
+                    && below.code().retryable()) {
+                // The region has moved or lost its leader. The gateway sends the call again.
+                throw below;
+            }
+            LOG.log(System.Logger.Level.DEBUG, "part of a distributed query failed on this node; "
+                    + "the client's node will execute that part instead", e);
+            return null;
+        }
+    }
+
+    private byte @Nullable [] run(Fragment fragment, NamespaceView view, ByteReader in,
+            Consumer<BooleanSupplier> stopWhen) {
+        Object[] session = ValueCodec.readRow(in);
+        Execution.Terms terms = new Execution.Terms((String) session[0], (String) session[1],
+                ZoneId.of((String) session[2]), (Boolean) session[3],
+                TIMEOUT_NANOS, memory, null, Integer.MAX_VALUE, FragmentRunner::needsSession, NO_SETTINGS,
+                FragmentRunner::needsSession, null, NO_NAMES, null);
+        try (Execution x = new Execution(NO_NAMESPACE, NO_VIEW, ports, terms, ValueCodec.readRow(in),
+                OuterSlots.NONE)) {
+            x.setNowMillis((Long) session[4]);
+            ScanExtent.Slice slice = new ScanExtent.Slice(view, List.of(ScanExtent.read(in)), false);
+            ByteWriter rows = new ByteWriter();
+            stopWhen.accept(isFull(x, rows, in.varint(MAX_RESULT_BYTES)));
+            try (Cursor cursor = x.open(fragment.rows(), fragment.scan(), slice)) {
+                for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
+                    ValueCodec.writeRow(rows, row);
+                    if (rows.size() > MAX_RESULT_BYTES) {
+                        return null;
+                    }
+                }
+            }
+            ByteWriter result = new ByteWriter(rows.size() + 16);
+            fragment.measured()
+                    .forEach(operator -> result.varint(operator.counts(x).rows()).varint(operator.counts(x).nanos()));
+            return result.raw(rows.array(), 0, rows.size()).finish();
+        }
+    }
+
+    private static BooleanSupplier isFull(Execution x, ByteWriter rows, int pageBytes) {
+        long begun = x.monotonicNanos();
+        int[] steps = {0};
+        return () -> rows.size() >= pageBytes || x.budget().used() >= SLICE_MEMORY_BYTES
+                || (++steps[0] % STEPS_PER_CLOCK_READ == 0 && x.monotonicNanos() - begun >= SLICE_NANOS);
+    }
+}

@@ -1,0 +1,142 @@
+package io.nokv.sql.exec.scan;
+
+import io.nokv.fsmeta.api.EntryBlock;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.bounds.EntryEdge;
+import io.nokv.sql.exec.bounds.KeyRanges;
+import io.nokv.sql.exec.column.BlockConditions;
+import io.nokv.sql.exec.column.BlockConditions.Condition;
+import io.nokv.sql.exec.column.BlockReader;
+import io.nokv.sql.exec.column.EntryRows;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A scan of all entries of a mount in key order, in place of a walk from its root. A row is built only when it is requested. */
+public final class MountEntries implements Cursor {
+    private static final int PARTS = 16;
+
+    /**
+     * The mount to scan.
+     *
+     * @param base the text with which its paths start
+     */
+    public record Tree(NamespaceView view, String mount, String base) {}
+
+    /** A function that builds the row of an entry. */
+    public interface RowBuilder {
+        Object[] row(Execution x, Tree tree, EntryBlock block, int i);
+    }
+
+    /** @param reader determines the fields of the blocks */
+    public record Plan(BlockReader reader, List<Condition> conditions, RowBuilder rows) {}
+
+    private final Execution x;
+    private final Tree tree;
+    private final Plan plan;
+    private final EntrySource source;
+    private @Nullable Consumer<List<Operator>> whenLong;
+    private @Nullable EntryRows current;
+    private int at;
+    private boolean ended;
+
+    public MountEntries(Execution x, Tree tree, Plan plan) {
+        this(x, tree, plan, new KeyRanges.Longs(1, Long.MAX_VALUE));
+    }
+
+    private MountEntries(Execution x, Tree tree, Plan plan, KeyRanges.Longs parents) {
+        this.x = x;
+        this.tree = tree;
+        this.plan = plan;
+        this.source = new EntrySource(tree.view, tree.mount, List.of(parents), List.of(KeyRanges.Names.ALL),
+                EntryEdge.Window.ALL, KeyRanges.Names.ALL, plan.reader,
+                BlockConditions.bind(plan.conditions, x, tree.mount));
+    }
+
+    /** Returns whether a scan of a mount has the same entries as a walk from its root, which is not so if the user sees only parts of it. */
+    public static boolean canReplaceWalk(NamespaceView view, String mount) {
+        try {
+            return view.grantedDirectories(mount) == null;
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.MOUNT_NOT_FOUND) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    @Override
+    public Object @Nullable [] next() {
+        if (current == null || at == current.count()) {
+            nextEntries();
+            at = 0;
+        }
+        x.tick();
+        return current == null ? null : plan.rows.row(x, tree, current.block(), current.places()[at++]);
+    }
+
+    @Override
+    public @Nullable EntryRows nextEntries() {
+        do {
+            x.tickOfBlock();
+            current = ended ? null : read();
+            ended = current == null;
+            if (!ended && whenLong != null && source.seen() >= x.longScan()) {
+                divide(whenLong);
+            }
+        } while (current != null && current.count() == 0);
+        return current;
+    }
+
+    private @Nullable EntryRows read() {
+        try {
+            return source.nextRows();
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.MOUNT_NOT_FOUND) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    private void divide(Consumer<List<Operator>> rest) {
+        whenLong = null;
+        long version = tree.view.version();
+        List<Operator> parts = source.handOver(PARTS).stream().<Operator>map(range -> part -> new MountEntries(part,
+                new Tree(part.tablesAt(version), tree.mount, tree.base), plan, range)).toList();
+        if (!parts.isEmpty()) {
+            rest.accept(parts);
+        }
+    }
+
+    @Override
+    public Supplier<Object[]> rowAt(int place) {
+        EntryBlock entry = Objects.requireNonNull(current).block().copyOf(place);
+        return () -> plan.rows.row(x, tree, entry, 0);
+    }
+
+    @Override
+    public void skipBlocks(Predicate<EntryBlock> unwanted) {
+        source.skipBlocks(unwanted);
+    }
+
+    @Override
+    public void whenLong(Consumer<List<Operator>> rest) {
+        whenLong = rest;
+    }
+
+    @Override
+    public void close() {
+        ended = true;
+        current = null;
+        source.close();
+    }
+}

@@ -1,0 +1,33 @@
+package io.nokv.sql.exec.scan;
+
+import io.nokv.sql.catalog.TableColumn;
+import java.util.Iterator;
+import java.util.List;
+
+/** What the namespace hands out, one by one, before it becomes rows. */
+public interface Source extends AutoCloseable {
+    /** Null at the end. */
+    Object next();
+
+    /** The next one as a row; null at the end. */
+    default Object[] row(TableColumn.Reader[] readers, String mount) {
+        Object next = next();
+        return next == null ? null : RowReader.read(readers, mount, next);
+    }
+
+    @Override
+    void close();
+
+    static Source of(List<?> all) {
+        Iterator<?> each = all.iterator();
+        return new Source() {
+            @Override
+            public Object next() {
+                return each.hasNext() ? each.next() : null;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+}

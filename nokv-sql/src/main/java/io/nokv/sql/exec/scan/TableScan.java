@@ -1,0 +1,426 @@
+package io.nokv.sql.exec.scan;
+
+import io.nokv.fsmeta.api.DirectoryCount;
+import io.nokv.fsmeta.api.EntryBlock;
+import io.nokv.fsmeta.api.Mount;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RegionScans;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.sql.catalog.NamespaceTable;
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Fragment;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ScanExtent;
+import io.nokv.sql.exec.bounds.EntryEdge;
+import io.nokv.sql.exec.bounds.KeyBounds;
+import io.nokv.sql.exec.bounds.KeyRanges;
+import io.nokv.sql.exec.column.BlockConditions;
+import io.nokv.sql.exec.column.BlockConditions.Condition;
+import io.nokv.sql.exec.column.BlockReader;
+import io.nokv.sql.exec.column.EntryColumn;
+import io.nokv.sql.exec.column.EntryRows;
+import io.nokv.sql.expr.Expr;
+import io.nokv.sql.expr.TextOrder;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Reads a table within bounds, in key order. A table keyed by mount is read mount by mount, in the order of their names;
+ * a mount that does not exist has no rows.
+ */
+public final class TableScan implements Fragment.Scan {
+    /** Into which the rest of a scan is divided: more than threads, so that all end at about the same time. */
+    private static final int PARTS = 16;
+    /** Among the key's columns: when it is bounded, entries may be looked up one by one. */
+    private static final int NAME = 2;
+
+    /** By which columns the rows are found. */
+    public enum Way {
+        /** The primary key. */
+        KEY,
+        /** Entries by mount and inode. */
+        INODE,
+        /** Extended attributes by mount, name and value. */
+        VALUE
+    }
+
+    private final NamespaceTable table;
+    private final Way way;
+    private final KeyBounds bounds;
+    private final KeyBounds wanted;
+    private final TableColumn.Reader[] readers;
+    private final List<Condition> conditions;
+    private final Expr residual;
+    private final Expr asOf;
+    private final BlockReader blocks;
+    private final List<EntryColumn> entryColumns;
+    /** Of directories instead of entries. */
+    private final boolean counts;
+    private final boolean bytes;
+    /** Whether one count may cover many directories. */
+    private final boolean merged;
+
+    /**
+     * @param bounds of the columns that {@code way} says
+     * @param wanted of the names in each directory, when {@code bounds} has none: a scan may skip the others
+     * @param columns of the rows, as indexes into the table's columns
+     * @param conditions of entries, when no names bound them
+     * @param residual over the rows; null: none
+     * @param asOf a time; null: the statement's version
+     */
+    public TableScan(NamespaceTable table, Way way, KeyBounds bounds, KeyBounds wanted, int[] columns,
+            List<Condition> conditions,
+            Expr residual, Expr asOf) {
+        this.table = table;
+        this.way = way;
+        this.bounds = bounds;
+        this.wanted = wanted;
+        this.readers = RowReader.readers(table.columns(), columns);
+        this.conditions = conditions;
+        this.residual = residual;
+        this.asOf = asOf;
+        this.blocks = table.hasEntries() && way == Way.KEY
+                ? new BlockReader(table.columns(), columns)
+                : null;
+        this.entryColumns = blocks != null && bounds.parts().size() <= NAME && bounds.pairs().isEmpty()
+                ? Arrays.stream(columns).mapToObj(i -> EntryColumn.of(i < 0 ? "" : table.columns().get(i).name()))
+                        .toList()
+                : null;
+        this.counts = false;
+        this.bytes = false;
+        this.merged = false;
+    }
+
+    private TableScan(KeyBounds bounds, boolean bytes, boolean merged, Expr asOf) {
+        this.table = NamespaceTable.ENTRIES;
+        this.way = Way.KEY;
+        this.bounds = bounds;
+        this.wanted = KeyBounds.ALL;
+        this.readers = CountSource.COLUMNS;
+        this.conditions = List.of();
+        this.residual = null;
+        this.asOf = asOf;
+        this.blocks = null;
+        this.entryColumns = null;
+        this.counts = true;
+        this.bytes = bytes;
+        this.merged = merged;
+    }
+
+    /**
+     * Rows (mount, parent, entries, bytes) for the directories of {@code entries}, which bounds of mount and parent let through.
+     *
+     * @param bytes whether anybody looks at them
+     * @param byDirectory whether each row must cover only its own directory
+     */
+    public static TableScan ofCounts(KeyBounds bounds, boolean bytes, boolean byDirectory, Expr asOf) {
+        return new TableScan(bounds, bytes, !byDirectory && bounds.parts().size() <= 1, asOf);
+    }
+
+    /** Returns the counts of a whole mount from its subtree totals, or null if its directories must be scanned. */
+    @Override
+    public Rows<DirectoryCount> totals(Execution x, NamespaceView view, String mount) {
+        return merged && view.grantedDirectories(mount) == null
+                ? view.totalsBelow(mount, Namespace.ROOT_INODE, bytes, x::tick)
+                : null;
+    }
+
+    @Override
+    public List<EntryColumn> entryColumns() {
+        return entryColumns;
+    }
+
+    /** Returns the rows that this scans, or null if it looks them up or they are not spread over regions. */
+    @Override
+    public RegionScans.Table regionTable() {
+        if (way != Way.KEY || !bounds.pairs().isEmpty()) {
+            return null;
+        }
+        return counts ? RegionScans.Table.COUNTS : switch (table) {
+            case DENTRIES, ENTRIES ->
+                bounds.parts().size() > NAME && bounds.parts().get(NAME).isPoints() ? null : RegionScans.Table.ENTRIES;
+            case INODES ->
+                bounds.parts().size() > 1 && bounds.parts().get(1).isPoints() ? null : RegionScans.Table.INODES;
+            case XATTRS -> RegionScans.Table.XATTRS;
+            default -> null;
+        };
+    }
+
+    @Override
+    public boolean filters() {
+        return residual != null || !conditions.isEmpty();
+    }
+
+    /** Evaluates the view and the bounds of a scan that has a {@link #regionTable}. */
+    @Override
+    public ScanExtent.Slice wholeSlice(Execution x) {
+        NamespaceView view = x.tables(asOf);
+        List<String> mounts = KeyRanges.texts(bounds, 0, null, x);
+        return new ScanExtent.Slice(view,
+                (mounts != null ? mounts : mountsOf(view)).stream().map(mount -> extent(x, mount)).toList(), true);
+    }
+
+    private static List<String> mountsOf(NamespaceView view) {
+        return view.mounts().stream().map(Mount::name).sorted(TextOrder::compare).toList();
+    }
+
+    private ScanExtent extent(Execution x, String mount) {
+        List<KeyRanges.Longs> inodes = KeyRanges.longs(bounds, 1, null, x);
+        return blocks == null
+                ? new ScanExtent(mount, inodes, List.of(KeyRanges.Names.ALL), EntryEdge.Window.ALL, KeyRanges.Names.ALL)
+                : new ScanExtent(mount, inodes, KeyRanges.names(bounds, NAME, null, x),
+                        EntryEdge.window(bounds.edges(), mount, x),
+                        KeyRanges.around(KeyRanges.names(wanted, NAME, null, x)));
+    }
+
+    private Source source(Execution x, NamespaceView view, ScanExtent extent) {
+        String mount = extent.mount();
+        Rows<DirectoryCount> totals = totals(x, view, mount);
+        if (totals != null) {
+            return new CountSource(x, view, mount, List.of(totals).iterator(), bytes);
+        }
+        if (counts) {
+            return new CountSource(x, view, mount, extent.inodes().stream()
+                    .map(range -> view.countEntries(mount, range.from(),
+                            range.to() == Long.MAX_VALUE ? 0 : range.to() + 1))
+                    .iterator(), bytes);
+        }
+        return switch (table) {
+            case INODES -> new InodeSource(view, mount, extent.inodes());
+            case XATTRS -> RangeScanSource.byInode(view::scanXattrs, mount, extent.inodes());
+            default -> new EntrySource(view, mount, extent.inodes(), extent.names(), extent.window(), extent.wanted(),
+                    blocks, bound(extent, x));
+        };
+    }
+
+    /** Returns the conditions of one execution. The cached entries of a scan include the names that are not wanted. */
+    private List<Condition> bound(ScanExtent extent, Execution x) {
+        List<Condition> bound = BlockConditions.bind(conditions, x, extent.mount());
+        return extent.wanted().equals(KeyRanges.Names.ALL)
+                ? bound
+                : Stream.concat(Stream.of(BlockConditions.nameWithin(extent.wanted())), bound.stream()).toList();
+    }
+
+    @Override
+    public Cursor open(Execution x) {
+        ScanExtent.Slice slice = x.slice(this);
+        if (slice != null) {
+            Iterator<ScanExtent> extents = slice.extents().iterator();
+            Scan scan = new Scan(x, slice.extents().stream().map(ScanExtent::mount).iterator(),
+                    _ -> source(x, slice.view(), extents.next()));
+            scan.isDivisible = slice.isWhole();
+            return scan;
+        }
+        NamespaceView view = x.tables(asOf);
+        List<String> mounts = KeyRanges.texts(bounds, 0, null, x);
+        if (table == NamespaceTable.MOUNTS) {
+            return new Scan(x, List.of("").iterator(), _ -> SmallTables.mounts(view, mounts));
+        }
+        Iterator<String> each = (mounts != null ? mounts : mountsOf(view)).iterator();
+        return new Scan(x, each, mount -> source(x, view, mount));
+    }
+
+    private Source source(Execution x, NamespaceView view, String mount) {
+        if (counts) {
+            return source(x, view, extent(x, mount));
+        }
+        return switch (way) {
+            case KEY -> byKey(x, view, mount);
+            case INODE -> new NameSource(view, mount, KeyRanges.longs(bounds, 1, null, x));
+            case VALUE -> RangeScanSource.byValue(view, mount, KeyRanges.attributes(bounds, 1, null, x),
+                    KeyRanges.values(bounds, 2, null, x));
+        };
+    }
+
+    private Source byKey(Execution x, NamespaceView view, String mount) {
+        return switch (table) {
+            case MOUNTS, FILES -> throw new AssertionError(table);
+            case DENTRIES, ENTRIES -> bounds.pairs().isEmpty()
+                    ? source(x, view, extent(x, mount))
+                    : new ListedEntrySource(view, mount, bounds.pairs(), x);
+            case INODES, XATTRS -> source(x, view, extent(x, mount));
+            case CONTENTS -> RangeScanSource.byInode(view::scanContents, mount, KeyRanges.longs(bounds, 1, null, x));
+            case EXTENTS -> RangeScanSource.byInode(view::scanExtents, mount, KeyRanges.longs(bounds, 1, null, x));
+            case INDEXES -> SmallTables.indexes(view, mount);
+            case QUOTAS -> SmallTables.quotas(view, mount, false);
+            case OWNER_QUOTAS -> SmallTables.quotas(view, mount, true);
+            case SNAPSHOTS -> SmallTables.snapshots(view, mount);
+            case SESSIONS -> Source.of(view.sessions(mount));
+            case SUBTREES -> Source.of(view.authorities(mount));
+            case OPEN_FILES -> Source.of(view.openFiles(mount));
+            case LOCKS -> SmallTables.locks(view, mount);
+        };
+    }
+
+    private interface MountReader {
+        Source open(String mount);
+    }
+
+    private final class Scan implements Cursor {
+        private final Execution x;
+        private final Iterator<String> mounts;
+        private final MountReader reader;
+        private String mount;
+        private Source source;
+        private Consumer<List<Operator>> whenLong;
+        private boolean isDivisible = true;
+        private Predicate<EntryBlock> unwanted;
+
+        Scan(Execution x, Iterator<String> mounts, MountReader reader) {
+            this.x = x;
+            this.mounts = mounts;
+            this.reader = reader;
+        }
+
+        @Override
+        public Object[] next() {
+            while (true) {
+                x.tick();
+                if (source == null) {
+                    if (!mounts.hasNext()) {
+                        return null;
+                    }
+                    mount = mounts.next();
+                    source = openOrNull();
+                    continue;
+                }
+                Object[] values = nextOrNull();
+                if (values == null) {
+                    source.close();
+                    source = null;
+                    continue;
+                }
+                if (whenLong != null && source instanceof EntrySource entries && entries.seen() >= x.longScan()) {
+                    divide(entries);
+                }
+                if (values == EntrySource.PASSED) {
+                    continue;
+                }
+                if (residual == null || residual.holds(values, x)) {
+                    return values;
+                }
+            }
+        }
+
+        @Override
+        public EntryRows nextEntries() {
+            while (true) {
+                x.tick();
+                if (source == null) {
+                    if (!mounts.hasNext()) {
+                        return null;
+                    }
+                    mount = mounts.next();
+                    source = openOrNull();
+                    continue;
+                }
+                EntrySource entries = (EntrySource) source;
+                entries.skipBlocks(unwanted);
+                EntryRows rows = nextRowsOrNull(entries);
+                if (rows == null) {
+                    source.close();
+                    source = null;
+                    continue;
+                }
+                if (whenLong != null && entries.seen() >= x.longScan()) {
+                    divide(entries);
+                }
+                if (residual != null) {
+                    rows.retain(place -> {
+                        x.tick();
+                        return residual.holds(entries.rowAt(place), x);
+                    });
+                }
+                if (rows.count() > 0) {
+                    return rows;
+                }
+            }
+        }
+
+        @Override
+        public Supplier<Object[]> rowAt(int place) {
+            Object[] row = ((EntrySource) source).rowAt(place);
+            return () -> row;
+        }
+
+        @Override
+        public void skipBlocks(Predicate<EntryBlock> blocks) {
+            unwanted = blocks;
+        }
+
+        @Override
+        public void whenLong(Consumer<List<Operator>> rest) {
+            whenLong = isDivisible ? rest : null;
+        }
+
+        /** The directories behind the one that it is in, as scans of their own. */
+        private void divide(EntrySource entries) {
+            Consumer<List<Operator>> rest = whenLong;
+            whenLong = null;
+            if (mounts.hasNext()) {
+                return;
+            }
+            String ofMount = mount;
+            long version = entries.version();
+            List<Operator> parts = entries.handOver(PARTS).stream().map(range -> (Operator) part -> {
+                NamespaceView view = part.tablesAt(version);
+                return new Scan(part, List.of(ofMount).iterator(), _ -> entries.over(view, range));
+            }).toList();
+            if (!parts.isEmpty()) {
+                rest.accept(parts);
+            }
+        }
+
+        private Source openOrNull() {
+            try {
+                return reader.open(mount);
+            } catch (NamespaceException e) {
+                return noMount(e);
+            }
+        }
+
+        private Object[] nextOrNull() {
+            try {
+                return source.row(readers, mount);
+            } catch (NamespaceException e) {
+                return noMount(e);
+            }
+        }
+
+        private EntryRows nextRowsOrNull(EntrySource entries) {
+            try {
+                return entries.nextRows();
+            } catch (NamespaceException e) {
+                return noMount(e);
+            }
+        }
+
+        private <T> T noMount(NamespaceException e) {
+            if (e.reason() == Reason.MOUNT_NOT_FOUND) {
+                return null;
+            }
+            throw e;
+        }
+
+        @Override
+        public void close() {
+            if (source != null) {
+                source.close();
+                source = null;
+            }
+            while (mounts.hasNext()) {
+                mounts.next();
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.nokv.sql.exec.tree;
+
+import io.nokv.fsmeta.api.Difference;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.sql.catalog.TableFunction.DiffRow;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.NamespacePath;
+import io.nokv.sql.exec.scan.Source;
+
+/** SNAPSHOT_DIFF: the inodes that may differ are charged to the statement's memory. */
+final class DiffScan implements Source {
+    private final Rows<Difference> rows;
+    private final String base;
+
+    private DiffScan(Rows<Difference> rows, String base) {
+        this.rows = rows;
+        this.base = base;
+    }
+
+    /** @param a path, from_version, to_version */
+    static DiffScan open(Execution x, Object[] a) {
+        long from = FunctionScans.number(a[1], "from_version");
+        NamespaceView to = x.viewOf(a[2]);
+        NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
+        return new DiffScan(x.namespace().diff(path.mount(), path.directory(to).inode(), x.viewAt(from).version(),
+                to.version(), bytes -> {
+                    x.tick();
+                    if (bytes > 0) {
+                        x.budget().charge(bytes);
+                    }
+                }), path.base());
+    }
+
+    @Override
+    public DiffRow next() {
+        Difference next = rows.next();
+        return next == null ? null : new DiffRow(path(next.pathBefore()), path(next.pathAfter()), next);
+    }
+
+    private String path(byte[] relative) {
+        if (relative == null) {
+            return null;
+        }
+        return relative.length > 0 ? base + "/" + NameEscapes.escape(relative) : base.isEmpty() ? "/" : base;
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+    }
+}

@@ -1,0 +1,280 @@
+package io.nokv.sql.exec.tree;
+
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryBlock.Field;
+import io.nokv.fsmeta.api.FileName;
+import io.nokv.fsmeta.api.NameEscapes;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.NamespaceView.EntryKey;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.Rows;
+import io.nokv.sql.catalog.FileRow;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.bounds.KeyRanges;
+import io.nokv.sql.expr.Values;
+import io.nokv.sql.json.Jsonb;
+import io.nokv.sql.limit.RowMemory;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Batched reads of the table {@code files} in one mount at one version. It caches the paths of directories. Used by one thread. */
+public final class FileReader {
+    /** The limit for each of the two caches of directories. */
+    private static final long MAX_CACHED_BYTES = 6L << 20;
+    private static final int CACHE_ENTRY_BYTES = 120;
+    static final long MAX_BATCH_BYTES = 1 << 20;
+    /** Inodes whose numbers differ by at most this much have their extended attributes read in one scan. */
+    private static final int MAX_GAP = 256;
+    private static final long ABSENT = 0;
+    private static final Set<Field> OF_DIRECTORIES = EnumSet.of(Field.INODE, Field.TYPE);
+    private static final Jsonb NO_XATTRS = Jsonb.parse("{}");
+
+    private record Key(long version, String mount) {}
+
+    private final NamespaceView view;
+    private final String mount;
+    private final boolean restricted;
+    /** The directories at which the user's part of the tree starts, by path. The path of the root is empty. */
+    private final Map<String, Long> roots = new HashMap<>();
+    private final Map<String, Long> inodes = new HashMap<>();
+    private final Map<Long, String> paths = new HashMap<>();
+    private final RowMemory.Slot xattrMemory;
+    private final RowMemory.Slot pathMemory;
+    private final RowMemory.Slot inodeMemory;
+
+    private FileReader(NamespaceView view, String mount, RowMemory memory) {
+        this.xattrMemory = memory.newSlot();
+        this.pathMemory = memory.newSlot();
+        this.inodeMemory = memory.newSlot();
+        this.view = view;
+        this.mount = mount;
+        Set<Long> granted = view.grantedDirectories(mount);
+        restricted = granted != null;
+        for (long directory : granted == null ? Set.of(Namespace.ROOT_INODE) : granted) {
+            String path = pathOf(directory);
+            if (path != null) {
+                roots.put(path, directory);
+            }
+        }
+    }
+
+    /** Returns the reader that an operator uses for the rest of an execution. */
+    public static FileReader of(Operator owner, Execution x, NamespaceView view, String mount) {
+        return x.<Map<Key, FileReader>>stateOf(owner, HashMap::new).computeIfAbsent(new Key(view.version(), mount),
+                _ -> new FileReader(view, mount, x.rowMemory()));
+    }
+
+    Map<String, Long> roots() {
+        return roots;
+    }
+
+    /** Returns the path of a directory, or null if it does not exist. */
+    @Nullable
+    public String pathOf(long directory) {
+        if (directory == Namespace.ROOT_INODE) {
+            return "";
+        }
+        if (pathMemory.isTooLargeForCache(MAX_CACHED_BYTES)) {
+            paths.clear();
+            pathMemory.set(0);
+        }
+        try {
+            return paths.computeIfAbsent(directory, _ -> {
+                String path = NameEscapes.escape(view.pathOf(mount, directory));
+                pathMemory.add(CACHE_ENTRY_BYTES + path.length());
+                return path;
+            });
+        } catch (NamespaceException e) {
+            if (e.reason() != Reason.NOT_FOUND) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** Returns the row of an entry that the view has returned. */
+    public FileRow rowOf(Entry entry) {
+        return new FileRow(Objects.requireNonNull(pathOf(entry.parent())) + "/" + entry.name().escaped(), entry, null);
+    }
+
+    /** Returns the rows of entries that were read from blocks, and that therefore lack the targets of symlinks. */
+    List<FileRow> rowsOf(List<Entry> entries, FileColumns columns) {
+        List<Entry> whole = columns.hasTarget()
+                ? view.batchLookup(mount,
+                        entries.stream().map(entry -> new EntryKey(entry.parent(), entry.name())).toList())
+                : entries;
+        return whole.stream().map(this::rowOf).toList();
+    }
+
+    /** Returns the row of each path, or null where there is none. Each round reads one more name of all paths. */
+    public List<@Nullable FileRow> lookUp(List<String> wanted, FileColumns columns) {
+        if (inodeMemory.isTooLargeForCache(MAX_CACHED_BYTES)) {
+            inodes.clear();
+            inodeMemory.set(0);
+        }
+        List<Lookup> lookups = wanted.stream().map(Lookup::new).toList();
+        for (List<Lookup> open = lookups; !open.isEmpty();) {
+            open = resolveDirectories(open);
+        }
+        List<EntryKey> keys = new ArrayList<>(lookups.size());
+        lookups.stream().filter(lookup -> lookup.key != null).forEach(lookup -> keys.add(lookup.key));
+        Iterator<Entry> found = keys.isEmpty()
+                ? Collections.emptyIterator()
+                : (columns.hasTarget()
+                        ? view.batchLookup(mount, keys)
+                        : view.batchLookup(mount, keys, columns.fields()))
+                        .iterator();
+        List<@Nullable FileRow> rows = new ArrayList<>(lookups.size());
+        for (Lookup lookup : lookups) {
+            Entry entry = lookup.key == null ? null : found.next();
+            rows.add(entry == null ? null : new FileRow(lookup.path, entry, null));
+        }
+        return rows;
+    }
+
+    /** Resolves one more directory of each path that has not reached its last name, and returns these lookups. */
+    private List<Lookup> resolveDirectories(List<Lookup> lookups) {
+        List<Lookup> open = new ArrayList<>();
+        List<EntryKey> keys = new ArrayList<>();
+        Map<EntryKey, Integer> indexes = new HashMap<>();
+        for (Lookup lookup : lookups) {
+            if (lookup.key != null && lookup.end < lookup.path.length()) {
+                Integer known = indexes.putIfAbsent(lookup.key, keys.size());
+                lookup.index = known == null ? keys.size() : known;
+                lookup.isFirst = known == null;
+                if (known == null) {
+                    keys.add(lookup.key);
+                }
+                open.add(lookup);
+            }
+        }
+        List<Entry> found = keys.isEmpty() ? List.of() : view.batchLookup(mount, keys, OF_DIRECTORIES);
+        open.forEach(lookup -> lookup.enter(found.get(lookup.index)));
+        return open;
+    }
+
+    /** The resolution of one path. It follows no symlinks. */
+    private final class Lookup {
+        private final String path;
+        /** The next entry to read, or null if the path does not exist. */
+        private @Nullable EntryKey key;
+        /** The end of that entry's name in the path. */
+        private int end = -1;
+        /** The place of the key in the current round, and whether no earlier lookup has it. */
+        private int index;
+        private boolean isFirst;
+
+        Lookup(String path) {
+            this.path = path;
+            long directory = ABSENT;
+            for (Map.Entry<String, Long> root : roots.entrySet()) {
+                int length = root.getKey().length();
+                if (length > end && path.startsWith(root.getKey()) && path.startsWith("/", length)) {
+                    directory = root.getValue();
+                    end = length;
+                }
+            }
+            for (int slash = path.lastIndexOf('/'); end >= 0 && slash > end; slash = path.lastIndexOf('/', slash - 1)) {
+                Long cached = inodes.get(path.substring(0, slash));
+                if (cached != null) {
+                    directory = cached;
+                    end = slash;
+                }
+            }
+            continueIn(directory);
+        }
+
+        private void continueIn(long directory) {
+            int start = end + 1;
+            int slash = path.indexOf('/', start);
+            end = slash < 0 ? path.length() : slash;
+            FileName name = directory == ABSENT ? null : KeyRanges.nameShownAs(path.substring(start, end));
+            key = name == null ? null : new EntryKey(directory, name);
+        }
+
+        void enter(@Nullable Entry entry) {
+            long directory = entry != null && entry.attributes().isDirectory() ? entry.inode() : ABSENT;
+            if (isFirst) {
+                inodeMemory.add(CACHE_ENTRY_BYTES + end);
+                inodes.put(path.substring(0, end), directory);
+            }
+            continueIn(directory);
+        }
+    }
+
+    /**
+     * Adds the extended attributes to the rows that are not null. Returns the approximate size in bytes of those that it has read at once. The
+     * attributes beyond {@link #MAX_BATCH_BYTES} are read when their row is used.
+     */
+    public long addXattrs(List<@Nullable FileRow> rows) {
+        long[] wanted = rows.stream().filter(Objects::nonNull).mapToLong(row -> row.entry().inode()).sorted().distinct()
+                .toArray();
+        xattrMemory.set(0);
+        XattrBatch batch = new XattrBatch(wanted);
+        xattrMemory.set(batch.bytes);
+        for (int i = 0; i < rows.size(); i++) {
+            FileRow row = rows.get(i);
+            if (row != null) {
+                long inode = row.entry().inode();
+                Jsonb xattrs = inode < batch.end ? batch.of(inode) : null;
+                rows.set(i, new FileRow(row.path(), row.entry(),
+                        xattrs != null ? () -> xattrs : () -> new XattrBatch(new long[]{inode}).of(inode)));
+            }
+        }
+        return batch.bytes;
+    }
+
+    /** The extended attributes of the first of some inodes. It has those of at least one inode. */
+    private final class XattrBatch {
+        private final Map<Long, Map<String, @Nullable String>> found = new HashMap<>();
+        private long bytes;
+        /** The first inode that was not read. */
+        private long end = Long.MAX_VALUE;
+
+        /** @param wanted in ascending order */
+        XattrBatch(long[] wanted) {
+            // A restricted view walks all granted directories before it scans a range of inodes.
+            int gap = restricted ? 0 : MAX_GAP;
+            for (int first = 0, last = 0; first < wanted.length && end == Long.MAX_VALUE; first = ++last) {
+                while (last + 1 < wanted.length && wanted[last + 1] - wanted[last] <= gap) {
+                    last++;
+                }
+                read(wanted, wanted[first], wanted[last] + 1);
+            }
+        }
+
+        private void read(long[] wanted, long from, long to) {
+            try (Rows<NamespaceView.InodeXattr> scan = view.scanXattrs(mount, from, to)) {
+                for (NamespaceView.InodeXattr next = scan.next(); next != null; next = scan.next()) {
+                    if (bytes > MAX_BATCH_BYTES && !found.containsKey(next.inode())) {
+                        end = next.inode();
+                        return;
+                    }
+                    if (Arrays.binarySearch(wanted, next.inode()) >= 0) {
+                        String name = next.xattr().name().escaped();
+                        String text = FileRow.textOf(next.xattr().value());
+                        found.computeIfAbsent(next.inode(), _ -> new HashMap<>()).put(name, text);
+                        bytes += Values.weight(name) + Values.weight(text);
+                    }
+                }
+            }
+        }
+
+        Jsonb of(long inode) {
+            Map<String, @Nullable String> own = found.get(inode);
+            return own == null ? NO_XATTRS : Jsonb.ofTexts(own);
+        }
+    }
+}

@@ -1,0 +1,383 @@
+package io.nokv.sql.exec.tree;
+
+import io.nokv.fsmeta.api.Entry;
+import io.nokv.fsmeta.api.EntryBlock.Field;
+import io.nokv.fsmeta.api.Grant;
+import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.NamespaceView;
+import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.api.RestoreResult;
+import io.nokv.fsmeta.api.RestoreResult.Missing;
+import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.api.User;
+import io.nokv.sql.api.Topology;
+import io.nokv.sql.catalog.FileRow;
+import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.catalog.TableFunction;
+import io.nokv.sql.error.SqlState;
+import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.NamespacePath;
+import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.SelectedPaths;
+import io.nokv.sql.exec.bounds.EntryEdge;
+import io.nokv.sql.exec.bounds.KeyBounds;
+import io.nokv.sql.exec.bounds.KeyRanges;
+import io.nokv.sql.exec.column.BlockConditions;
+import io.nokv.sql.exec.column.BlockReader;
+import io.nokv.sql.exec.column.PathStart;
+import io.nokv.sql.exec.scan.CountSource;
+import io.nokv.sql.exec.scan.EntrySource;
+import io.nokv.sql.exec.scan.MountEntries;
+import io.nokv.sql.exec.scan.RowReader;
+import io.nokv.sql.exec.scan.Source;
+import io.nokv.sql.expr.Expr;
+import io.nokv.sql.expr.Values;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** The table functions as operators. Arguments may see outer rows: then each opening is another call. */
+public final class FunctionScans {
+    private FunctionScans() {}
+
+    /**
+     * @param arguments one per parameter of the function, NULL where the query gave none
+     * @param constant whether no argument sees an outer row
+     * @param columns of the rows
+     * @param names bounds of the names that READDIRPLUS reads, as a third part of key bounds; else {@link KeyBounds#ALL}
+     * @param depthLimit for SUBTREE: an upper bound of depth from a condition, or null
+     * @param residual over the rows; null: none
+     * @param filter for SUBTREE: the same conditions over entries; else {@link EntryFilter#UNKNOWN}
+     */
+    public record Call(TableFunction function, List<Expr> arguments, boolean constant, int[] columns, KeyBounds names,
+            Expr depthLimit, Expr residual, EntryFilter filter) {}
+
+    public static Operator of(Call call) {
+        if (call.filter.complete() == null || call.depthLimit != null) {
+            return inOrder(call);
+        }
+        BlockReader reader = new BlockReader(call.function.columns(), call.columns);
+        Operator walk = inOrder(call);
+        boolean hasPaths = !reader.names().stream().allMatch(BlockConditions::isOfEntry);
+        return new WalkOrScan(walk, x -> wholeMount(x, call),
+                new MountEntries.Plan(reader, call.filter.complete(), (x, tree, block, i) -> {
+                    String directory = hasPaths
+                            ? FileReader.of(walk, x, tree.view(), tree.mount()).pathOf(block.number(Field.PARENT, i))
+                            : null;
+                    return directory == null
+                            ? reader.read(tree.mount(), block, i)
+                            : reader.read(tree.mount(), block, i, new PathStart(tree.base() + directory + "/"),
+                                    FileRow.depth(directory) + 1);
+                }), reader.names());
+    }
+
+    /** Returns the mount that a SUBTREE covers completely, or null. */
+    private static MountEntries.Tree wholeMount(Execution x, Call call) {
+        Subtree tree = Subtree.of(x, values(call.arguments, x));
+        return tree.root == Namespace.ROOT_INODE && tree.depth == 0
+                && MountEntries.canReplaceWalk(tree.view, tree.path.mount())
+                        ? new MountEntries.Tree(tree.view, tree.path.mount(), tree.path.base())
+                        : null;
+    }
+
+    private static Operator inOrder(Call call) {
+        TableColumn.Reader[] readers = RowReader.readers(call.function.columns(), call.columns);
+        return new Operator() {
+            @Override
+            public Cursor open(Execution x) {
+                Object[] a = values(call.arguments, x);
+                Located located = switch (call.function) {
+                    case READDIRPLUS -> readDirPlus(x, call, a);
+                    case SUBTREE -> subtree(x, call, a);
+                    case DU -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(), DuScan.open(x, a));
+                    case SNAPSHOT_DIFF -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
+                            DiffScan.open(x, a));
+                    case SNAPSHOT_SUBTREE -> snapshots(x.once(this, call.constant, () -> publish(x, a)));
+                    case RETIRE_SNAPSHOT -> snapshots(x.once(this, call.constant, () -> retire(x, a)));
+                    case RESTORE_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
+                            Source.of(List.of(x.once(this, call.constant, () -> restore(x, a)))));
+                    case CLONE_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
+                            Source.of(List.of(x.once(this, call.constant, () -> copy(x, a)))));
+                    case WATCH_SUBTREE -> new Located(NamespacePath.parse(path(a[0]), x.mount()).mount(),
+                            WatchScan.open(x, a));
+                    case GENERATE_SERIES -> new Located("", series(a));
+                    case USERS -> new Located("", users(x.namespace().users().all()));
+                    case NODES -> new Located("", Source.of(x.topology().nodes()));
+                    case REGIONS -> new Located("", regions(x.topology().regions()));
+                    case STORES -> new Located("", Source.of(x.topology().stores()));
+                    case ROOT_EVENTS -> new Located("", Source.of(x.topology().events()));
+                    case TRANSACTION_LOCKS -> new Located("", Source.of(x.topology().locks()));
+                };
+                return new Scan(x, located, readers, call.residual);
+            }
+        };
+    }
+
+    private record Located(String mount, Source source) {}
+
+    static String path(Object argument) {
+        if (argument == null) {
+            throw SqlState.NULL_NOT_ALLOWED.failure("the path argument of a table function must not be NULL");
+        }
+        return (String) argument;
+    }
+
+    static long number(Object argument, String what) {
+        if (argument == null) {
+            throw SqlState.NULL_NOT_ALLOWED.failure("the " + what + " argument of a table function"
+                    + " must not be NULL; pass a number");
+        }
+        return Values.whole(argument);
+    }
+
+    /** (path, mount, parent, snapshot) */
+    private static Located readDirPlus(Execution x, Call call, Object[] a) {
+        NamespaceView view = x.viewOf(a[3]);
+        String mount = (String) a[1];
+        long parent;
+        if (a[0] != null) {
+            NamespacePath path = NamespacePath.parse((String) a[0], x.mount());
+            mount = path.mount();
+            parent = SelectedPaths.of(x).directory(path, view).inode();
+        } else if (mount == null && a[2] == null) {
+            throw SqlState.NULL_NOT_ALLOWED.failure("the path argument of READDIRPLUS must not be NULL");
+        } else {
+            parent = number(a[2], "parent");
+            if (mount == null) {
+                throw SqlState.NULL_NOT_ALLOWED.failure("the mount argument of a table function must not be NULL");
+            }
+            requireDirectory(view, mount, parent);
+        }
+        return new Located(mount, new EntrySource(view, mount, List.of(new KeyRanges.Longs(parent, parent)),
+                KeyRanges.names(call.names, 2, null, x), EntryEdge.Window.ALL, KeyRanges.Names.ALL,
+                new BlockReader(call.function.columns(), call.columns), List.of()));
+    }
+
+    private static void requireDirectory(NamespaceView view, String mount, long inode) {
+        if (!view.getAttr(mount, inode).isDirectory()) {
+            throw SqlState.NOT_A_DIRECTORY.failure("not a directory: inode " + inode + " of mount " + mount);
+        }
+    }
+
+    /**
+     * A subtree to read.
+     *
+     * @param depth 0: no limit
+     */
+    private record Subtree(NamespaceView view, NamespacePath path, long root, int depth) {
+        /** @param a path, max_depth, snapshot */
+        static Subtree of(Execution x, Object[] a) {
+            NamespaceView view = x.viewOf(a[2]);
+            NamespacePath path = NamespacePath.parse(FunctionScans.path(a[0]), x.mount());
+            Entry root = SelectedPaths.of(x).directory(path, view);
+            long depth = a[1] == null ? 0 : number(a[1], "max_depth");
+            if (depth < 0) {
+                throw SqlState.INVALID_PARAMETER.failure("max_depth must not be negative: " + depth);
+            }
+            return new Subtree(view, path, root.inode(), (int) Math.min(depth, Integer.MAX_VALUE));
+        }
+    }
+
+    /**
+     * Rows (mount, parent, entries, bytes) for the directories of a SUBTREE.
+     *
+     * @param arguments of SUBTREE
+     * @param bytes whether anybody looks at them
+     * @param byDirectory whether each row must cover only its own directory
+     */
+    public static Operator countsOfSubtree(List<Expr> arguments, boolean bytes, boolean byDirectory) {
+        return x -> {
+            Subtree tree = Subtree.of(x, values(arguments, x));
+            String mount = tree.path.mount();
+            return counts(x, mount, tree.depth == 0 && !byDirectory
+                    ? CountSource.ofSubtree(x, tree.view, mount, tree.root, bytes).merged()
+                    : new CountSource(x, tree.view, mount,
+                            List.of(tree.view.countBelow(mount, tree.root, tree.depth)).iterator(), bytes));
+        };
+    }
+
+    static Cursor counts(Execution x, String mount, Source source) {
+        return new Scan(x, new Located(mount, source), CountSource.COLUMNS, null);
+    }
+
+    private static Object[] values(List<Expr> arguments, Execution x) {
+        Object[] values = new Object[arguments.size()];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = arguments.get(i).eval(null, x);
+        }
+        return values;
+    }
+
+    private static Located subtree(Execution x, Call call, Object[] a) {
+        Subtree tree = Subtree.of(x, a);
+        int depth = tree.depth;
+        Object limit = call.depthLimit == null ? null : call.depthLimit.eval(null, x);
+        if (limit instanceof Number n) {
+            if (n.longValue() < 1) {
+                return new Located(tree.path.mount(), Source.of(List.of()));
+            }
+            int most = (int) Math.min(n.longValue(), Integer.MAX_VALUE);
+            depth = depth == 0 ? most : Math.min(depth, most);
+        }
+        return new Located(tree.path.mount(), new SubtreeSource(tree.view, tree.path.mount(), tree.root,
+                tree.path.base(), depth, new BlockReader(call.function.columns(), call.columns),
+                BlockConditions.bind(call.filter.cheap(), x, tree.path.mount()), x::tick));
+    }
+
+    /** (first, last, step); NULL gives nothing, as in PostgreSQL. */
+    private static Source series(Object[] a) {
+        if (a[0] == null || a[1] == null) {
+            return Source.of(List.of());
+        }
+        long step = a[2] == null ? 1 : Values.whole(a[2]);
+        // A fractional end, such as sum(size) / 4, is only a bound: the values stay whole.
+        long last = Values.whole(a[1] instanceof BigDecimal end
+                ? end.setScale(0, step > 0 ? RoundingMode.FLOOR : RoundingMode.CEILING)
+                : a[1]);
+        if (step == 0) {
+            throw SqlState.INVALID_PARAMETER.failure("step size cannot equal zero");
+        }
+        return new Source() {
+            private Long next = Values.whole(a[0]);
+
+            @Override
+            public Object next() {
+                Long given = next;
+                if (given == null || (step > 0 ? given > last : given < last)) {
+                    return null;
+                }
+                long following = given + step;
+                next = (following > given) == (step > 0) ? (Long) following : null;
+                return given;
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
+    private static Source users(List<User> users) {
+        List<TableFunction.UserRow> rows = new ArrayList<>();
+        for (User user : users) {
+            if (!user.grants().isEmpty() || user.inherited().isEmpty()) {
+                add(rows, user, null, user.grants());
+            }
+            user.inherited().forEach((role, grants) -> add(rows, user, role, grants));
+        }
+        return Source.of(rows);
+    }
+
+    private static void add(List<TableFunction.UserRow> rows, User user, String role, List<Grant> grants) {
+        if (grants.isEmpty()) {
+            rows.add(new TableFunction.UserRow(user, role, null));
+        }
+        grants.forEach(grant -> rows.add(new TableFunction.UserRow(user, role, grant)));
+    }
+
+    private static Source regions(List<Topology.Region> regions) {
+        List<TableFunction.RegionRow> rows = new ArrayList<>();
+        for (Topology.Region region : regions) {
+            if (region.mounts().isEmpty()) {
+                rows.add(new TableFunction.RegionRow(region, null));
+            }
+            region.mounts().forEach(mount -> rows.add(new TableFunction.RegionRow(region, mount)));
+        }
+        return Source.of(rows);
+    }
+
+    private static Located snapshots(List<SnapshotInfo> done) {
+        return new Located(done.getFirst().mount(), Source.of(done));
+    }
+
+    /** (path, mount, root_inode, label, ttl in seconds) */
+    private static List<SnapshotInfo> publish(Execution x, Object[] a) {
+        String mount = (String) a[1];
+        long root;
+        if (a[0] != null) {
+            NamespacePath path = NamespacePath.parse((String) a[0], x.mount());
+            mount = path.mount();
+            root = path.directory(x.view()).inode();
+        } else {
+            root = number(a[2], "root_inode");
+            if (mount == null) {
+                throw SqlState.NULL_NOT_ALLOWED.failure("the mount argument of a table function must not be NULL");
+            }
+        }
+        long seconds = a[4] == null ? 0 : Values.whole(a[4]);
+        if (a[4] != null && (seconds <= 0 || seconds > SnapshotInfo.MAX_TTL_MILLIS / 1_000)) {
+            throw SqlState.INVALID_PARAMETER.failure(
+                    "the TTL of a snapshot must be between 1 second and 100 years, not " + seconds + " seconds");
+        }
+        return List.of(x.namespace().snapshotSubtree(mount, root, a[3] == null ? "" : (String) a[3], seconds * 1_000));
+    }
+
+    /** (mount, root_inode, read_version) */
+    private static List<SnapshotInfo> retire(Execution x, Object[] a) {
+        if (a[0] == null) {
+            throw SqlState.NULL_NOT_ALLOWED.failure("the mount argument of a table function must not be NULL");
+        }
+        return List.of(x.namespace().retireSnapshot((String) a[0], number(a[1], "root_inode"),
+                number(a[2], "read_version")));
+    }
+
+    /** (path, version, missing_files) */
+    private static RestoreResult restore(Execution x, Object[] a) {
+        NamespacePath path = NamespacePath.parse(path(a[0]), x.mount());
+        Missing missing = switch (a[2] == null ? "" : ((String) a[2]).toUpperCase(Locale.ROOT)) {
+            case "" -> Missing.REFUSE;
+            case "SKIP" -> Missing.SKIP;
+            case "RECREATE" -> Missing.RECREATE;
+            default -> throw SqlState.INVALID_PARAMETER.failure(
+                    "the argument missing_files must be SKIP or RECREATE, not " + a[2]);
+        };
+        return x.namespace().restoreSubtree(path.mount(), path.directory(x.view()).inode(), number(a[1], "version"),
+                missing, _ -> x.tick());
+    }
+
+    /** (path, to_path, version) */
+    private static Long copy(Execution x, Object[] a) {
+        NamespacePath path = NamespacePath.parse(path(a[0]), x.mount());
+        NamespacePath to = NamespacePath.parse(path(a[1]), x.mount());
+        if (!path.mount().equals(to.mount())) {
+            throw new NamespaceException(Reason.CROSS_MOUNT,
+                    "cannot clone " + path + " to " + to + ": they are in different mounts");
+        }
+        NamespaceView view = x.viewOf(a[2]);
+        return x.namespace().cloneSubtree(path.mount(), path.directory(view).inode(), view.version(),
+                to.parent().directory(x.view()).inode(), to.name(), _ -> x.tick());
+    }
+
+    private static final class Scan implements Cursor {
+        private final Execution x;
+        private final Located located;
+        private final TableColumn.Reader[] readers;
+        private final Expr residual;
+
+        Scan(Execution x, Located located, TableColumn.Reader[] readers, Expr residual) {
+            this.x = x;
+            this.located = located;
+            this.readers = readers;
+            this.residual = residual;
+        }
+
+        @Override
+        public Object[] next() {
+            while (true) {
+                x.tick();
+                Object[] row = located.source.row(readers, located.mount);
+                if (row == null || residual == null || residual.holds(row, x)) {
+                    return row;
+                }
+            }
+        }
+
+        @Override
+        public void close() {
+            located.source.close();
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Window functions and their frames. */
+package io.nokv.sql.exec.window;

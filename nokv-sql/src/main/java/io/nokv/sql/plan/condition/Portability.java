@@ -1,0 +1,50 @@
+package io.nokv.sql.plan.condition;
+
+import io.nokv.sql.dataset.DatasetFunctions;
+import io.nokv.sql.expr.OuterValue;
+import io.nokv.sql.plan.rel.SubPlan;
+import io.nokv.sql.typing.Computed;
+import java.util.List;
+import java.util.Set;
+import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexDynamicParam;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexLiteral;
+import org.apache.calcite.rex.RexNode;
+import org.jspecify.annotations.Nullable;
+
+/** Decides which expressions a store can evaluate: those that need only their row, the parameters, and the session's mount, user, zone and time. */
+public final class Portability {
+    /** The functions that read the namespace with the user's rights, or use the session's random numbers. */
+    private static final Set<String> READING = Set.of("PATH_OF", "INODE_OF", "NOKV_INODE_IN", "NOKV_INODE_BESIDE",
+            "NOKV_INODE_FOR", "NOKV_VERSION_AT",
+            "NOKV_ONLY_MOUNT", "VERSION_OF", "VERSION", "SNAPSHOT_EXPIRY",
+            DatasetFunctions.SAMPLED);
+
+    private Portability() {}
+
+    public static boolean isPortable(@Nullable RexNode node) {
+        return switch (node) {
+            case null -> true;
+            case RexInputRef _,RexLiteral _ -> true;
+            case RexDynamicParam parameter -> !(parameter instanceof OuterValue);
+            case RexCall call -> !(call.getOperator() instanceof SubPlan) && call.getOperator().isDeterministic()
+                    && !(call.getOperator() instanceof Computed computed && computed.readsCatalog())
+                    && !READING.contains(call.getOperator().getName()) && arePortable(call.getOperands());
+            default -> false;
+        };
+    }
+
+    public static boolean arePortable(List<RexNode> nodes) {
+        return prefix(nodes) == nodes.size();
+    }
+
+    /** Returns how many leading nodes are portable. Conditions keep their order, because an earlier one may guard a later one against an error. */
+    public static int prefix(List<RexNode> nodes) {
+        int count = 0;
+        while (count < nodes.size() && isPortable(nodes.get(count))) {
+            count++;
+        }
+        return count;
+    }
+}

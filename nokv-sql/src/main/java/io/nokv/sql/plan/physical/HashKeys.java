@@ -1,0 +1,107 @@
+package io.nokv.sql.plan.physical;
+
+import io.nokv.sql.exec.join.HashJoin;
+import io.nokv.sql.expr.ExprCompiler;
+import io.nokv.sql.plan.rel.ExprText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rex.RexCall;
+import org.apache.calcite.rex.RexInputRef;
+import org.apache.calcite.rex.RexNode;
+import org.apache.calcite.rex.RexUtil;
+import org.apache.calcite.sql.SqlKind;
+import org.apache.calcite.sql.type.SqlTypeName;
+import org.apache.calcite.sql.type.SqlTypeUtil;
+import org.apache.calcite.util.ImmutableBitSet;
+
+/** The conditions of a join by which rows find each other in a hash table: equal columns, or where there are none, equal expressions. */
+final class HashKeys {
+    private final List<RexNode> conditions;
+    private final int width;
+    private final List<RexNode> left = new ArrayList<>();
+    private final List<RexNode> right = new ArrayList<>();
+    private final List<RexNode> rest;
+    private boolean computed;
+
+    private HashKeys(List<RexNode> conditions, int width) {
+        this.conditions = conditions;
+        this.width = width;
+        this.rest = new ArrayList<>(conditions);
+    }
+
+    /**
+     * @param width the number of fields of the left side
+     * @param plain whether there are to be none
+     */
+    static HashKeys of(List<RexNode> conditions, int width, boolean plain) {
+        HashKeys keys = new HashKeys(conditions, width);
+        if (!plain && !keys.take((a, b) -> a instanceof RexInputRef && b instanceof RexInputRef)) {
+            keys.computed = keys.take(HashKeys::hashAlike);
+        }
+        return keys;
+    }
+
+    private static boolean hashAlike(RexNode a, RexNode b) {
+        return RexUtil.isDeterministic(a) && RexUtil.isDeterministic(b)
+                && (SqlTypeUtil.isExactNumeric(a.getType()) && SqlTypeUtil.isExactNumeric(b.getType())
+                        || a.getType().getSqlTypeName() == b.getType().getSqlTypeName()
+                                && (a.getType().getSqlTypeName() == SqlTypeName.VARCHAR
+                                        || SqlTypeUtil.isDatetime(a.getType())));
+    }
+
+    private boolean take(BiPredicate<RexNode, RexNode> wanted) {
+        for (RexNode condition : conditions) {
+            if (condition.getKind() == SqlKind.EQUALS) {
+                RexNode a = ((RexCall) condition).getOperands().get(0);
+                RexNode b = ((RexCall) condition).getOperands().get(1);
+                if (wanted.test(a, b) && (add(a, b) || add(b, a))) {
+                    rest.remove(condition);
+                }
+            }
+        }
+        return !isEmpty();
+    }
+
+    private boolean add(RexNode ofLeft, RexNode ofRight) {
+        ImmutableBitSet fields = RelOptUtil.InputFinder.bits(ofLeft);
+        boolean fits = !fields.isEmpty() && fields.length() <= width
+                && RelOptUtil.InputFinder.bits(ofRight).nextSetBit(0) >= width;
+        if (fits) {
+            left.add(ofLeft);
+            right.add(ofRight);
+        }
+        return fits;
+    }
+
+    boolean isEmpty() {
+        return left.isEmpty();
+    }
+
+    HashJoin.Keys compiled() {
+        return new HashJoin.Keys(ExprCompiler.plain().compileAll(left),
+                new ExprCompiler(field -> field - width).compileAll(right), computed);
+    }
+
+    /** The conditions that are keys, when these are equal columns; else none. */
+    List<RexNode> ofColumns() {
+        return computed ? List.of() : conditions.stream().filter(condition -> !rest.contains(condition)).toList();
+    }
+
+    /** What is asked of each pair of rows that have found each other. */
+    List<RexNode> checked() {
+        return computed ? conditions : rest;
+    }
+
+    /** For EXPLAIN. */
+    String shown(ExprText text) {
+        String equal = IntStream.range(0, left.size())
+                .mapToObj(i -> text.of(left.get(i)) + " = " + text.of(right.get(i)))
+                .collect(Collectors.joining(" and "));
+        return (isEmpty() ? "" : " on(" + equal + ")")
+                + (rest.isEmpty() ? "" : " filter(" + text.all(rest, " and ") + ")");
+    }
+}
