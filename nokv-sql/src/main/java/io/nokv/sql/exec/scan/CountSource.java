@@ -26,7 +26,8 @@ public final class CountSource implements Source {
     private Rows<DirectoryCount> counts;
 
     /** @param bytes whether anybody looks at them */
-    public CountSource(Execution x, NamespaceView view, String mount, Iterator<Rows<DirectoryCount>> parts, boolean bytes) {
+    public CountSource(Execution x, NamespaceView view, String mount, Iterator<Rows<DirectoryCount>> parts,
+            boolean bytes) {
         this.x = x;
         this.view = view;
         this.mount = mount;
@@ -39,7 +40,8 @@ public final class CountSource implements Source {
         return new CountSource(x, view, mount, List.of(subtree(x, view, mount, directory, bytes)).iterator(), bytes);
     }
 
-    public static Rows<DirectoryCount> subtree(Execution x, NamespaceView view, String mount, long directory, boolean bytes) {
+    public static Rows<DirectoryCount> subtree(Execution x, NamespaceView view, String mount, long directory,
+            boolean bytes) {
         Rows<DirectoryCount> totals = view.totalsBelow(mount, directory, bytes, x::tick);
         return totals != null ? totals : view.countBelow(mount, directory, 0);
     }

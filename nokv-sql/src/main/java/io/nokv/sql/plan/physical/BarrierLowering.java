@@ -55,7 +55,8 @@ final class BarrierLowering {
         // A plan with a slot is not divided between threads, each of which would run the query.
         lowering.newSlot();
         PlanNode query = lowering.lower(node.getInput());
-        return new PlanNode("Materialize", item.name(), List.of(query), node.getRowType(), query.rows(), query.ordering(),
+        return new PlanNode("Materialize", item.name(), List.of(query), node.getRowType(), query.rows(),
+                query.ordering(),
                 item.rows().reader(query.operator()));
     }
 

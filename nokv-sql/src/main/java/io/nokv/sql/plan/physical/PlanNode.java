@@ -17,7 +17,8 @@ import org.apache.calcite.rel.type.RelDataType;
  * @param detail how, as EXPLAIN shows it; may be empty
  * @param rows estimate
  */
-public record PlanNode(String name, String detail, List<PlanNode> inputs, RelDataType type, double rows, RowOrdering ordering,
+public record PlanNode(String name, String detail, List<PlanNode> inputs, RelDataType type, double rows,
+        RowOrdering ordering,
         Operator operator) {
     /** Of a node that is the first of its inputs if there is an index when it runs, else the second one. */
     private static final String CHOICE = "IndexChoice";

@@ -16,7 +16,8 @@ public final class LockingFetch extends RexDynamicParam {
     final @Nullable RexNode rows;
 
     /** @param number unique within the statement */
-    public LockingFetch(RelDataType type, int number, String words, List<LockedTables.Table> tables, @Nullable RexNode rows) {
+    public LockingFetch(RelDataType type, int number, String words, List<LockedTables.Table> tables,
+            @Nullable RexNode rows) {
         super(type, FIRST_INDEX + number);
         this.words = words;
         this.tables = tables;
