@@ -36,7 +36,7 @@ public final class MountEntries implements Cursor {
         Object[] row(Execution x, Tree tree, EntryBlock block, int i);
     }
 
-    /** @param reader determines the fields of the blocks */
+    /** Creates a scan whose blocks have the fields that {@code reader} needs. */
     public record Plan(BlockReader reader, List<Condition> conditions, RowBuilder rows) {}
 
     private final Execution x;

@@ -28,7 +28,7 @@ public final class RowKeys {
 
     private RowKeys() {}
 
-    /** @param access what the conditions on single columns give */
+    /** Narrows {@code access}, which the conditions on single columns give. */
     public static KeyAccess refine(KeyAccess access, List<RexNode> conditions, KeyAccessFinder finder, ExprText text) {
         if (access.single().get(PARENT) && access.points() > NAME) {
             return access;

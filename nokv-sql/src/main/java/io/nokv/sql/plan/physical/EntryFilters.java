@@ -26,7 +26,7 @@ public final class EntryFilters {
 
     private EntryFilters() {}
 
-    /** @param conditions over the given columns */
+    /** Translates {@code conditions} over the given columns. */
     public static EntryFilter of(List<TableColumn> table, List<RexNode> conditions) {
         List<String> names = table.stream().map(TableColumn::name).toList();
         List<Condition> cheap = new ArrayList<>();
