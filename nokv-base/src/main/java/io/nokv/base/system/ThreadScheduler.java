@@ -58,22 +58,26 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
 
     @Override
     public void execute(String name, Runnable work) {
-        Thread.ofVirtual().name(name).start(() -> {
+        Thread.ofVirtual().name(name).start(endingAtClose(work));
+    }
+
+    /** Returns a task that ends silently when it needs a timer or the pool after {@link #close}. */
+    private Runnable endingAtClose(Runnable work) {
+        return () -> {
             try {
                 work.run();
             } catch (RejectedExecutionException e) {
                 if (!timers.isShutdown()) {
                     throw e;
                 }
-                // What it wanted to wait for does not come any more.
             }
-        });
+        };
     }
 
     /** On a platform thread of its own. OutOfMemoryError when the system has none to give. */
     @Override
     public void executeLong(String name, Runnable work) {
-        longThreads.execute(name, work);
+        longThreads.execute(name, endingAtClose(work));
     }
 
     @Override
@@ -84,7 +88,7 @@ public final class ThreadScheduler implements Scheduler, AutoCloseable {
             return;
         }
         try {
-            blocking.execute(work);
+            blocking.execute(endingAtClose(work));
         } catch (OutOfMemoryError noThread) {
             execute(name, work);
         }

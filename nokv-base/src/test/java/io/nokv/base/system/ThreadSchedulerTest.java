@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real scheduler: where things run, and waiting under interrupts. */
 class ThreadSchedulerTest {
@@ -48,12 +50,13 @@ class ThreadSchedulerTest {
     }
 
     /** One that works every second has no other way to learn that it is over. */
-    @Test
-    void aFlowThatWaitsForATimeEndsWithTheScheduler() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(strings = {"virtual", "long", "blocking"})
+    void aFlowThatWaitsForATimeEndsWithTheScheduler(String kind) throws InterruptedException {
         List<Throwable> uncaught = new CopyOnWriteArrayList<>();
         CompletableFuture<Thread> flow = new CompletableFuture<>();
         CountDownLatch closed = new CountDownLatch(1);
-        scheduler.execute("flow", () -> {
+        Runnable work = () -> {
             Thread.currentThread().setUncaughtExceptionHandler((_, e) -> uncaught.add(e));
             flow.complete(Thread.currentThread());
             try {
@@ -61,8 +64,15 @@ class ThreadSchedulerTest {
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
+            // A pooled thread then ends with this task, instead of waiting for another.
+            Thread.currentThread().interrupt();
             scheduler.pause(MILLI);
-        });
+        };
+        switch (kind) {
+            case "virtual" -> scheduler.execute("flow", work);
+            case "long" -> scheduler.executeLong("flow", work);
+            default -> scheduler.executeBlocking("flow", work);
+        }
         Thread thread = flow.join();
         scheduler.close();
         closed.countDown();
