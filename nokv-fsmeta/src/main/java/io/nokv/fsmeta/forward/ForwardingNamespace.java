@@ -20,7 +20,7 @@ import io.nokv.fsmeta.api.Mount;
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
 import io.nokv.fsmeta.api.NamePage;
-import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.Namespace.Watch;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.NamespaceTxn;
 import io.nokv.fsmeta.api.NamespaceView;
@@ -103,13 +103,13 @@ public final class ForwardingNamespace implements LocalNamespace {
     }
 
     private <T> T atHome(Operation first, @Nullable RequestId id,
-            BiFunction<Namespace, @Nullable RequestId, T> change) {
+            BiFunction<ForwardedOperations, @Nullable RequestId, T> change) {
         // The first change of a mount runs here. It caches the mount's number, or fails with the executor's own error.
         long mount = first.mount() == null ? 0 : executor.get().cachedMountNumber(first.mount());
         EntryPath path = PathHomes.pathOf(first);
         byte[] home = mount == 0 ? null : path == null ? HomeKeys.of(mount, first) : pathHomes.home(mount, path);
         if (home == null || leaders.isLocal(home)) {
-            return change.apply(executor.get(), id);
+            return change.apply(ForwardedOperations.of(executor.get()), id);
         }
         RequestId sent = id != null ? id : new RequestId(entropy.nextLong(), entropy.nextLong());
         return leaders.call(home, Leaders.Retry.BY_REQUEST_ID, there -> change.apply(there, sent));
@@ -125,7 +125,7 @@ public final class ForwardingNamespace implements LocalNamespace {
         return atSessions(mount, there -> there.setLock(mount, wanted, waitMillis));
     }
 
-    private <T> T atSessions(String mount, Function<Namespace, T> call) {
+    private <T> T atSessions(String mount, Function<ForwardedOperations, T> call) {
         if (executor.get().cachedMountNumber(mount) == 0) {
             executor.get().mount(mount);
         }

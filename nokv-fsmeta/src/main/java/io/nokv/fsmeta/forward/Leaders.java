@@ -1,6 +1,5 @@
 package io.nokv.fsmeta.forward;
 
-import io.nokv.fsmeta.api.Namespace;
 import java.util.function.Function;
 
 /** The port to the executors of the nodes that lead regions. Thread-safe. */
@@ -23,5 +22,5 @@ public interface Leaders {
      * Runs {@code call} with the current {@code CallContext} on the executor of the node that leads {@code key}, which may be this one. Repeats it
      * for some seconds while that node is unreachable or fails with OVERLOADED.
      */
-    <T> T call(byte[] key, Retry retry, Function<Namespace, T> call);
+    <T> T call(byte[] key, Retry retry, Function<ForwardedOperations, T> call);
 }

@@ -8,10 +8,12 @@ import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceLimits;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.forward.ForwardedOperations;
 import io.nokv.fsmeta.grpc.Failures.Failure;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireContext;
 import io.nokv.fsmeta.grpc.wire.WireErrors;
+import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireResponseLimit;
 import io.nokv.proto.fsmeta.v1.BatchGetAttrRequest;
 import io.nokv.proto.fsmeta.v1.BatchGetContentRequest;
@@ -20,6 +22,7 @@ import io.nokv.proto.fsmeta.v1.BatchReadDirRequest;
 import io.nokv.proto.fsmeta.v1.DuRequest;
 import io.nokv.proto.fsmeta.v1.FindByXattrRequest;
 import io.nokv.proto.fsmeta.v1.GetContentRequest;
+import io.nokv.proto.fsmeta.v1.GetReadVersionResponse;
 import io.nokv.proto.fsmeta.v1.ListPathRequest;
 import io.nokv.proto.fsmeta.v1.ListReleasedBlobsRequest;
 import io.nokv.proto.fsmeta.v1.ListSubtreeRequest;
@@ -29,12 +32,14 @@ import io.nokv.proto.fsmeta.v1.PipelineCall;
 import io.nokv.proto.fsmeta.v1.PipelineCall.CallCase;
 import io.nokv.proto.fsmeta.v1.PipelineReply;
 import io.nokv.proto.fsmeta.v1.ReadDirRequest;
+import io.nokv.proto.fsmeta.v1.SyncResponse;
 import io.nokv.proto.fsmeta.v1.TransactRequest;
 import io.nokv.proto.fsmeta.v1.WriteContentRequest;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** Every call that is no stream with its handler: the same table serves unary calls and the pipeline. Immutable. */
 final class Calls {
@@ -180,14 +185,34 @@ final class Calls {
     private final int maxPageBytes;
     private final int maxResponseBytes;
 
-    Calls(Namespace namespace, GrpcServerOptions options, RpcMetrics metrics, Failures failures, SlowCalls slow,
-            Admission admission) {
+    private Calls(GrpcServerOptions options, RpcMetrics metrics, Failures failures, SlowCalls slow, Admission admission) {
         this.admission = admission;
         this.slow = slow;
         this.metrics = metrics;
         this.failures = failures;
         this.maxPageBytes = options.maxPageBytes();
         this.maxResponseBytes = options.maxResponseBytes();
+        }
+
+    /**
+     * Creates the calls that a server offers to the other servers of its database.
+     *
+     * @param readVersion handles {@code GetReadVersion}; null if that is not offered
+     */
+    Calls(ForwardedOperations operations, LongSupplier readVersion, GrpcServerOptions options, RpcMetrics metrics,
+            Failures failures) {
+        this(options, metrics, failures, SlowCalls.NONE, Admission.ALL);
+        bindForwarded(operations);
+        if (readVersion != null) {
+            bind(Rpc.GET_READ_VERSION,
+                    _ -> GetReadVersionResponse.newBuilder().setVersion(readVersion.getAsLong()).build());
+        }
+    }
+
+    /** Creates the calls of a client. */
+    Calls(Namespace namespace, GrpcServerOptions options, RpcMetrics metrics, Failures failures, SlowCalls slow,
+            Admission admission) {
+        this(options, metrics, failures, slow, admission);
         ReadCalls reads = new ReadCalls(namespace, options.maxPageBytes());
         bind(Rpc.GET_READ_VERSION, reads::readVersion);
         bind(Rpc.LOOKUP, reads::lookup);
@@ -204,28 +229,12 @@ final class Calls {
         bind(Rpc.BATCH_READ_DIR, reads::batchReadDir);
         bind(Rpc.LIST_SUBTREE, reads::listSubtree);
         bind(Rpc.DU, reads::du);
-        ChangeCalls changes = new ChangeCalls(namespace);
-        bind(Rpc.CREATE, changes::create);
-        bind(Rpc.SYMLINK, changes::symlink);
-        bind(Rpc.SET_ATTR, changes::setAttr);
-        bind(Rpc.SET_XATTR, changes::setXattr);
-        bind(Rpc.REMOVE_XATTR, changes::removeXattr);
-        bind(Rpc.LINK, changes::link);
-        bind(Rpc.OPEN, changes::open);
-        bind(Rpc.CLOSE, changes::close);
-        bind(Rpc.UNLINK, changes::unlink);
-        bind(Rpc.REMOVE_DIR, changes::removeDir);
-        bind(Rpc.REMOVE_SUBTREE, changes::removeSubtree);
-        bind(Rpc.RENAME, changes::rename);
-        bind(Rpc.RENAME_SUBTREE, changes::renameSubtree);
-        bind(Rpc.TRANSACT, changes::transact);
-        bind(Rpc.SYNC, changes::sync);
+        bindForwarded(ForwardedOperations.of(namespace));
+        bind(Rpc.SYNC, q -> SyncResponse.newBuilder()
+                .setLeader(namespace.sync(WireRequests.mount(q.getMount()), q.getLeader(), q.getVersion())).build());
         PathCalls paths = new PathCalls(namespace, reads);
-        bind(Rpc.APPLY, paths::apply);
         bind(Rpc.STAT, paths::stat);
         bind(Rpc.LIST_PATH, paths::list);
-        bind(Rpc.WRITE_CONTENT, changes::writeContent);
-
         bind(Rpc.GET_CONTENT, contents::get);
         bind(Rpc.BATCH_GET_CONTENT, contents::batchGet);
         bind(Rpc.BEGIN_UPLOADS, contents::begin);
@@ -254,11 +263,31 @@ final class Calls {
         bind(Rpc.FIND_BY_XATTR, indexes::find);
         SessionCalls sessions = new SessionCalls(namespace);
         bind(Rpc.CREATE_SESSION, sessions::create);
-        bind(Rpc.RENEW_SESSION, sessions::renew);
         bind(Rpc.DESTROY_SESSION, sessions::destroy);
         bind(Rpc.LIST_SESSIONS, sessions::list);
-        bind(Rpc.SET_LOCK, sessions::setLock);
         bind(Rpc.GET_LOCK, sessions::getLock);
+    }
+
+    private void bindForwarded(ForwardedOperations operations) {
+        ChangeCalls changes = new ChangeCalls(operations);
+        bind(Rpc.CREATE, changes::create);
+        bind(Rpc.SYMLINK, changes::symlink);
+        bind(Rpc.SET_ATTR, changes::setAttr);
+        bind(Rpc.SET_XATTR, changes::setXattr);
+        bind(Rpc.REMOVE_XATTR, changes::removeXattr);
+        bind(Rpc.LINK, changes::link);
+        bind(Rpc.OPEN, changes::open);
+        bind(Rpc.CLOSE, changes::close);
+        bind(Rpc.UNLINK, changes::unlink);
+        bind(Rpc.REMOVE_DIR, changes::removeDir);
+        bind(Rpc.REMOVE_SUBTREE, changes::removeSubtree);
+        bind(Rpc.RENAME, changes::rename);
+        bind(Rpc.RENAME_SUBTREE, changes::renameSubtree);
+        bind(Rpc.TRANSACT, changes::transact);
+        bind(Rpc.APPLY, changes::applyByPath);
+        bind(Rpc.WRITE_CONTENT, changes::writeContent);
+        bind(Rpc.RENEW_SESSION, changes::renewSession);
+        bind(Rpc.SET_LOCK, changes::setLock);
     }
 
     private <Q, R> void bind(Rpc<Q, R> rpc, Handler<Q, R> handler) {

@@ -2,15 +2,18 @@ package io.nokv.fsmeta.grpc;
 
 import io.nokv.fsmeta.api.Mutation;
 import io.nokv.fsmeta.api.MutationResult;
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Operation;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.RequestId;
+import io.nokv.fsmeta.forward.ForwardedOperations;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.fsmeta.grpc.wire.WireContents;
+import io.nokv.fsmeta.grpc.wire.WireLocks;
+import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
 import io.nokv.fsmeta.grpc.wire.WireValues;
+import io.nokv.proto.fsmeta.v1.ApplyRequest;
 import io.nokv.proto.fsmeta.v1.CloseRequest;
 import io.nokv.proto.fsmeta.v1.CreateRequest;
 import io.nokv.proto.fsmeta.v1.LinkRequest;
@@ -20,11 +23,13 @@ import io.nokv.proto.fsmeta.v1.RemoveDirRequest;
 import io.nokv.proto.fsmeta.v1.RemoveSubtreeRequest;
 import io.nokv.proto.fsmeta.v1.RemoveXattrRequest;
 import io.nokv.proto.fsmeta.v1.RenameRequest;
+import io.nokv.proto.fsmeta.v1.RenewSessionRequest;
+import io.nokv.proto.fsmeta.v1.SessionInfo;
 import io.nokv.proto.fsmeta.v1.SetAttrRequest;
+import io.nokv.proto.fsmeta.v1.SetLockRequest;
+import io.nokv.proto.fsmeta.v1.SetLockResponse;
 import io.nokv.proto.fsmeta.v1.SetXattrRequest;
 import io.nokv.proto.fsmeta.v1.SymlinkRequest;
-import io.nokv.proto.fsmeta.v1.SyncRequest;
-import io.nokv.proto.fsmeta.v1.SyncResponse;
 import io.nokv.proto.fsmeta.v1.TransactRequest;
 import io.nokv.proto.fsmeta.v1.TransactResponse;
 import io.nokv.proto.fsmeta.v1.UnlinkRequest;
@@ -32,11 +37,11 @@ import io.nokv.proto.fsmeta.v1.WriteContentRequest;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The changes under a request id. */
+/** The handlers of the calls that servers also forward to each other: changes under a request id, session renewals and lock requests. */
 final class ChangeCalls {
-    private final Namespace namespace;
+    private final ForwardedOperations namespace;
 
-    ChangeCalls(Namespace namespace) {
+    ChangeCalls(ForwardedOperations namespace) {
         this.namespace = namespace;
     }
 
@@ -119,8 +124,17 @@ final class ChangeCalls {
         return WireValues.result(namespace.apply(mutation, id));
     }
 
-    SyncResponse sync(SyncRequest q) {
-        return SyncResponse.newBuilder()
-                .setLeader(namespace.sync(WireRequests.mount(q.getMount()), q.getLeader(), q.getVersion())).build();
+    MutationResponse applyByPath(ApplyRequest q) {
+        RequestId id = q.hasRequestId() ? WireRequests.id(q.getRequestId()) : null;
+        return WireValues.result(namespace.transact(List.of(WirePaths.change(q, 0)), id).getFirst());
+    }
+
+    SessionInfo renewSession(RenewSessionRequest q) {
+        return WireValues.session(namespace.renewSession(WireRequests.mount(q.getMount()), q.getSession()));
+    }
+
+    SetLockResponse setLock(SetLockRequest q) {
+        return WireLocks.result(
+                namespace.setLock(WireRequests.mount(q.getMount()), WireLocks.lock(q.getLock()), q.getWaitMs()));
     }
 }

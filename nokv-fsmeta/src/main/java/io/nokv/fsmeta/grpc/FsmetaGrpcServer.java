@@ -235,17 +235,13 @@ public final class FsmetaGrpcServer implements AutoCloseable {
     }
 
     /** All calls for one user. */
-    static ServerServiceDefinition service(Namespace namespace, GrpcServerOptions options, RpcMetrics metrics,
+    private static ServerServiceDefinition service(Namespace namespace, GrpcServerOptions options, RpcMetrics metrics,
             StreamRegistry streams, CallThreads threads, Failures failures, AnswerMemory answers, SlowCalls slow,
             Admission admission) {
         Calls calls = new Calls(namespace, options, metrics, failures, slow, admission);
         ServerServiceDefinition.Builder service = ServerServiceDefinition
                 .builder(FSMetadataGrpc.getServiceDescriptor());
-        for (Calls.Bound<?, ?> bound : calls.all()) {
-            addUnary(service, bound, metrics, failures, threads, answers, options);
-        }
-        service.addMethod(Rpc.PIPELINE.method(), new PipelineHandler(calls, metrics, streams, threads,
-                answers, options.maxPipelineCallsInFlight(), options.maxRequestsInFlight(), options.maxRequestBytes()));
+        addCalls(service, calls, options, metrics, streams, threads, failures, answers);
         Watches watches = new Watches(namespace, metrics, metrics.recorder(Rpc.WATCH_SUBTREE), failures, streams,
                 threads, options.maxWatches(), admission);
         service.addMethod(Rpc.WATCH_SUBTREE.method(), (call, _) -> WatchStream.start(watches, call));
@@ -277,6 +273,16 @@ public final class FsmetaGrpcServer implements AutoCloseable {
                 Rpc.COPY_CLUSTER, copies::rows, metrics.recorder(Rpc.COPY_CLUSTER), failures, streams, threads);
         service.addMethod(Rpc.COPY_CLUSTER.method(), (call, _) -> rows.start(call));
         return service.build();
+    }
+
+    /** Adds each of {@code calls} as a unary method, and the pipeline that carries them all. */
+    static void addCalls(ServerServiceDefinition.Builder service, Calls calls, GrpcServerOptions options,
+            RpcMetrics metrics, StreamRegistry streams, CallThreads threads, Failures failures, AnswerMemory answers) {
+        for (Calls.Bound<?, ?> bound : calls.all()) {
+            addUnary(service, bound, metrics, failures, threads, answers, options);
+        }
+        service.addMethod(Rpc.PIPELINE.method(), new PipelineHandler(calls, metrics, streams, threads,
+                answers, options.maxPipelineCallsInFlight(), options.maxRequestsInFlight(), options.maxRequestBytes()));
     }
 
     private static <Q, R> AnswerStream.Source<Q, R> admitted(Admission admission, AnswerStream.Source<Q, R> source) {

@@ -4,11 +4,13 @@ import io.grpc.ServerServiceDefinition;
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.system.SystemClock;
 import io.nokv.base.system.SystemEntropy;
-import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.forward.ForwardedOperations;
+import io.nokv.proto.fsmeta.v1.FSMetadataGrpc;
+import java.util.function.LongSupplier;
 
 /**
- * The same service for calls that the servers of a database pass on to each other, on a gRPC server that is there already. Whoever passes a call on
- * has made sure who may do it. Thread-safe.
+ * The gRPC service of the {@link ForwardedOperations}, for a port on which the servers of one database call each other. Its methods are a subset of
+ * those for clients. The caller has authenticated the user. Thread-safe.
  */
 public final class PassedCalls implements AutoCloseable {
     private static final long DRAIN_SECONDS = 2;
@@ -17,19 +19,31 @@ public final class PassedCalls implements AutoCloseable {
     private final CallThreads threads;
     private final ServerServiceDefinition service;
 
-    private PassedCalls(Namespace namespace, GrpcServerOptions options, ServerMemory memory) {
+    private PassedCalls(ForwardedOperations operations, LongSupplier readVersion, GrpcServerOptions options, ServerMemory memory) {
         // Nodes of earlier releases declare no limit, and receive as much as the Java client.
         GrpcServerOptions forNodes = options.toBuilder().maxResponseBytes(GrpcServerOptions.MAX_RESPONSE_BYTES).build();
         threads = CallThreads.start(new RequestMemory(options.maxLargeRequestsBytes(), memory.requests()));
-        service = FsmetaGrpcServer.service(namespace, forNodes, new RpcMetrics(new SystemClock()), streams, threads,
-                new Failures(new SystemEntropy()), new AnswerMemory(options.maxAnswersBytes(), memory.responses()),
-                SlowCalls.NONE,
-                Admission.ALL);
+        RpcMetrics metrics = new RpcMetrics(new SystemClock());
+        Failures failures = new Failures(new SystemEntropy());
+        ServerServiceDefinition.Builder methods = ServerServiceDefinition.builder(FSMetadataGrpc.SERVICE_NAME);
+        FsmetaGrpcServer.addCalls(methods, new Calls(operations, readVersion, forNodes, metrics, failures), forNodes,
+                metrics, streams, threads, failures, new AnswerMemory(options.maxAnswersBytes(), memory.responses()));
+        service = methods.build();
     }
 
-    /** Calls of {@code namespace}; of the options the limits count. */
-    public static PassedCalls of(Namespace namespace, GrpcServerOptions options, ServerMemory memory) {
-        return new PassedCalls(namespace, options, memory);
+    /** Creates the service of a cluster node. Only the limits of {@code options} are used. */
+    public static PassedCalls of(ForwardedOperations operations, GrpcServerOptions options, ServerMemory memory) {
+        return new PassedCalls(operations, null, options, memory);
+    }
+
+    /**
+     * Creates the service of an active server.
+     *
+     * @param reloadUsers handles {@code GetReadVersion}, with which another server reports a change of the users; returns the read version
+     */
+    public static PassedCalls of(ForwardedOperations operations, LongSupplier reloadUsers, GrpcServerOptions options,
+            ServerMemory memory) {
+        return new PassedCalls(operations, reloadUsers, options, memory);
     }
 
     public ServerServiceDefinition service() {

@@ -5,25 +5,17 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.grpc.wire.WirePaths;
 import io.nokv.fsmeta.grpc.wire.WireRequests;
-import io.nokv.fsmeta.grpc.wire.WireValues;
-import io.nokv.proto.fsmeta.v1.ApplyRequest;
 import io.nokv.proto.fsmeta.v1.DuRequest;
 import io.nokv.proto.fsmeta.v1.ListPathRequest;
 import io.nokv.proto.fsmeta.v1.ListPathResponse;
 import io.nokv.proto.fsmeta.v1.ListSubtreeRequest;
-import io.nokv.proto.fsmeta.v1.MutationResponse;
 import io.nokv.proto.fsmeta.v1.ReadDirRequest;
 import io.nokv.proto.fsmeta.v1.StatRequest;
 import io.nokv.proto.fsmeta.v1.StatResponse;
 import java.util.function.ObjLongConsumer;
 
-/** The handlers of the calls that take a path. */
+/** The handlers of the reads that take a path. */
 record PathCalls(Namespace namespace, ReadCalls reads) {
-    MutationResponse apply(ApplyRequest request) {
-        return WireValues.result(namespace.apply(WirePaths.change(request, 0),
-                request.hasRequestId() ? WireRequests.id(request.getRequestId()) : null));
-    }
-
     StatResponse stat(StatRequest request) {
         return WirePaths.stat(namespace.stat(WireRequests.mount(request.getMount()), WirePaths.path(request.getPath()),
                 WirePaths.parts(request), request.getVersion()));

@@ -12,10 +12,7 @@ import io.nokv.proto.fsmeta.v1.GetLockRequest;
 import io.nokv.proto.fsmeta.v1.GetLockResponse;
 import io.nokv.proto.fsmeta.v1.ListSessionsRequest;
 import io.nokv.proto.fsmeta.v1.ListSessionsResponse;
-import io.nokv.proto.fsmeta.v1.RenewSessionRequest;
 import io.nokv.proto.fsmeta.v1.SessionInfo;
-import io.nokv.proto.fsmeta.v1.SetLockRequest;
-import io.nokv.proto.fsmeta.v1.SetLockResponse;
 
 /** The sessions of clients, and their locks. */
 final class SessionCalls {
@@ -30,17 +27,8 @@ final class SessionCalls {
                 .session(namespace.createSession(WireRequests.mount(q.getMount()), q.getClient(), q.getTtlMs()));
     }
 
-    SessionInfo renew(RenewSessionRequest q) {
-        return WireValues.session(namespace.renewSession(WireRequests.mount(q.getMount()), q.getSession()));
-    }
-
     SessionInfo destroy(DestroySessionRequest q) {
         return WireValues.session(namespace.destroySession(WireRequests.mount(q.getMount()), q.getSession()));
-    }
-
-    SetLockResponse setLock(SetLockRequest q) {
-        return WireLocks.result(
-                namespace.setLock(WireRequests.mount(q.getMount()), WireLocks.lock(q.getLock()), q.getWaitMs()));
     }
 
     GetLockResponse getLock(GetLockRequest q) {

@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
+import io.nokv.fsmeta.forward.ForwardedOperations;
 import io.nokv.fsmeta.forward.ForwardingNamespace;
 import io.nokv.fsmeta.forward.Leaders;
 import io.nokv.fsmeta.fsck.Finding;
@@ -69,10 +70,10 @@ final class Nodes implements AutoCloseable {
             }
 
             @Override
-            public <T> T call(byte[] key, Retry retry, Function<Namespace, T> call) {
+            public <T> T call(byte[] key, Retry retry, Function<ForwardedOperations, T> call) {
                 for (int attempt = 1;; attempt++) {
                     try {
-                        return call.apply(node(spread.leader(key)));
+                        return call.apply(ForwardedOperations.of(node(spread.leader(key))));
                     } catch (NamespaceException e) {
                         if (e.reason() != Reason.OVERLOADED || attempt == 1_000) {
                             throw e;

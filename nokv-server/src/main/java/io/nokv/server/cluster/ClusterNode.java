@@ -20,6 +20,7 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.forward.ForwardedOperations;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.fsmeta.grpc.PassedCalls;
 import io.nokv.fsmeta.runtime.ControlPlane;
@@ -252,7 +253,7 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
         whole.serveFragments();
         opened.register(namespace);
         AccessControl access = new AccessControl(whole.namespace(), !Exposure.needsUsers(config));
-        passedCalls = PassedCalls.of(ForwardedCalls.served(namespace.executor(), access),
+        passedCalls = PassedCalls.of(ForwardedOperations.served(namespace.executor(), () -> access),
                 GrpcServerOptions.defaults().toBuilder()
                         .maxRequestBytes(GrpcServerOptions.MOST_REQUEST_BYTES).build(),
                 ports.memory());

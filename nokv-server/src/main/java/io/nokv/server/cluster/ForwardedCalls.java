@@ -7,16 +7,14 @@ import io.nokv.base.system.WaitFree;
 import io.nokv.control.route.Route;
 import io.nokv.control.route.Router;
 import io.nokv.control.rpc.Patience;
-import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceCall;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.forward.ForwardedOperations;
 import io.nokv.fsmeta.forward.Leaders;
 import io.nokv.kv.cluster.KvNode;
 import io.nokv.kv.layout.VersionedKey;
-import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -48,30 +46,13 @@ final class ForwardedCalls implements Leaders {
         this.ports = ports;
     }
 
-    /** Returns what serves the calls of other nodes: this node's executor, with the rights of the user that a call names. */
-    static Namespace served(Supplier<? extends Namespace> here, AccessControl access) {
-        return (Namespace) Proxy.newProxyInstance(Namespace.class.getClassLoader(), new Class<?>[]{Namespace.class},
-                (_, method, arguments) -> method.getName().equals("close")
-                        ? null
-                        : serve(() -> access.onBehalf(() -> NamespaceCall.call(here.get(), method, arguments))));
-    }
-
-    /** A node that is stopping has not failed: the caller repeats the call at the next leader. */
-    private static Object serve(Supplier<Object> call) {
-        try {
-            return call.get();
-        } catch (NamespaceException e) {
-            throw e.reason() == Reason.CLOSED ? new NamespaceException(Reason.OVERLOADED, "the node is stopping") : e;
-        }
-    }
-
     @Override
     public boolean isLocal(byte[] key) {
         return kv.store().leads(key);
     }
 
     @Override
-    public <T> T call(byte[] key, Retry retry, Function<Namespace, T> call) {
+    public <T> T call(byte[] key, Retry retry, Function<ForwardedOperations, T> call) {
         byte[] place = VersionedKey.escapedBeginning(key);
         Router router = kv.router();
         Patience patience = Patience.ofClient(ports, nodes::isIsolated);
@@ -81,7 +62,7 @@ final class ForwardedCalls implements Leaders {
                 Route route = router.locate(place, patience);
                 try {
                     CallContext context = mayHaveHappened ? CallContext.current().asRetry() : CallContext.current();
-                    return context.call(() -> router.isLocal(route) ? call.apply(here.get()) : callThere(route, call));
+                    return context.call(() -> router.isLocal(route) ? call.apply(ForwardedOperations.of(here.get())) : callThere(route, call));
                 } catch (NamespaceException e) {
                     mayHaveHappened |= e.reason() == Reason.UNKNOWN_OUTCOME && retry == Retry.BY_REQUEST_ID;
                     if (!ELSEWHERE.contains(e.reason()) || Thread.currentThread().isInterrupted()
@@ -103,7 +84,7 @@ final class ForwardedCalls implements Leaders {
     }
 
     /** Gives up when another node leads meanwhile: the one that was asked may be cut off. */
-    private <T> T callThere(Route route, Function<Namespace, T> call) {
+    private <T> T callThere(Route route, Function<ForwardedOperations, T> call) {
         WaitFree.refuse();
         String address = addressOf.apply(route.leader());
         if (address == null) {

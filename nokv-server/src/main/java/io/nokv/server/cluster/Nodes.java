@@ -7,9 +7,9 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
-import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
+import io.nokv.fsmeta.forward.ForwardedOperations;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.lsm.vfs.RealVfs;
 import io.nokv.proto.cluster.v1.ClusterNodeGrpc;
@@ -135,8 +135,8 @@ public final class Nodes implements AutoCloseable {
     }
 
     /** What the node at {@code address} leads of the namespace. A call is tried once: whoever asks looks for the next leader himself. */
-    Namespace namespace(String address) {
-        return namespaces.computeIfAbsent(address, _ -> client(address, CALL));
+    ForwardedOperations namespace(String address) {
+        return ForwardedOperations.of(namespaces.computeIfAbsent(address, _ -> client(address, CALL)));
     }
 
     private NamespaceClient client(String address, Duration deadline) {

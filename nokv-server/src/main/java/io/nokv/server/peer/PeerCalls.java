@@ -12,6 +12,7 @@ import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.client.NamespaceClient;
 import io.nokv.fsmeta.client.NamespaceClientOptions;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.forward.ForwardedOperations;
 import io.nokv.fsmeta.forward.Leaders;
 import io.nokv.kv.postgres.ActiveServer;
 import io.nokv.kv.postgres.SharedPostgresKv;
@@ -54,13 +55,13 @@ final class PeerCalls implements Leaders, AutoCloseable {
     }
 
     @Override
-    public <T> T call(byte[] key, Retry retry, Function<Namespace, T> call) {
+    public <T> T call(byte[] key, Retry retry, Function<ForwardedOperations, T> call) {
         Patience patience = Patience.ofClient(ports, () -> closed);
         while (true) {
             ActiveServer leader = leader();
             boolean isLocal = leader.id().equals(kv.id());
             try {
-                return call.apply(isLocal ? executor : client(leader));
+                return call.apply(ForwardedOperations.of(isLocal ? executor : client(leader)));
             } catch (NamespaceException e) {
                 if (!UNAVAILABLE.contains(e.reason()) || Thread.currentThread().isInterrupted()
                         || (isLocal && !e.reason().retryable())) {

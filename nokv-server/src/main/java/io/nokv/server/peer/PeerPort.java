@@ -7,16 +7,11 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.fsmeta.access.AccessControl;
-import io.nokv.fsmeta.api.Namespace;
-import io.nokv.fsmeta.api.NamespaceCall;
-import io.nokv.fsmeta.api.NamespaceException;
-import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.exec.NamespaceExecutor;
+import io.nokv.fsmeta.forward.ForwardedOperations;
 import io.nokv.fsmeta.grpc.GrpcServerOptions;
 import io.nokv.fsmeta.grpc.PassedCalls;
 import java.io.IOException;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -34,9 +29,8 @@ final class PeerPort implements AutoCloseable {
     /** @throws NokvException IO_ERROR if the address cannot be used */
     PeerPort(PeerOptions options, ServerMemory memory) {
         this.options = options;
-        Namespace namespace = (Namespace) Proxy.newProxyInstance(Namespace.class.getClassLoader(),
-                new Class<?>[]{Namespace.class}, (_, method, arguments) -> serve(method, arguments));
-        this.calls = PassedCalls.of(namespace, GrpcServerOptions.defaults(), memory);
+        this.calls = PassedCalls.of(ForwardedOperations.served(() -> served().executor, () -> served().access),
+                this::reloadUsers, GrpcServerOptions.defaults(), memory);
         InetSocketAddress address = options.address();
         try {
             this.server = NettyServerBuilder
@@ -45,7 +39,7 @@ final class PeerPort implements AutoCloseable {
                     .addService(ServerInterceptors.intercept(calls.service(),
                             ServerIdHeader.require(this::id)))
                     .addService(ServerInterceptors.intercept(
-                            RowLockCalls.service(() -> Objects.requireNonNull(served).executor.rowLocks()),
+                            RowLockCalls.service(() -> served().executor.rowLocks()),
                             ServerIdHeader.require(this::id)))
                     .build().start();
         } catch (IOException e) {
@@ -71,26 +65,16 @@ final class PeerPort implements AutoCloseable {
         served = new Served(id, executor, new AccessControl(executor, options.isOpen()));
     }
 
-    private Object serve(Method method, Object[] arguments) {
-        Served now = Objects.requireNonNull(served);
-        try {
-            return switch (method.getName()) {
-                case "renewSession", "setLock" ->
-                    now.access.onBehalf(() -> NamespaceCall.call(now.executor, method, arguments));
-                // The caller has changed a user, and waits until this server has read that.
-                case "readVersion" -> {
-                    now.executor.users().look();
-                    yield now.executor.readVersion();
-                }
-                default -> throw new NamespaceException(Reason.UNSUPPORTED,
-                        "the call " + method.getName()
-                                + " is not served on this port, which active servers use to reach each other;"
-                                + " connect to the port grpc.port of any server");
-            };
-        } catch (NamespaceException e) {
-            // The caller repeats the call at the next leader.
-            throw e.reason() == Reason.CLOSED ? new NamespaceException(Reason.OVERLOADED, "the server is stopping") : e;
-        }
+    /** Returns what is served. No call passes the check of the server's id before {@link #serve}. */
+    private Served served() {
+        return Objects.requireNonNull(served);
+    }
+
+    /** Reads the users again. The caller has changed one, and waits until this server uses the change. */
+    private long reloadUsers() {
+        NamespaceExecutor executor = served().executor;
+        executor.users().look();
+        return executor.readVersion();
     }
 
     @Override
