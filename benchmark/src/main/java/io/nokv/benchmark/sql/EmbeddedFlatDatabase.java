@@ -4,7 +4,7 @@ import io.nokv.jdbc.NokvDriver;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.SharedDatabases;
-import io.nokv.server.standalone.ClientServers;
+import io.nokv.server.supervisor.ClientServers;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;

@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param access checks the rights of the users of other servers; null if the caller is this server
  */
 record NamespaceOperations(Supplier<? extends Namespace> namespace, @Nullable Supplier<AccessControl> access)
-        implements ForwardedOperations {
+        implements
+            ForwardedOperations {
     @Override
     public MutationResult apply(Mutation mutation, @Nullable RequestId id) {
         return run(target -> target.apply(mutation, id));

@@ -185,14 +185,15 @@ final class Calls {
     private final int maxPageBytes;
     private final int maxResponseBytes;
 
-    private Calls(GrpcServerOptions options, RpcMetrics metrics, Failures failures, SlowCalls slow, Admission admission) {
+    private Calls(GrpcServerOptions options, RpcMetrics metrics, Failures failures, SlowCalls slow,
+            Admission admission) {
         this.admission = admission;
         this.slow = slow;
         this.metrics = metrics;
         this.failures = failures;
         this.maxPageBytes = options.maxPageBytes();
         this.maxResponseBytes = options.maxResponseBytes();
-        }
+    }
 
     /**
      * Creates the calls that a server offers to the other servers of its database.

@@ -19,7 +19,8 @@ public final class PassedCalls implements AutoCloseable {
     private final CallThreads threads;
     private final ServerServiceDefinition service;
 
-    private PassedCalls(ForwardedOperations operations, LongSupplier readVersion, GrpcServerOptions options, ServerMemory memory) {
+    private PassedCalls(ForwardedOperations operations, LongSupplier readVersion, GrpcServerOptions options,
+            ServerMemory memory) {
         // Nodes of earlier releases declare no limit, and receive as much as the Java client.
         GrpcServerOptions forNodes = options.toBuilder().maxResponseBytes(GrpcServerOptions.MAX_RESPONSE_BYTES).build();
         threads = CallThreads.start(new RequestMemory(options.maxLargeRequestsBytes(), memory.requests()));

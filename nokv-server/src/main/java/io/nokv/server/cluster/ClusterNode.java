@@ -67,7 +67,7 @@ import io.nokv.server.metrics.ClusterMetrics;
 import io.nokv.server.metrics.ProcessMetrics;
 import io.nokv.server.metrics.StoreMetrics;
 import io.nokv.server.posix.ThreadPriority;
-import io.nokv.server.standalone.ClientServers;
+import io.nokv.server.supervisor.ClientServers;
 import io.nokv.server.tls.ServerTls;
 import io.nokv.sql.api.SqlEngine;
 import io.nokv.sql.api.Topology;
@@ -508,7 +508,6 @@ public final class ClusterNode implements AutoCloseable, ClusterService.Host {
                 + clients.metrics(isCoordinator() && reasonNotReady() == null);
     }
 
-    /** What the console shows. */
     private final class ShownNode implements ConsoleHost {
         @Override
         public NokvConfig config() {

@@ -62,7 +62,9 @@ final class ForwardedCalls implements Leaders {
                 Route route = router.locate(place, patience);
                 try {
                     CallContext context = mayHaveHappened ? CallContext.current().asRetry() : CallContext.current();
-                    return context.call(() -> router.isLocal(route) ? call.apply(ForwardedOperations.of(here.get())) : callThere(route, call));
+                    return context.call(() -> router.isLocal(route)
+                            ? call.apply(ForwardedOperations.of(here.get()))
+                            : callThere(route, call));
                 } catch (NamespaceException e) {
                     mayHaveHappened |= e.reason() == Reason.UNKNOWN_OUTCOME && retry == Retry.BY_REQUEST_ID;
                     if (!ELSEWHERE.contains(e.reason()) || Thread.currentThread().isInterrupted()

@@ -7,7 +7,7 @@ import io.nokv.control.route.Route;
 import io.nokv.control.schedule.Scheduling;
 import io.nokv.raft.store.RaftStore;
 import io.nokv.raft.store.RegionStatus;
-import io.nokv.server.standalone.ClientServers;
+import io.nokv.server.supervisor.ClientServers;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import java.util.Collection;

@@ -4,7 +4,7 @@ import io.nokv.base.port.Ports;
 import io.nokv.lsm.Engine;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.console.ConsoleClients;
-import io.nokv.server.standalone.ClientServers;
+import io.nokv.server.supervisor.ClientServers;
 import io.nokv.server.tls.ServerTls;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.api.Topology;

@@ -21,6 +21,8 @@ import io.nokv.server.log.EngineLog;
 import io.nokv.server.metrics.ProcessMetrics;
 import io.nokv.server.metrics.StoreMetrics;
 import io.nokv.server.peer.PeerOptions;
+import io.nokv.server.supervisor.ClientServers;
+import io.nokv.server.supervisor.OperatorPort;
 import io.nokv.server.tls.ServerTls;
 import io.nokv.sql.api.SqlFailure;
 import java.lang.System.Logger.Level;

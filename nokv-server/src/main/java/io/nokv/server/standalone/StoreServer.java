@@ -13,6 +13,7 @@ import io.nokv.server.config.Exposure;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.database.Closer;
 import io.nokv.server.database.PostgresStore;
+import io.nokv.server.supervisor.OperatorPort;
 import io.nokv.server.tls.ServerTls;
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;

@@ -29,7 +29,7 @@ import io.nokv.server.database.DatabaseOptions;
 import io.nokv.server.database.HotDirectory;
 import io.nokv.server.doctor.Finding;
 import io.nokv.server.http.OperatorEndpoint;
-import io.nokv.server.standalone.ClientServers;
+import io.nokv.server.supervisor.ClientServers;
 import io.nokv.sql.api.SqlEngine;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package io.nokv.server.standalone;
+package io.nokv.server.supervisor;
 
 import io.nokv.fsmeta.grpc.RpcMetrics;
 import io.nokv.fsmeta.grpc.RpcStats;

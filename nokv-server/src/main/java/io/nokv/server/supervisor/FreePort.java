@@ -1,4 +1,4 @@
-package io.nokv.server.standalone;
+package io.nokv.server.supervisor;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;

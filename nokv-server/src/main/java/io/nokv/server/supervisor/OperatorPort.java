@@ -1,4 +1,4 @@
-package io.nokv.server.standalone;
+package io.nokv.server.supervisor;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
@@ -18,16 +18,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The HTTP port of a server. Its content can be replaced, so the probes keep working while no database is open. Thread-safe. */
-final class OperatorPort implements AutoCloseable {
+public final class OperatorPort implements AutoCloseable {
     /** The arguments of {@link OperatorEndpoint#start} that depend on the database. */
-    record Content(Supplier<List<StatsGroup>> groups, Supplier<String> metrics, OperatorEndpoint.Readiness readiness,
+    public record Content(Supplier<List<StatsGroup>> groups, Supplier<String> metrics,
+            OperatorEndpoint.Readiness readiness,
             Predicate<Caller> mayAdminister, Pages pages) {
-        static Content notReady(String reason) {
+        public static Content notReady(String reason) {
             return notReady(reason, ProcessMetrics.text(false));
         }
 
         /** Returns the content of a healthy server that waits for another one's lease. */
-        static Content standby() {
+        public static Content standby() {
             return notReady("standby: another server holds the lease", ProcessMetrics.standbyText());
         }
 
@@ -44,7 +45,7 @@ final class OperatorPort implements AutoCloseable {
     private volatile Content content = Content.notReady("starting");
     private volatile @Nullable OperatorEndpoint endpoint;
 
-    OperatorPort(NokvConfig config, @Nullable ServerTls tls) {
+    public OperatorPort(NokvConfig config, @Nullable ServerTls tls) {
         this.config = config;
         this.tls = tls;
     }
@@ -54,7 +55,7 @@ final class OperatorPort implements AutoCloseable {
      *
      * @throws NokvException IO_ERROR, naming the address, when the port is in use
      */
-    synchronized void listen() {
+    public synchronized void listen() {
         if (endpoint != null) {
             return;
         }
@@ -70,12 +71,12 @@ final class OperatorPort implements AutoCloseable {
         }
     }
 
-    void show(Content next) {
+    public void show(Content next) {
         content = next;
     }
 
     /** Returns "host:port", or an empty string until it listens. */
-    String address() {
+    public String address() {
         OperatorEndpoint listening = endpoint;
         return listening == null ? "" : config.listen() + ":" + listening.address().getPort();
     }

@@ -1,4 +1,4 @@
-package io.nokv.server.standalone;
+package io.nokv.server.supervisor;
 
 import io.grpc.InsecureServerCredentials;
 import io.nokv.fsmeta.access.AccessControl;

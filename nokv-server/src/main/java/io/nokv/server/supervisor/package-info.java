@@ -1,0 +1,2 @@
+/** The network ports of a server. */
+package io.nokv.server.supervisor;
