@@ -16,6 +16,7 @@
   </licenses>
 
   <modules>
+    <module>nokv-common</module>
     <module>nokv-base</module>
     <module>nokv-lsm</module>
     <module>nokv-raft</module>
@@ -136,8 +137,9 @@
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-bom</artifactId><version>${protobuf.version}</version><type>pom</type><scope>import</scope></dependency>
 
+      <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-base</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.nokv</groupId><artifactId>nokv-base</artifactId><version>${project.version}</version><type>test-jar</type></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-lsm</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.nokv</groupId><artifactId>nokv-control</artifactId><version>${project.version}</version></dependency>

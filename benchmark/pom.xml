@@ -70,7 +70,7 @@
       <id>tests</id>
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
-        <dependency><groupId>io.nokv</groupId><artifactId>nokv-base</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
         <!-- The *Measurement classes use the internals and test fixtures of these modules. -->
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-lsm</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
         <dependency><groupId>io.nokv</groupId><artifactId>nokv-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

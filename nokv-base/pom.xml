@@ -8,33 +8,20 @@
     <version>0.4.0</version>
   </parent>
   <artifactId>nokv-base</artifactId>
-  <description>Ports, codecs and the error model that everything else stands on.</description>
+  <description>The server's interfaces for time, randomness, threads and files, and its accounting of memory and temporary data.</description>
 
-  <build>
-    <plugins>
-      <plugin>
-        <!-- The package io.nokv.testing, for the tests of all modules. -->
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>fixtures</id><goals><goal>test-jar</goal></goals>
-            <configuration><includes><include>io/nokv/testing/**</include><include>META-INF/services/**</include></includes></configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
   <profiles>
     <profile>
       <!-- Dependencies of the tests; the launcher builds without them. -->
       <id>tests</id>
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
-        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>
   <dependencies>
+    <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId></dependency>
     <!-- For LoopThreads and ClientListener only. Modules that have event loops bring Netty themselves. -->
     <dependency><groupId>io.netty</groupId><artifactId>netty-common</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><optional>true</optional></dependency>

@@ -10,10 +10,15 @@
   <artifactId>nokv-client</artifactId>
   <description>The namespace API and its gRPC client, without the server.</description>
 
+  <properties>
+    <!-- Spark and Hadoop load the client on Java 17. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+  </properties>
+
   <dependencies>
-    <dependency><groupId>io.nokv</groupId><artifactId>nokv-base</artifactId></dependency>
+    <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId></dependency>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-proto</artifactId></dependency>
-    <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
     <!-- Named, because a project elsewhere gets the versions of the parent only for what its dependencies name. -->
@@ -31,7 +36,7 @@
       <id>tests</id>
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
-        <dependency><groupId>io.nokv</groupId><artifactId>nokv-base</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -18,6 +18,7 @@
 
   <dependencies>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-kv</artifactId></dependency>
+    <dependency><groupId>io.nokv</groupId><artifactId>nokv-base</artifactId></dependency>
     <dependency><groupId>io.nokv</groupId><artifactId>nokv-client</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -37,7 +38,7 @@
       <id>tests</id>
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
-        <dependency><groupId>io.nokv</groupId><artifactId>nokv-base</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

@@ -16,8 +16,8 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId></dependency>
     <dependency><groupId>org.apache.calcite.avatica</groupId><artifactId>avatica-core</artifactId></dependency>
-    <dependency><groupId>com.ongres.stringprep</groupId><artifactId>stringprep</artifactId></dependency>
     <!-- Avatica's HTTP client, of which our driver loads only httpcore5. Listed so that dependent projects get the pinned versions. -->
     <dependency><groupId>org.apache.httpcomponents.client5</groupId><artifactId>httpclient5</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>org.apache.httpcomponents.core5</groupId><artifactId>httpcore5</artifactId><scope>runtime</scope></dependency>
@@ -42,6 +42,7 @@
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet><excludes><exclude>*:httpclient5</exclude><exclude>*:httpcore5-h2</exclude></excludes></artifactSet>
               <relocations>
+                <relocation><pattern>io.nokv.base</pattern><shadedPattern>io.nokv.jdbc.shaded.base</shadedPattern></relocation>
                 <relocation><pattern>org.apache.calcite.avatica</pattern><shadedPattern>io.nokv.jdbc.shaded.avatica</shadedPattern></relocation>
                 <relocation><pattern>org.apache.hc</pattern><shadedPattern>io.nokv.jdbc.shaded.hc</shadedPattern></relocation>
                 <relocation><pattern>com.google.protobuf</pattern><shadedPattern>io.nokv.jdbc.shaded.protobuf</shadedPattern></relocation>
@@ -51,6 +52,10 @@
                 <relocation><pattern>org.slf4j</pattern><shadedPattern>io.nokv.jdbc.shaded.slf4j</shadedPattern></relocation>
               </relocations>
               <filters>
+                <filter>
+                  <artifact>io.nokv:nokv-common</artifact>
+                  <includes><include>io/nokv/base/scram/**</include></includes>
+                </filter>
                 <filter>
                   <artifact>org.apache.calcite.avatica:*</artifact>
                   <excludes><exclude>META-INF/services/java.sql.Driver</exclude></excludes>
@@ -116,7 +121,7 @@
       <id>tests</id>
       <activation><property><name>!maven.test.skip</name></property></activation>
       <dependencies>
-        <dependency><groupId>io.nokv</groupId><artifactId>nokv-base</artifactId><type>test-jar</type><scope>test</scope></dependency>
+        <dependency><groupId>io.nokv</groupId><artifactId>nokv-common</artifactId><type>test-jar</type><scope>test</scope></dependency>
       </dependencies>
     </profile>
   </profiles>

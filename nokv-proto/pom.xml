@@ -11,6 +11,8 @@
   <description>The gRPC wire definitions and the code generated from them; no hand-written code, so lint is off here only.</description>
 
   <properties>
+    <!-- The gRPC client runs on Java 17. -->
+    <maven.compiler.release>17</maven.compiler.release>
     <format.goal>help</format.goal>
   </properties>
 

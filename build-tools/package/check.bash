@@ -126,7 +126,7 @@ check_modules() {
   printf '  remote and embedded\n'
   for module in nokv-client nokv-fsmeta; do
     resolve "$module"
-    [ "$module" != nokv-client ] || ! grep -qE 'nokv-(lsm|raft)' "$scratch/class-path" || fails "nokv-client brings the storage modules"
+    [ "$module" != nokv-client ] || ! grep -qE 'nokv-(base|lsm|raft)' "$scratch/class-path" || fails "nokv-client brings the server's modules"
     "$java_home/bin/javac" -proc:none -d "$scratch/$module" -cp "$(cat "$scratch/class-path")" "$files/check/ClientProgram.java" ||
       fails "a client does not compile with $module"
   done

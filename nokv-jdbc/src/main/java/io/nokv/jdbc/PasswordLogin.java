@@ -1,8 +1,9 @@
 package io.nokv.jdbc;
 
+import io.nokv.base.scram.SaslPrep;
+import io.nokv.base.scram.ScramKeys;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -11,8 +12,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Logs in without sending the password: SCRAM-SHA-256 (RFC 5802, RFC 7677). The server proves that it knows the user, too. Not thread-safe.
@@ -34,8 +33,7 @@ final class PasswordLogin {
     private final List<String> forms = new ArrayList<>();
     /** Of the last login, as the next one has the same as a rule. */
     private String salted = "";
-    private byte[] clientKey;
-    private byte[] serverKey;
+    private ScramKeys keys;
 
     PasswordLogin(String user, String password) {
         this.user = user;
@@ -74,13 +72,10 @@ final class PasswordLogin {
         prepare(first.group(2), Integer.parseInt(first.group(3)));
         String last = "c=" + Base64.getEncoder().encodeToString(NO_BINDING.getBytes(StandardCharsets.US_ASCII)) + ",r="
                 + first.group(1);
-        byte[] exchanged = (firstOfClient + "," + firstOfServer + "," + last).getBytes(StandardCharsets.UTF_8);
-        byte[] proof = hmac(sha256(clientKey), exchanged);
-        for (int i = 0; i < proof.length; i++) {
-            proof[i] ^= clientKey[i];
-        }
-        String answer = wire.exchange(last + ",p=" + Base64.getEncoder().encodeToString(proof));
-        String expected = "v=" + Base64.getEncoder().encodeToString(hmac(serverKey, exchanged));
+        String exchanged = firstOfClient + "," + firstOfServer + "," + last;
+        String answer = wire.exchange(last + ",p=" + Base64.getEncoder().encodeToString(keys.proof(exchanged)));
+        String expected = "v="
+                + Base64.getEncoder().encodeToString(ScramKeys.serverSignature(keys.serverKey(), exchanged));
         if (!MessageDigest.isEqual(expected.getBytes(StandardCharsets.US_ASCII),
                 answer.getBytes(StandardCharsets.US_ASCII))) {
             throw new IOException(
@@ -96,42 +91,7 @@ final class PasswordLogin {
         if (iterations < 1 || iterations > MOST_ITERATIONS) {
             throw new IOException("the server requested an invalid SCRAM iteration count: " + iterations);
         }
-        Mac mac = mac(forms.get(0).getBytes(StandardCharsets.UTF_8));
-        mac.update(Base64.getDecoder().decode(salt));
-        byte[] last = mac.doFinal(new byte[]{0, 0, 0, 1});
-        byte[] sum = last.clone();
-        for (int i = 1; i < iterations; i++) {
-            last = mac.doFinal(last);
-            for (int j = 0; j < sum.length; j++) {
-                sum[j] ^= last[j];
-            }
-        }
-        clientKey = hmac(sum, "Client Key".getBytes(StandardCharsets.US_ASCII));
-        serverKey = hmac(sum, "Server Key".getBytes(StandardCharsets.US_ASCII));
+        keys = new ScramKeys(forms.get(0), Base64.getDecoder().decode(salt), iterations);
         salted = wanted;
-    }
-
-    private static byte[] hmac(byte[] key, byte[] message) {
-        return mac(key).doFinal(message);
-    }
-
-    private static Mac mac(byte[] key) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return mac;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(
-                    "HmacSHA256 is not available in this Java runtime; check its security providers", e);
-        }
-    }
-
-    private static byte[] sha256(byte[] message) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(message);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(
-                    "SHA-256 is not available in this Java runtime; check its security providers", e);
-        }
     }
 }

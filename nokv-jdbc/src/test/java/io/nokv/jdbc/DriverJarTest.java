@@ -83,7 +83,7 @@ class DriverJarTest {
     void itContainsTheLicenceOfEveryBundledLibrary() throws IOException {
         String shaded = "io/nokv/jdbc/shaded/";
         Map<String, String> licences = Map.of("avatica", "LICENSE", "jackson", "LICENSE", "joou", "LICENSE",
-                "hc", "LICENSE", "ongres", "licenses/ongres.txt",
+                "base", "LICENSE", "hc", "LICENSE", "ongres", "licenses/ongres.txt",
                 "protobuf", "licenses/protobuf.txt", "slf4j", "licenses/slf4j.txt");
         try (JarFile jar = new JarFile(JAR.toFile())) {
             assertEquals(licences.keySet(), new TreeSet<>(jar.stream().map(JarEntry::getName)

@@ -1,7 +1,7 @@
 package io.nokv.server.s3;
 
-import io.nokv.base.port.Backoff;
 import io.nokv.base.port.Entropy;
+import io.nokv.base.retry.Backoff;
 import io.nokv.base.system.SystemEntropy;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -68,7 +68,7 @@ final class S3Retries {
                             hasCause(e, AwsServiceException.class) ? Reason.OVERLOADED : Reason.TIMEOUT, message, e);
                 }
                 notices.accept(message + "; retrying");
-                pause(Math.min(remaining, BACKOFF.delayNanos(failures, entropy)));
+                pause(Math.min(remaining, BACKOFF.delayNanos(failures, entropy.nextDouble())));
             }
         }
     }

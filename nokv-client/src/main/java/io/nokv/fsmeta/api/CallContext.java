@@ -1,5 +1,6 @@
 package io.nokv.fsmeta.api;
 
+import io.nokv.base.thread.ContextVariable;
 import java.util.function.Supplier;
 
 /**
@@ -25,7 +26,7 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
     /** Of a call without more. */
     public static final CallContext PLAIN = new CallContext(0, null, 0, 0);
 
-    private static final ScopedValue<CallContext> CURRENT = ScopedValue.newInstance();
+    private static final ContextVariable<CallContext> CURRENT = new ContextVariable<>(PLAIN);
 
     public CallContext {
         if (maxStalenessMillis < 0 || maxStalenessMillis > MOST_STALENESS_MILLIS) {
@@ -47,7 +48,7 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
 
     /** That of the flow that asks. */
     public static CallContext current() {
-        return CURRENT.isBound() ? CURRENT.get() : PLAIN;
+        return CURRENT.get();
     }
 
     /** For {@code who}, and otherwise that of the flow that asks. */
@@ -92,6 +93,6 @@ public record CallContext(long asyncLeader, Identity identity, long maxStaleness
 
     /** Makes calls with this. */
     public <T> T call(Supplier<T> calls) {
-        return equals(current()) ? calls.get() : ScopedValue.where(CURRENT, this).call(calls::get);
+        return equals(current()) ? calls.get() : CURRENT.call(this, calls);
     }
 }

@@ -9,13 +9,14 @@ import java.util.List;
 public sealed interface ContentChange {
     /** Returns the extents that this change adds. */
     default List<Extent> added() {
-        return switch (this) {
-            case Replace replace -> replace.content.extents();
-            case Write write -> write.extents;
-            case Append append -> append.extents;
-            case Compact compact -> compact.replacement;
-            case Truncate _,Punch _,SetChecksum _ -> List.of();
-        };
+        if (this instanceof Replace replace) {
+            return replace.content.extents();
+        } else if (this instanceof Write write) {
+            return write.extents;
+        } else if (this instanceof Append append) {
+            return append.extents;
+        }
+        return this instanceof Compact compact ? compact.replacement : List.of();
     }
 
     /** Returns whether a reader of the file can see other bytes afterwards. */

@@ -17,6 +17,7 @@ public record ContentDirPage(DirPage page, List<@Nullable ContentPage> contents)
             return new ContentDirPage(page, contents);
         }
         List<Entry> entries = page.entries().subList(0, contents.size());
-        return new ContentDirPage(new DirPage(entries, entries.getLast().name(), page.version()), contents);
+        return new ContentDirPage(new DirPage(entries, entries.get(entries.size() - 1).name(), page.version()),
+                contents);
     }
 }

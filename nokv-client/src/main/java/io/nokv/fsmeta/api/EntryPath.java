@@ -52,7 +52,7 @@ public record EntryPath(long start, byte[] bytes, Symlinks symlinks) {
             if (i > from) {
                 components++;
                 if (hasNul || i - from > FileName.MAX_BYTES || bytes[from] == '.') {
-                    var _ = FileName.of(Arrays.copyOfRange(bytes, from, i));
+                    FileName.of(Arrays.copyOfRange(bytes, from, i));
                 }
             }
             from = i + 1;

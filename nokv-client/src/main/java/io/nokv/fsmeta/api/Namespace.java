@@ -127,7 +127,7 @@ public interface Namespace extends AutoCloseable {
      * 1 MiB. It fails as that call does for the first inode, and ends before any other inode for which it would fail.
      */
     default List<List<Xattr>> batchListXattrs(String mount, List<Long> inodes, long version) {
-        return List.of(listXattrs(mount, inodes.getFirst(), version));
+        return List.of(listXattrs(mount, inodes.get(0), version));
     }
 
     /** Entries after {@code after} (null: from the start), at most {@code limit} (1 to {@link #MAX_PAGE}). */
@@ -210,7 +210,7 @@ public interface Namespace extends AutoCloseable {
 
     /** Applies one change with its paths and conditions. It is a transaction of one step. CONDITION_FAILED. */
     default MutationResult apply(Change change, RequestId id) {
-        return transact(List.of(change), id).getFirst();
+        return transact(List.of(change), id).get(0);
     }
 
     /** As {@link #apply} of a rename, but NOT_A_DIRECTORY when the source is something else at the moment of the change. */

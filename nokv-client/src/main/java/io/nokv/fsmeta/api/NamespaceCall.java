@@ -10,12 +10,13 @@ public final class NamespaceCall {
 
     /** The mount that a call is about, which its first argument names; null for none. */
     public static String mountOf(Object[] arguments) {
-        return switch (arguments == null ? null : arguments[0]) {
-            case String mount -> mount;
-            case Operation step -> step.mount();
-            case List<?> steps when !steps.isEmpty() -> ((Operation) steps.getFirst()).mount();
-            case null, default -> null;
-        };
+        Object first = arguments == null ? null : arguments[0];
+        if (first instanceof List<?> steps && !steps.isEmpty()) {
+            return ((Operation) steps.get(0)).mount();
+        } else if (first instanceof Operation step) {
+            return step.mount();
+        }
+        return first instanceof String mount ? mount : null;
     }
 
     /** Calls {@code method}; what it throws is thrown here. */
@@ -28,11 +29,12 @@ public final class NamespaceCall {
         try {
             return method.invoke(target, arguments);
         } catch (InvocationTargetException e) {
-            switch (e.getCause()) {
-                case RuntimeException failure -> throw failure;
-                case Error failure -> throw failure;
-                default -> throw new IllegalStateException(e.getCause());
+            if (e.getCause() instanceof RuntimeException failure) {
+                throw failure;
+            } else if (e.getCause() instanceof Error failure) {
+                throw failure;
             }
+            throw new IllegalStateException(e.getCause());
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(e);
         }

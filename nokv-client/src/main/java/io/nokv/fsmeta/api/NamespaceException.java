@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.api;
 
 import io.nokv.base.error.NokvException;
-import io.nokv.base.system.WaitFree;
+import io.nokv.base.thread.EventLoopThread;
 import java.util.Objects;
 
 /**
@@ -19,7 +19,7 @@ public final class NamespaceException extends RuntimeException {
 
     /** @param cause what lies below, or null */
     public NamespaceException(Reason reason, String message, Throwable cause) {
-        this(reason, message, cause, cause != null || reason.isFailure() || !WaitFree.isHere());
+        this(reason, message, cause, cause != null || reason.isFailure() || !EventLoopThread.isCurrent());
     }
 
     private NamespaceException(Reason reason, String message, Throwable cause, boolean stackTrace) {

@@ -79,7 +79,7 @@ public interface NamespaceView extends AutoCloseable {
     /** Returns the parent of a directory that the caller knows to exist, or 0 for a root. It may come from a cache. */
     default long parentOfExisting(String mount, long directory) {
         List<Long> parents = parentsOf(mount, directory);
-        return parents.isEmpty() ? 0 : parents.getFirst();
+        return parents.isEmpty() ? 0 : parents.get(0);
     }
 
     /** The path of one name of the inode, "/" for the root. NOT_FOUND. */

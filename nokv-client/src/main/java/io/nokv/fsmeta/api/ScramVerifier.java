@@ -1,15 +1,13 @@
 package io.nokv.fsmeta.api;
 
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
+import io.nokv.base.scram.SaslPrep;
+import io.nokv.base.scram.ScramKeys;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * What is kept of a password: enough to recognise it and not enough to log in with (RFC 5802 with SHA-256, RFC 7677). As text it looks as
@@ -51,11 +49,8 @@ public final class ScramVerifier {
     }
 
     private static ScramVerifier of(String prepared, byte[] salt, int iterations) {
-        byte[] salted = salted(prepared, salt, iterations);
-        byte[] clientKey = hmac(salted, "Client Key".getBytes(StandardCharsets.US_ASCII));
-        byte[] serverKey = hmac(salted, "Server Key".getBytes(StandardCharsets.US_ASCII));
-        Arrays.fill(salted, (byte) 0);
-        return new ScramVerifier(iterations, salt, sha256(clientKey), serverKey);
+        ScramKeys keys = new ScramKeys(prepared, salt, iterations);
+        return new ScramVerifier(iterations, salt, keys.storedKey(), keys.serverKey());
     }
 
     /** Null when {@code text} is no verifier. */
@@ -103,61 +98,12 @@ public final class ScramVerifier {
      * @param exchanged all that both said before it (the "AuthMessage" of RFC 5802)
      */
     public boolean accepts(byte[] proof, String exchanged) {
-        byte[] signature = hmac(storedKey, exchanged.getBytes(StandardCharsets.UTF_8));
-        if (proof.length != signature.length) {
-            return false;
-        }
-        byte[] clientKey = new byte[proof.length];
-        for (int i = 0; i < proof.length; i++) {
-            clientKey[i] = (byte) (proof[i] ^ signature[i]);
-        }
-        return MessageDigest.isEqual(sha256(clientKey), storedKey);
+        return ScramKeys.isValidProof(storedKey, proof, exchanged);
     }
 
     /** By which the client sees that the server knows the verifier. */
     public byte[] signature(String exchanged) {
-        return hmac(serverKey, exchanged.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /** PBKDF2 with one block; the JDK's own refuses an empty password. */
-    private static byte[] salted(String prepared, byte[] salt, int iterations) {
-        byte[] key = prepared.getBytes(StandardCharsets.UTF_8);
-        Mac mac = mac(key.length == 0 ? new byte[1] : key);
-        Arrays.fill(key, (byte) 0);
-        mac.update(salt);
-        byte[] last = mac.doFinal(new byte[]{0, 0, 0, 1});
-        byte[] sum = last.clone();
-        for (int i = 1; i < iterations; i++) {
-            last = mac.doFinal(last);
-            for (int j = 0; j < sum.length; j++) {
-                sum[j] ^= last[j];
-            }
-        }
-        return sum;
-    }
-
-    private static byte[] hmac(byte[] key, byte[] message) {
-        return mac(key).doFinal(message);
-    }
-
-    private static Mac mac(byte[] key) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return mac;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(
-                    "HmacSHA256 is not available in this Java runtime; check its security providers", e);
-        }
-    }
-
-    private static byte[] sha256(byte[] message) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(message);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(
-                    "SHA-256 is not available in this Java runtime; check its security providers", e);
-        }
+        return ScramKeys.serverSignature(serverKey, exchanged);
     }
 
     /** The text that {@link #parse} reads; for storing, not for logs. */

@@ -113,18 +113,15 @@ public final class AsynchronousCommits implements InvocationHandler {
     }
 
     private void answered(String mount, long leader, Object answer) {
-        long version = switch (answer) {
-            case MutationResult result -> result.version();
-            case List<?> results when !results.isEmpty() && results.getFirst() instanceof MutationResult first ->
-                first.version();
-            case null, default -> 0;
-        };
+        Object first = answer instanceof List<?> results && !results.isEmpty() ? results.get(0) : answer;
+        long version = first instanceof MutationResult result ? result.version() : 0;
         if (version == 0 || leader == 0) {
             return;
         }
-        Unsynced now = mounts.computeIfPresent(mount, (_, before) -> before.leader == leader && version > before.version
-                ? new Unsynced(leader, version)
-                : before);
+        Unsynced now = mounts.computeIfPresent(mount,
+                (key, before) -> before.leader == leader && version > before.version
+                        ? new Unsynced(leader, version)
+                        : before);
         if (now == null || now.leader != leader) {
             // The answer was on its way while another leader was found. No later call asks for it.
             namespace.sync(mount, leader, version);
@@ -143,7 +140,7 @@ public final class AsynchronousCommits implements InvocationHandler {
                 }
             } catch (NamespaceException e) {
                 if (e.reason() == Reason.CHANGES_LOST) {
-                    mounts.computeIfPresent(mount, (_, now) -> now.leader == before.leader ? NONE : now);
+                    mounts.computeIfPresent(mount, (key, now) -> now.leader == before.leader ? NONE : now);
                 }
                 throw e;
             }

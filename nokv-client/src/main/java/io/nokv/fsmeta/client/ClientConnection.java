@@ -4,9 +4,7 @@ import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
-import io.nokv.base.port.Entropy;
-import io.nokv.base.system.SystemClock;
-import io.nokv.base.system.SystemEntropy;
+import io.nokv.base.thread.VirtualThreads;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
@@ -14,8 +12,10 @@ import io.nokv.fsmeta.api.RequestId;
 import io.nokv.fsmeta.grpc.wire.Rpc;
 import io.nokv.proto.fsmeta.v1.WatchSubtreeRequest;
 import java.net.InetSocketAddress;
+import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,8 @@ final class ClientConnection {
     private final Retries retries;
     private final WatchLines watches;
     private final NamespaceClientOptions options;
-    private final Entropy entropy = new SystemEntropy();
+    /** Mixed into request ids, because {@link ThreadLocalRandom} is seeded from the clock and can repeat in another process. */
+    private final long[] idSalt = new SecureRandom().longs(2).toArray();
     private volatile boolean closed;
 
     ClientConnection(NamespaceClientOptions options, List<ClientInterceptor> interceptors) {
@@ -49,7 +50,7 @@ final class ClientConnection {
         }
         channel = builder.intercept(new ResponseLimitHeader(options.maxResponseBytes())).intercept(interceptors)
                 .build();
-        retries = new Retries(new SystemClock(), entropy, loop, channel, options.host() + ":" + options.port(),
+        retries = new Retries(loop, channel, options.host() + ":" + options.port(),
                 options.maxAttempts(), failover);
         transport = options.pipelined() ? new PipelineTransport(channel, loop) : new UnaryTransport(channel);
         retries.through(transport);
@@ -98,7 +99,8 @@ final class ClientConnection {
 
     /** Returns {@code given}, or a random id if it is null. */
     RequestId id(@Nullable RequestId given) {
-        return given != null ? given : new RequestId(entropy.nextLong(), entropy.nextLong());
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        return given != null ? given : new RequestId(random.nextLong() ^ idSalt[0], random.nextLong() ^ idSalt[1]);
     }
 
     /** Returns the starter of streaming calls. It throws CLOSED if the client is closed. */
@@ -125,7 +127,7 @@ final class ClientConnection {
         transport.close();
         channel.shutdownNow();
         if (ClientLoops.isHere()) {
-            Thread.ofVirtual().name("nokv-client-close").start(this::giveLoopBack);
+            VirtualThreads.executor("nokv-client-close").execute(this::giveLoopBack);
         } else {
             giveLoopBack();
         }

@@ -255,10 +255,10 @@ final class Exchange<Q, R> {
 
     @SuppressWarnings("unchecked")
     private R value() {
-        if (outcome instanceof Refusal(Reason reason, String message)) {
-            throw reason == Reason.NOT_FOUND && !changes()
-                    ? NamespaceException.notFound(message)
-                    : new NamespaceException(reason, message);
+        if (outcome instanceof Refusal refusal) {
+            throw refusal.reason() == Reason.NOT_FOUND && !changes()
+                    ? NamespaceException.notFound(refusal.message())
+                    : new NamespaceException(refusal.reason(), refusal.message());
         }
         return (R) outcome;
     }

@@ -59,7 +59,7 @@ public final class ListingCookies {
         synchronized (recent) {
             recent.put(new Place(directory, cookie), name);
             if (recent.size() > capacity) {
-                recent.pollFirstEntry();
+                recent.remove(recent.keySet().iterator().next());
             }
         }
         return cookie;

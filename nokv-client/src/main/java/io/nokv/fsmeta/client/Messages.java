@@ -89,7 +89,7 @@ final class Messages {
     }
 
     static ListXattrsRequest listXattrs(String mount, List<Long> inodes, long version) {
-        return ListXattrsRequest.newBuilder().setMount(mount).setInode(inodes.getFirst()).setVersion(version)
+        return ListXattrsRequest.newBuilder().setMount(mount).setInode(inodes.get(0)).setVersion(version)
                 .addAllFurtherInodes(inodes.subList(1, inodes.size())).build();
     }
 

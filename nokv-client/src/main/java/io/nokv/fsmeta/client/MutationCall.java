@@ -13,20 +13,43 @@ import java.util.concurrent.CompletableFuture;
 /** The RPC and the request that carry one mutation. */
 record MutationCall<Q>(Rpc<Q, MutationResponse> rpc, Q request) {
     static MutationCall<?> of(Mutation mutation, RequestId id) {
-        return switch (mutation) {
-            case Mutation.Create m -> new MutationCall<>(Rpc.CREATE, WireRequests.create(m, id));
-            case Mutation.SetAttr m -> new MutationCall<>(Rpc.SET_ATTR, WireRequests.setAttr(m, id));
-            case Mutation.Link m -> new MutationCall<>(Rpc.LINK, WireRequests.link(m, id));
-            case Mutation.Open m -> new MutationCall<>(Rpc.OPEN, WireRequests.open(m, id));
-            case Mutation.Close m -> new MutationCall<>(Rpc.CLOSE, WireRequests.close(m, id));
-            case Mutation.Unlink m -> new MutationCall<>(Rpc.UNLINK, WireRequests.unlink(m, id));
-            case Mutation.RemoveDir m -> new MutationCall<>(Rpc.REMOVE_DIR, WireRequests.removeDir(m, id));
-            case Mutation.RemoveSubtree m -> new MutationCall<>(Rpc.REMOVE_SUBTREE, WireRequests.removeSubtree(m, id));
-            case Mutation.Rename m -> new MutationCall<>(Rpc.RENAME, WireRequests.rename(m, id));
-            case Mutation.SetXattr m -> new MutationCall<>(Rpc.SET_XATTR, WireRequests.setXattr(m, id));
-            case Mutation.WriteContent m -> new MutationCall<>(Rpc.WRITE_CONTENT, WireContents.write(m, id));
-            case Mutation.RemoveXattr m -> new MutationCall<>(Rpc.REMOVE_XATTR, WireRequests.removeXattr(m, id));
-        };
+        if (mutation instanceof Mutation.Create m) {
+            return new MutationCall<>(Rpc.CREATE, WireRequests.create(m, id));
+        }
+        if (mutation instanceof Mutation.SetAttr m) {
+            return new MutationCall<>(Rpc.SET_ATTR, WireRequests.setAttr(m, id));
+        }
+        if (mutation instanceof Mutation.Link m) {
+            return new MutationCall<>(Rpc.LINK, WireRequests.link(m, id));
+        }
+        if (mutation instanceof Mutation.Open m) {
+            return new MutationCall<>(Rpc.OPEN, WireRequests.open(m, id));
+        }
+        if (mutation instanceof Mutation.Close m) {
+            return new MutationCall<>(Rpc.CLOSE, WireRequests.close(m, id));
+        }
+        if (mutation instanceof Mutation.Unlink m) {
+            return new MutationCall<>(Rpc.UNLINK, WireRequests.unlink(m, id));
+        }
+        if (mutation instanceof Mutation.RemoveDir m) {
+            return new MutationCall<>(Rpc.REMOVE_DIR, WireRequests.removeDir(m, id));
+        }
+        if (mutation instanceof Mutation.RemoveSubtree m) {
+            return new MutationCall<>(Rpc.REMOVE_SUBTREE, WireRequests.removeSubtree(m, id));
+        }
+        if (mutation instanceof Mutation.Rename m) {
+            return new MutationCall<>(Rpc.RENAME, WireRequests.rename(m, id));
+        }
+        if (mutation instanceof Mutation.SetXattr m) {
+            return new MutationCall<>(Rpc.SET_XATTR, WireRequests.setXattr(m, id));
+        }
+        if (mutation instanceof Mutation.WriteContent m) {
+            return new MutationCall<>(Rpc.WRITE_CONTENT, WireContents.write(m, id));
+        }
+        if (mutation instanceof Mutation.RemoveXattr m) {
+            return new MutationCall<>(Rpc.REMOVE_XATTR, WireRequests.removeXattr(m, id));
+        }
+        throw new IllegalArgumentException("unknown mutation: " + mutation.getClass().getName());
     }
 
     MutationResult send(ClientConnection connection) {

@@ -217,7 +217,7 @@ public final class NamespaceClient implements Namespace {
 
     @Override
     public List<Xattr> listXattrs(String mount, long inode, long version) {
-        return batchListXattrs(mount, List.of(inode), version).getFirst();
+        return batchListXattrs(mount, List.of(inode), version).get(0);
     }
 
     @Override
@@ -312,13 +312,13 @@ public final class NamespaceClient implements Namespace {
     public MutationResult apply(Change change, RequestId id) {
         // Only a step can carry may_fail.
         return change.mayFail()
-                ? transact(List.of(change), id).getFirst()
+                ? transact(List.of(change), id).get(0)
                 : WireValues.result(call(Rpc.APPLY, WirePaths.apply(change, connection.id(id))));
     }
 
     public CompletableFuture<MutationResult> applyAsync(Change change, RequestId id) {
         return change.mayFail()
-                ? transactAsync(List.of(change), id).thenApply(List::getFirst)
+                ? transactAsync(List.of(change), id).thenApply(results -> results.get(0))
                 : connection.callAsync(Rpc.APPLY, WirePaths.apply(change, connection.id(id)), WireValues::result);
     }
 

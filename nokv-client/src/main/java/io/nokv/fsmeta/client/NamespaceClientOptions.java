@@ -2,6 +2,7 @@ package io.nokv.fsmeta.client;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
+import io.nokv.base.thread.VirtualThreads;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import java.time.Duration;
@@ -39,6 +40,7 @@ public record NamespaceClientOptions(String host, int port, boolean pipelined, D
 
     /** A call of a pipeline has this much around its request. */
     private static final int ENVELOPE_BYTES = 64;
+    private static final Executor CALLBACKS = VirtualThreads.executor("nokv-callback");
 
     public NamespaceClientOptions {
         if (maxAttempts < 1) {
@@ -66,11 +68,11 @@ public record NamespaceClientOptions(String host, int port, boolean pipelined, D
                 callbackExecutor, InsecureChannelCredentials.create(), null);
     }
 
-    /** Pipelined, 30 s with as many attempts as that takes, the server's default limits, futures on virtual threads. */
+    /** Pipelined, 30 s with as many attempts as that takes, the server's default limits, futures on virtual threads (pooled ones before Java 21). */
     public static NamespaceClientOptions of(String host, int port) {
         return new NamespaceClientOptions(host, port, true, Duration.ofSeconds(30), Integer.MAX_VALUE,
                 (4 << 20) - ENVELOPE_BYTES, 128 << 20, 30_000,
-                task -> Thread.ofVirtual().name("nokv-callback").start(task),
+                CALLBACKS,
                 InsecureChannelCredentials.create(), null);
     }
 

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.netty.channel.EventLoop;
 import io.netty.util.collection.LongObjectHashMap;
 import io.netty.util.collection.LongObjectMap;
+import io.nokv.base.thread.VirtualThreads;
 import io.nokv.fsmeta.api.MutationResult.Refusal;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.grpc.wire.Rpc;
@@ -22,8 +23,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -113,7 +114,7 @@ final class PipelineConnection {
         queued.incrementAndGet();
         queue.add(pending);
         if (flushScheduled.compareAndSet(false, true)) {
-            if (isBusy && Thread.currentThread().isVirtual()) {
+            if (isBusy && VirtualThreads.isCurrent()) {
                 // Callers that are about to run add their calls to the same message.
                 Thread.yield();
             }

@@ -6,12 +6,11 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
-import io.nokv.base.port.Backoff;
-import io.nokv.base.port.Clock;
-import io.nokv.base.port.Entropy;
+import io.nokv.base.retry.Backoff;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -25,8 +24,6 @@ final class Retries {
 
     private static final Backoff BACKOFF = Backoff.withFullJitter(20_000_000L, 1_000_000_000L);
 
-    private final Clock clock;
-    private final Entropy entropy;
     private final EventLoop loop;
     private final ManagedChannel channel;
     private final String target;
@@ -41,11 +38,9 @@ final class Retries {
     private volatile Transport transport;
     private volatile boolean closed;
 
-    Retries(Clock clock, Entropy entropy, EventLoop loop, ManagedChannel channel, String target, int maxAttempts,
+    Retries(EventLoop loop, ManagedChannel channel, String target, int maxAttempts,
             ServerFailover failover) {
         this.failover = failover;
-        this.clock = clock;
-        this.entropy = entropy;
         this.loop = loop;
         this.channel = channel;
         this.target = target;
@@ -61,7 +56,7 @@ final class Retries {
     }
 
     long nanos() {
-        return clock.monotonicNanos();
+        return System.nanoTime();
     }
 
     /** The server, for messages. */
@@ -103,7 +98,7 @@ final class Retries {
 
     /** How long to wait after so many failures, at least 1. */
     long pauseNanos(int failures) {
-        return 1 + BACKOFF.delayNanos(failures, entropy);
+        return 1 + BACKOFF.delayNanos(failures, ThreadLocalRandom.current().nextDouble());
     }
 
     int maxAttempts() {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Moves a client with several servers away from one that accepts connections and cannot serve, such as a node that is cut off from its cluster.
  * Thread-safe.
  */
+@SuppressWarnings("FutureReturnValueIgnored") // Nothing waits for the callbacks or for a socket to close.
 final class ServerFailover {
     private static final long CHECK_MILLIS = 1_000;
 
@@ -48,7 +49,7 @@ final class ServerFailover {
     NioSocketChannel newSocket() {
         NioSocketChannel socket = new NioSocketChannel();
         sockets.add(socket);
-        var _ = socket.closeFuture().addListener(_ -> sockets.remove(socket));
+        socket.closeFuture().addListener(closed -> sockets.remove(socket));
         return socket;
     }
 
@@ -67,7 +68,7 @@ final class ServerFailover {
                 isNew = false;
             }
         }
-        var _ = shared.thenAccept(then);
+        shared.thenAccept(then);
         if (!isNew) {
             return;
         }
@@ -101,7 +102,7 @@ final class ServerFailover {
         channel.enterIdle();
         for (NioSocketChannel socket : connected) {
             // From the head of the pipeline: HTTP/2 would wait for open streams.
-            var _ = socket.pipeline().firstContext().close();
+            socket.pipeline().firstContext().close();
         }
     }
 }

@@ -113,7 +113,7 @@ final class ServerList {
 
         @Override
         public String getServiceAuthority() {
-            return servers.getFirst().authority();
+            return servers.get(0).authority();
         }
 
         @Override

@@ -136,28 +136,27 @@ final class StreamWatch implements Watch {
                 begin();
             }
             long wait = line == null ? Math.min(againAt - now, until - now) : until - now;
-            switch (poll(wait)) {
-                case null -> {
-                    if (retries.nanos() - until >= 0) {
-                        return false;
-                    }
+            Delivery delivery = poll(wait);
+            if (delivery == null) {
+                if (retries.nanos() - until >= 0) {
+                    return false;
                 }
-                case Delivery.Message(Line from, WatchSubtreeResponse response) when from == line -> {
-                    losses = 0;
-                    if (response.hasReady()) {
-                        cursor = response.getReady().getCursor();
-                    }
-                    if (response.hasProgress()) {
-                        cursor = response.getProgress().getCursor();
-                    }
-                    events.addAll(response.getEventsList());
-                    from.sender.take();
-                    return true;
+            } else if (delivery.from() != line) {
+                // Of a line that was given up.
+            } else if (delivery instanceof Delivery.Message message) {
+                WatchSubtreeResponse response = message.response;
+                losses = 0;
+                if (response.hasReady()) {
+                    cursor = response.getReady().getCursor();
                 }
-                case Delivery.End last when last.from == line -> lost(last);
-                case Delivery _ -> {
-                    // Of a line that was given up.
+                if (response.hasProgress()) {
+                    cursor = response.getProgress().getCursor();
                 }
+                events.addAll(response.getEventsList());
+                message.from.sender.take();
+                return true;
+            } else {
+                lost((Delivery.End) delivery);
             }
         }
         throw new NamespaceException(end.reason, end.message);
@@ -197,7 +196,7 @@ final class StreamWatch implements Watch {
             end = last;
         } else {
             if (last.reason == Reason.OVERLOADED) {
-                retries.failOver(0, _ -> {});
+                retries.failOver(0, hasLeft -> {});
             }
             line = null;
             againAt = now + pause;

@@ -86,10 +86,10 @@ public final class TreeAttributes {
                 return;
             }
             if (set.uid() != null && set.uid() != a.uid()) {
-                gains.compute(QuotaScope.ofUser(set.uid()), (_, sum) -> plus(sum, a));
+                gains.compute(QuotaScope.ofUser(set.uid()), (scope, sum) -> plus(sum, a));
             }
             if (set.gid() != null && set.gid() != a.gid()) {
-                gains.compute(QuotaScope.ofGroup(set.gid()), (_, sum) -> plus(sum, a));
+                gains.compute(QuotaScope.ofGroup(set.gid()), (scope, sum) -> plus(sum, a));
             }
         }));
         for (Quota quota : quotas) {

@@ -16,9 +16,10 @@ final class UnresolvedRequests {
     void add(Object request) {
         int hash = request.hashCode();
         synchronized (hashes) {
-            hashes.addLast(hash);
+            hashes.remove(hash);
+            hashes.add(hash);
             if (hashes.size() > MAX_REQUESTS) {
-                hashes.removeFirst();
+                hashes.remove(hashes.iterator().next());
             }
             isEmpty = false;
         }

@@ -3,11 +3,11 @@ package io.nokv.control.rpc;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NodeIsolated;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.port.Backoff;
 import io.nokv.base.port.Ports;
 import io.nokv.base.port.Promise;
 import io.nokv.base.port.Scheduler;
 import io.nokv.base.port.TimeLimit;
+import io.nokv.base.retry.Backoff;
 import io.nokv.base.system.WaitFree;
 import java.util.function.BooleanSupplier;
 
@@ -53,7 +53,7 @@ public final class Patience {
 
     /** Pauses before the next attempt, each time for longer. */
     public void pause() {
-        ports.scheduler().pause(BACKOFF.delayNanos(++pauses, ports.entropy()));
+        ports.scheduler().pause(BACKOFF.delayNanos(++pauses, ports.entropy().nextDouble()));
     }
 
     /** Waits until {@code promise} is settled, for at most {@code nanos} and not beyond the deadline. Returns whether it is. */

@@ -1,10 +1,10 @@
 package io.nokv.raft.transport;
 
 import io.netty.channel.EventLoop;
-import io.nokv.base.port.Backoff;
 import io.nokv.base.port.Clock;
 import io.nokv.base.port.Entropy;
 import io.nokv.base.port.Net;
+import io.nokv.base.retry.Backoff;
 import io.nokv.raft.transport.GrpcNetOptions.LaneLimit;
 import java.util.ArrayList;
 import java.util.List;
@@ -262,7 +262,7 @@ final class Outlet {
     /** The wait after so many failures in a row, jittered so that stores do not come together. */
     static long backoffNanos(int failuresBefore, GrpcNetOptions options, Entropy entropy) {
         return new Backoff(options.minBackoff().toNanos(), options.maxBackoff().toNanos(), 0.5, 1)
-                .delayNanos(Math.min(failuresBefore, Long.SIZE) + 1, entropy);
+                .delayNanos(Math.min(failuresBefore, Long.SIZE) + 1, entropy.nextDouble());
     }
 
     private void flush() {

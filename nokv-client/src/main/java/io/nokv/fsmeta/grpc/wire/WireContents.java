@@ -85,19 +85,27 @@ public final class WireContents {
                 message.getData().toByteArray(), message.getChecksum());
     }
 
+    @SuppressWarnings("IfChainToSwitch") // Java 17 has no switch over types.
     public static WriteContentRequest write(Mutation.WriteContent m, @Nullable RequestId id) {
         WriteContentRequest.Builder out = WriteContentRequest.newBuilder().setMount(m.mount()).setInode(m.inode());
-        switch (m.change()) {
-            case ContentChange.Replace c -> out.setReplace(content(c.content(), 0));
-            case ContentChange.Write c -> out.setWrite(ExtentList.newBuilder().addAllExtents(messages(c.extents())));
-            case ContentChange.Append c -> out.setAppend(ExtentList.newBuilder().addAllExtents(messages(c.extents())));
-            case ContentChange.Truncate c -> out.setTruncate(c.size());
-            case ContentChange.Punch c ->
-                out.setPunch(ByteRange.newBuilder().setOffset(c.offset()).setLength(c.length()));
-            case ContentChange.Compact c ->
-                out.setCompact(Compaction.newBuilder().addAllExpected(messages(c.expected()))
-                        .addAllReplacement(messages(c.replacement())));
-            case ContentChange.SetChecksum c -> out.setChecksum(c.checksum());
+        ContentChange change = m.change();
+        if (change instanceof ContentChange.Replace c) {
+            out.setReplace(content(c.content(), 0));
+        } else if (change instanceof ContentChange.Write c) {
+            out.setWrite(ExtentList.newBuilder().addAllExtents(messages(c.extents())));
+        } else if (change instanceof ContentChange.Append c) {
+            out.setAppend(ExtentList.newBuilder().addAllExtents(messages(c.extents())));
+        } else if (change instanceof ContentChange.Truncate c) {
+            out.setTruncate(c.size());
+        } else if (change instanceof ContentChange.Punch c) {
+            out.setPunch(ByteRange.newBuilder().setOffset(c.offset()).setLength(c.length()));
+        } else if (change instanceof ContentChange.Compact c) {
+            out.setCompact(Compaction.newBuilder().addAllExpected(messages(c.expected()))
+                    .addAllReplacement(messages(c.replacement())));
+        } else if (change instanceof ContentChange.SetChecksum c) {
+            out.setChecksum(c.checksum());
+        } else {
+            throw new IllegalArgumentException("unknown content change: " + change.getClass().getName());
         }
         Long mtimeNs = m.mtimeNs();
         if (mtimeNs != null) {

@@ -190,28 +190,46 @@ public final class WireRequests {
 
     public static TransactStep step(Operation operation) {
         TransactStep.Builder out = TransactStep.newBuilder();
-        return switch (operation) {
-            case Mutation.Create m -> out.setCreate(create(m, null)).build();
-            case Mutation.SetAttr m -> out.setSetAttr(setAttr(m, null)).build();
-            case Mutation.Link m -> out.setLink(link(m, null)).build();
-            case Mutation.Open m -> out.setOpen(open(m, null)).build();
-            case Mutation.Close m -> out.setClose(close(m, null)).build();
-            case Mutation.Unlink m -> out.setUnlink(unlink(m, null)).build();
-            case Mutation.RemoveDir m -> out.setRemoveDir(removeDir(m, null)).build();
-            case Mutation.RemoveSubtree m -> out.setRemoveSubtree(removeSubtree(m, null)).build();
-            case Mutation.Rename m -> out.setRename(rename(m, null)).build();
-            case Mutation.WriteContent m -> out.setWriteContent(WireContents.write(m, null)).build();
-            case Mutation.SetXattr m -> out.setSetXattr(setXattr(m, null)).build();
-            case Mutation.RemoveXattr m -> out.setRemoveXattr(removeXattr(m, null)).build();
-            case Change c -> out.setApply(WirePaths.apply(c, null)).setMayFail(c.mayFail()).build();
-            case Query.LookupPath q -> out.setStat(WirePaths.stat(q.mount(), q.path(), Set.of(), 0)).build();
-            case Query.Require q -> out.setRequire(WirePaths.require(q)).build();
-            case MayFail m -> step(m.mutation()).toBuilder().setMayFail(true).build();
-            case Query.Lookup q -> out.setLookup(LookupRequest.newBuilder().setMount(q.mount()).setParent(q.parent())
+        if (operation instanceof Mutation.Create m) {
+            return out.setCreate(create(m, null)).build();
+        } else if (operation instanceof Mutation.SetAttr m) {
+            return out.setSetAttr(setAttr(m, null)).build();
+        } else if (operation instanceof Mutation.Link m) {
+            return out.setLink(link(m, null)).build();
+        } else if (operation instanceof Mutation.Open m) {
+            return out.setOpen(open(m, null)).build();
+        } else if (operation instanceof Mutation.Close m) {
+            return out.setClose(close(m, null)).build();
+        } else if (operation instanceof Mutation.Unlink m) {
+            return out.setUnlink(unlink(m, null)).build();
+        } else if (operation instanceof Mutation.RemoveDir m) {
+            return out.setRemoveDir(removeDir(m, null)).build();
+        } else if (operation instanceof Mutation.RemoveSubtree m) {
+            return out.setRemoveSubtree(removeSubtree(m, null)).build();
+        } else if (operation instanceof Mutation.Rename m) {
+            return out.setRename(rename(m, null)).build();
+        } else if (operation instanceof Mutation.WriteContent m) {
+            return out.setWriteContent(WireContents.write(m, null)).build();
+        } else if (operation instanceof Mutation.SetXattr m) {
+            return out.setSetXattr(setXattr(m, null)).build();
+        } else if (operation instanceof Mutation.RemoveXattr m) {
+            return out.setRemoveXattr(removeXattr(m, null)).build();
+        } else if (operation instanceof Change c) {
+            return out.setApply(WirePaths.apply(c, null)).setMayFail(c.mayFail()).build();
+        } else if (operation instanceof Query.LookupPath q) {
+            return out.setStat(WirePaths.stat(q.mount(), q.path(), Set.of(), 0)).build();
+        } else if (operation instanceof Query.Require q) {
+            return out.setRequire(WirePaths.require(q)).build();
+        } else if (operation instanceof MayFail m) {
+            return step(m.mutation()).toBuilder().setMayFail(true).build();
+        } else if (operation instanceof Query.Lookup q) {
+            return out.setLookup(LookupRequest.newBuilder().setMount(q.mount()).setParent(q.parent())
                     .setName(WireValues.name(q.name()))).build();
-            case Query.GetAttr q -> out.setGetAttr(GetAttrRequest.newBuilder().setMount(q.mount()).setInode(q.inode()))
+        } else if (operation instanceof Query.GetAttr q) {
+            return out.setGetAttr(GetAttrRequest.newBuilder().setMount(q.mount()).setInode(q.inode()))
                     .build();
-        };
+        }
+        throw new IllegalArgumentException("unknown operation: " + operation.getClass().getName());
     }
 
     static NewInodeSpec spec(NewInode n) {

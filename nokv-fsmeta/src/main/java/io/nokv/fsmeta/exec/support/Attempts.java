@@ -1,7 +1,7 @@
 package io.nokv.fsmeta.exec.support;
 
-import io.nokv.base.port.Backoff;
 import io.nokv.base.port.Ports;
+import io.nokv.base.retry.Backoff;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.record.RowKey;
@@ -89,7 +89,8 @@ public final class Attempts {
 
     private void pause(int attempt, int doublings) {
         long first = options.backoffMicros() * 1_000;
-        long micros = Backoff.withFullJitter(first, first << doublings).delayNanos(attempt, ports.entropy())
+        long micros = Backoff.withFullJitter(first, first << doublings).delayNanos(attempt,
+                ports.entropy().nextDouble())
                 / 1_000;
         if (micros > 0) {
             ports.scheduler().pause(micros * 1_000);

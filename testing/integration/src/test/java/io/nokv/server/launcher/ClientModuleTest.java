@@ -7,33 +7,60 @@ import io.nokv.server.Programs;
 import io.nokv.server.config.NokvConfig;
 import io.nokv.server.standalone.StandaloneServer;
 import io.nokv.testing.Tier;
+import io.nokv.testing.Tools;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles and runs a program with the class path of {@code nokv-client} alone. */
+/** Compiles a program with the class path of {@code nokv-client} alone, and runs it on Java 17. */
 @Tag(Tier.INTEGRATION)
 class ClientModuleTest {
     @Test
-    void theClientWorksWithoutTheStorageModules(@TempDir Path directory) throws Exception {
+    void theClientRunsOnJava17WithoutTheServerModules(@TempDir Path directory) throws Exception {
         Path module = Path.of("../../nokv-client/target").toAbsolutePath();
         String libraries = Files.readString(module.resolve("test.classpath")).strip();
-        for (String storage : List.of("nokv-lsm", "nokv-raft", "nokv-kv", "nokv-fsmeta")) {
-            assertFalse(libraries.contains(storage), libraries);
+        for (String server : List.of("nokv-base", "nokv-lsm", "nokv-raft", "nokv-kv", "nokv-fsmeta")) {
+            assertFalse(libraries.contains(server), libraries);
         }
+        String classPath = directory + ":" + module.resolve("classes") + ":" + libraries;
+        Path java = java17();
+        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "--release", "17", "-proc:none",
+                "-cp", classPath, "-d", directory.toString(), "src/test/resources/client/Java17Program.java"));
         try (StandaloneServer server = StandaloneServer.start(directory.resolve("data"),
                 NokvConfig.defaults().withPorts(null, 0, 0, 0))) {
             String port = server.grpcAddress().substring(server.grpcAddress().lastIndexOf(':') + 1);
-            Programs.Ended run = Programs.run(Map.of(),
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-                    "-cp", module.resolve("classes") + ":" + libraries,
-                    "build-tools/package/check/ClientProgram.java", port);
+            Programs.Ended run = Programs.run(Map.of(), java.toString(), "-XX:TieredStopAtLevel=1", "-cp", classPath,
+                    "client.Java17Program", port);
             assertEquals(0, run.code(), run.out());
-            assertEquals("by-client", run.out().lines().toList().getLast());
+            String perTransport = "event a; entries 3; other thread null; PERMISSION_DENIED, then null; ";
+            assertEquals("Java 17; " + perTransport.repeat(2) + "password true", String.join("; ",
+                    run.out().lines().filter(line -> line.startsWith("> ")).map(line -> line.substring(2)).toList()));
         }
+    }
+
+    /** Returns the {@code java} of a Java 17 that the system or {@code build-tools/install-test-tools} has installed. */
+    private static Path java17() throws IOException {
+        List<Path> homes = new ArrayList<>(List.of(Programs.installed("java17/lib/jvm")));
+        for (String parent : List.of("/usr/lib/jvm", "/Library/Java/JavaVirtualMachines")) {
+            if (Files.isDirectory(Path.of(parent))) {
+                try (Stream<Path> children = Files.list(Path.of(parent))) {
+                    children.filter(child -> child.getFileName().toString().matches(".*-17\\b.*")).sorted()
+                            .forEach(child -> homes.addAll(List.of(child, child.resolve("Contents/Home"))));
+                }
+            }
+        }
+        Optional<Path> java = homes.stream().map(home -> home.resolve("bin/java")).filter(Files::isExecutable)
+                .findFirst();
+        Tools.require("Java 17", java.isPresent());
+        return java.orElseThrow();
     }
 }

@@ -1,4 +1,4 @@
-package io.nokv.base.port;
+package io.nokv.base.retry;
 
 /**
  * Exponential backoff: the nominal delay doubles after each failure, from {@code firstNanos} up to {@code maxNanos}.
@@ -12,10 +12,15 @@ public record Backoff(long firstNanos, long maxNanos, double minShare, double ma
         return new Backoff(firstNanos, maxNanos, 0, 1);
     }
 
-    /** Returns a random delay before the next attempt. {@code failures} counts consecutive failures and starts at 1. */
-    public long delayNanos(int failures, Entropy entropy) {
+    /**
+     * Returns the delay before the next attempt.
+     *
+     * @param failures the number of consecutive failures, from 1
+     * @param random a random number, uniform in {@code [0, 1)}
+     */
+    public long delayNanos(int failures, double random) {
         int doublings = Math.min(failures - 1, Long.SIZE - 1);
         long nominal = firstNanos > (maxNanos >> doublings) ? maxNanos : firstNanos << doublings;
-        return (long) (nominal * (minShare + entropy.nextDouble() * (maxShare - minShare)));
+        return (long) (nominal * (minShare + random * (maxShare - minShare)));
     }
 }

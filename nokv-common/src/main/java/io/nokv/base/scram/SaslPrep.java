@@ -1,17 +1,16 @@
-package io.nokv.fsmeta.api;
+package io.nokv.base.scram;
 
 import com.ongres.stringprep.Tables;
 import java.text.Normalizer;
 
 /**
  * SASLprep (RFC 4013) as PostgreSQL applies it to passwords: the checks precede normalization, and a password that fails them is used unchanged.
- * The JDBC driver has a copy, because it depends on no other module.
  */
-final class SaslPrep {
+public final class SaslPrep {
     private SaslPrep() {}
 
     /** Returns the text whose UTF-8 bytes are hashed. */
-    static String prepare(String password) {
+    public static String prepare(String password) {
         int[] mapped = password.codePoints().map(c -> Tables.prohibitionNonAsciiSpace(c) ? ' ' : c)
                 .filter(c -> !Tables.mapToNothing(c)).toArray();
         return isAllowed(mapped)
@@ -20,7 +19,7 @@ final class SaslPrep {
     }
 
     /** Returns the text that releases up to 0.2.0 hashed. Their verifiers are still stored. */
-    static String legacy(String password) {
+    public static String legacy(String password) {
         return Normalizer.normalize(password, Normalizer.Form.NFKC);
     }
 
