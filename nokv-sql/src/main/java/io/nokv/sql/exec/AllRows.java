@@ -25,10 +25,11 @@ public final class AllRows {
             into.put(part, rows);
         };
         TreeMap<Integer, List<Object[]>> parts = new TreeMap<>();
-        Division.gather(input, x, parts, TreeMap::new, work).ifPresent(others -> others.forEach((part, rows) -> {
-            rows.forEach(row -> keeper.keep(row, x));
-            parts.put(part, rows);
-        }));
+        Division.gather(input, ReadRequest.Form.ORDERED_ROWS, x, parts, TreeMap::new, work)
+                .ifPresent(others -> others.forEach((part, rows) -> {
+                    rows.forEach(row -> keeper.keep(row, x));
+                    parts.put(part, rows);
+                }));
         List<Object[]> all = parts.pollFirstEntry().getValue();
         parts.values().forEach(all::addAll);
         return all;

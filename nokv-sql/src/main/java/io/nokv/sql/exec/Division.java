@@ -32,17 +32,18 @@ public final class Division<T> implements AutoCloseable {
     /**
      * Gives all rows of {@code input} to {@code work}, on two threads when it proves long and the execution allows that.
      *
+     * @param form how {@code work} can take the rows
      * @param own where this thread gathers
      * @param another makes the place where the other thread gathers
      * @return what the other thread gathered, if there was one
      */
-    public static <T> Optional<T> gather(Operator input, Execution x, T own, Supplier<T> another, Work<T> work) {
+    public static <T> Optional<T> gather(Operator input, ReadRequest.Form form, Execution x, T own, Supplier<T> another,
+            Work<T> work) {
         List<Division<T>> rest = new ArrayList<>(0);
-        try (Cursor cursor = input.open(x)) {
+        ReadRequest request = new ReadRequest(form,
+                x.isDivisible() ? parts -> rest.add(new Division<>(x, parts, another.get(), work)) : null);
+        try (Cursor cursor = input.open(x, request)) {
             try {
-                if (x.isDivisible()) {
-                    cursor.whenLong(parts -> rest.add(new Division<>(x, parts, another.get(), work)));
-                }
                 work.gather(0, cursor, x, own);
                 return rest.isEmpty() ? Optional.empty() : Optional.of(rest.getFirst().finish(own));
             } finally {

@@ -145,13 +145,13 @@ public final class Execution implements Frame, AutoCloseable {
     }
 
     /** Opens {@code operator} so that {@code scan}, which it must open at once, reads {@code input}. */
-    public Cursor open(Operator operator, Fragment.Scan scan, ScanExtent.Slice input) {
+    public Cursor open(Operator operator, ReadRequest request, Fragment.Scan scan, ScanExtent.Slice input) {
         Fragment.Scan outerScan = slicedScan;
         ScanExtent.Slice outer = slice;
         slicedScan = scan;
         slice = input;
         try {
-            return operator.open(this);
+            return operator.open(this, request);
         } finally {
             slicedScan = outerScan;
             slice = outer;

@@ -22,7 +22,7 @@ public record Fragment(StatementFragments statement, int number, long digest, Sc
         List<MeasuredOperator> measured,
         boolean reduces, boolean eager) {
     /** The scan at the bottom of a fragment. It reads the slice that {@link Execution#slice} gives it, if there is one. */
-    public interface Scan extends Operator {
+    public interface Scan extends StreamingOperator {
         /** Returns whether the scan evaluates conditions beyond its bounds. */
         boolean filters();
 

@@ -1,15 +1,17 @@
 package io.nokv.sql.exec;
 
 import io.nokv.base.port.ReadMeter;
+import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.sql.exec.column.EntryColumn;
 import io.nokv.sql.exec.column.EntryRows;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** An operator of EXPLAIN ANALYZE: counts what {@code measured} does in each execution. It divides no scan, so one thread counts. */
-public final class MeasuredOperator implements Operator {
+public final class MeasuredOperator implements StreamingOperator {
     /** Of all openings of one operator together, its inputs included. */
     public static final class Counts {
         private long loops;
@@ -108,23 +110,26 @@ public final class MeasuredOperator implements Operator {
     }
 
     @Override
-    public Cursor open(Execution execution) {
-        return new Counting(execution);
+    public Cursor open(Execution execution, ReadRequest request) {
+        Meter meter = new Meter(execution);
+        Cursor input = meter.step(() -> measured.open(execution, new ReadRequest(request.form(), null)));
+        return input instanceof BatchCursor batches
+                ? new CountedBatches(meter, batches)
+                : new CountedRows(meter, input);
     }
 
-    private final class Counting implements Cursor {
+    /** The measurement of one opening. */
+    private final class Meter {
         private final Execution execution;
         private final Counts counts;
         private final Running running;
-        private final Cursor input;
         private long bytes;
 
-        Counting(Execution execution) {
+        Meter(Execution execution) {
             this.execution = execution;
             this.counts = counts(execution);
             this.running = execution.stateOf(Running.class, Running::new);
             counts.loops++;
-            this.input = step(() -> measured.open(execution));
         }
 
         private <T> T step(Supplier<T> work) {
@@ -139,43 +144,53 @@ public final class MeasuredOperator implements Operator {
             counts.peakBytes = Math.max(counts.peakBytes, bytes);
             return result;
         }
+    }
+
+    private static class CountedRows implements Cursor {
+        final Meter meter;
+        private final Cursor input;
+
+        CountedRows(Meter meter, Cursor input) {
+            this.meter = meter;
+            this.input = input;
+        }
 
         @Override
         public Object[] next() {
-            Object[] row = step(input::next);
-            counts.rows += row == null ? 0 : 1;
+            Object[] row = meter.step(input::next);
+            meter.counts.rows += row == null ? 0 : 1;
             return row;
         }
 
         @Override
-        public EntryRows nextEntries() {
-            EntryRows entries = step(input::nextEntries);
-            counts.rows += entries == null ? 0 : entries.count();
+        public void close() {
+            Counts outer = meter.running.counts;
+            meter.running.counts = meter.counts;
+            input.close();
+            meter.running.counts = outer;
+        }
+    }
+
+    private static final class CountedBatches extends CountedRows implements BatchCursor {
+        private final BatchCursor batches;
+
+        CountedBatches(Meter meter, BatchCursor batches) {
+            super(meter, batches);
+            this.batches = batches;
+        }
+
+        /** Skips no block, so that the count does not depend on how the entries are stored. */
+        @Override
+        public EntryRows nextBatch(Predicate<EntryBlock> unwanted) {
+            EntryRows entries = meter.step(() -> batches.nextBatch(null));
+            meter.counts.rows += entries == null ? 0 : entries.count();
             return entries;
         }
 
         @Override
         public Supplier<Object[]> rowAt(int place) {
-            Supplier<Object[]> row = input.rowAt(place);
-            return () -> step(row::get);
-        }
-
-        @Override
-        public void ignoreOrder(boolean buildsAllRows) {
-            input.ignoreOrder(buildsAllRows);
-        }
-
-        @Override
-        public boolean hasOnlyRows() {
-            return input.hasOnlyRows();
-        }
-
-        @Override
-        public void close() {
-            Counts outer = running.counts;
-            running.counts = counts;
-            input.close();
-            running.counts = outer;
+            Supplier<Object[]> row = batches.rowAt(place);
+            return () -> meter.step(row);
         }
     }
 }

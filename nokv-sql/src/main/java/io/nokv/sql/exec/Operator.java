@@ -9,9 +9,14 @@ public interface Operator {
     /** Begins; reads no more than it must before the first {@link Cursor#next}. */
     Cursor open(Execution execution);
 
+    /** Opens the operator for a consumer that reads all its rows. Only a {@link StreamingOperator} uses the request. */
+    default Cursor open(Execution execution, ReadRequest request) {
+        return open(execution);
+    }
+
     /**
-     * How the fields of its rows are read from the entries that {@link Cursor#nextEntries} gives, null for one that takes a row;
-     * null when its rows are not entries.
+     * Returns how each field is read from the batches of a {@link BatchCursor}, with null for a field that needs the row. Returns null if this operator
+     * never opens such a cursor.
      */
     default List<EntryColumn> entryColumns() {
         return null;

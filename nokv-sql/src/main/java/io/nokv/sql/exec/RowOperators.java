@@ -12,7 +12,6 @@ import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,67 +29,85 @@ public final class RowOperators {
         }
 
         @Override
-        public boolean hasOnlyRows() {
-            return input.hasOnlyRows();
-        }
-
-        @Override
         public void close() {
             input.close();
         }
     }
 
-    /** Over one input whose parts can be taken alone. */
-    private abstract static class OverEach extends Over {
-        OverEach(Cursor input) {
-            super(input);
-        }
+    /** The computation of a row from a row of the input, within one execution. */
+    private interface RowFunction {
+        Object[] apply(Object[] row);
 
-        /** The same over a part of the input. */
-        abstract Operator over(Operator part);
+        /** Releases the memory of the last row. */
+        default void release() {}
+    }
 
+    /** An operator that returns one row for each row of its input. With entry columns, it forwards the batches of its input. */
+    private record Projection(Operator input, List<EntryColumn> entryColumns,
+            Function<Execution, RowFunction> function) implements StreamingOperator {
         @Override
-        public void skipBlocks(Predicate<EntryBlock> unwanted) {
-            input.skipBlocks(unwanted);
-        }
-
-        @Override
-        public void ignoreOrder(boolean buildsAllRows) {
-            input.ignoreOrder(buildsAllRows);
-        }
-
-        @Override
-        public void whenLong(Consumer<List<Operator>> rest) {
-            input.whenLong(parts -> rest.accept(parts.stream().map(this::over).toList()));
+        public Cursor open(Execution x, ReadRequest request) {
+            Cursor rows = input.open(x, request.through(part -> new Projection(part, entryColumns, function)));
+            return entryColumns != null && rows instanceof BatchCursor batches
+                    ? new ProjectedBatches(batches, function.apply(x))
+                    : new ProjectedRows(rows, function.apply(x));
         }
     }
 
-    /** Over an input whose entries, if it has them, are its own. */
-    private record Projection(Operator input, List<EntryColumn> entryColumns,
-            Function<Execution, Cursor> rows) implements Operator {
+    private static class ProjectedRows extends Over {
+        final RowFunction function;
+
+        ProjectedRows(Cursor input, RowFunction function) {
+            super(input);
+            this.function = function;
+        }
+
         @Override
-        public Cursor open(Execution x) {
-            return rows.apply(x);
+        public Object[] next() {
+            Object[] row = input.next();
+            return row == null ? null : function.apply(row);
+        }
+
+        @Override
+        public void close() {
+            function.release();
+            super.close();
+        }
+    }
+
+    private static final class ProjectedBatches extends ProjectedRows implements BatchCursor {
+        private final BatchCursor batches;
+
+        ProjectedBatches(BatchCursor batches, RowFunction function) {
+            super(batches, function);
+            this.batches = batches;
+        }
+
+        @Override
+        public EntryRows nextBatch(Predicate<EntryBlock> unwanted) {
+            return batches.nextBatch(unwanted);
+        }
+
+        @Override
+        public Supplier<Object[]> rowAt(int place) {
+            Supplier<Object[]> row = batches.rowAt(place);
+            return () -> function.apply(row.get());
         }
     }
 
     public static Operator filter(Operator input, Expr condition) {
-        return x -> new OverEach(input.open(x)) {
-            @Override
-            Operator over(Operator part) {
-                return filter(part, condition);
-            }
-
-            @Override
-            public Object[] next() {
-                Object[] row = input.next();
-                while (row != null && !condition.holds(row, x)) {
-                    x.tick();
-                    row = input.next();
-                }
-                return row;
-            }
-        };
+        return (StreamingOperator) (x,
+                request) -> new Over(input.open(x, request.through(part -> filter(part, condition)))) {
+                    @Override
+                    public Object[] next() {
+                        Object[] row = input.next();
+                        while (row != null && !condition.holds(row, x)) {
+                            x.tick();
+                            row = input.next();
+                        }
+                        return row;
+                    }
+                };
     }
 
     public static Operator project(Operator input, List<Expr> expressions) {
@@ -100,32 +117,11 @@ public final class RowOperators {
     /** @param columns what {@link Operator#entryColumns} says of the expressions */
     public static Operator project(Operator input, List<Expr> expressions, List<EntryColumn> columns) {
         Expr[] each = expressions.toArray(Expr[]::new);
-        return new Projection(input, columns, x -> new OverEach(input.open(x)) {
+        return new Projection(input, columns, x -> new RowFunction() {
             private final RowMemory.Slot slot = x.rowMemory().newSlot();
 
             @Override
-            Operator over(Operator part) {
-                return project(part, expressions, columns);
-            }
-
-            @Override
-            public EntryRows nextEntries() {
-                return input.nextEntries();
-            }
-
-            @Override
-            public Object[] next() {
-                Object[] row = input.next();
-                return row == null ? null : projected(row);
-            }
-
-            @Override
-            public Supplier<Object[]> rowAt(int place) {
-                Supplier<Object[]> row = input.rowAt(place);
-                return () -> projected(row.get());
-            }
-
-            private Object[] projected(Object[] row) {
+            public Object[] apply(Object[] row) {
                 slot.set(0);
                 Object[] out = new Object[each.length];
                 for (int i = 0; i < out.length; i++) {
@@ -135,9 +131,8 @@ public final class RowOperators {
             }
 
             @Override
-            public void close() {
+            public void release() {
                 slot.set(0);
-                super.close();
             }
         });
     }
@@ -158,39 +153,15 @@ public final class RowOperators {
     /** As {@link #project}, for plain fields. */
     public static Operator fields(Operator input, int[] fields) {
         List<EntryColumn> columns = input.entryColumns();
-        return new Projection(input, columns == null
-                ? null
-                : Arrays.stream(fields).mapToObj(columns::get).toList(), x -> new OverEach(input.open(x)) {
-                    @Override
-                    Operator over(Operator part) {
-                        return fields(part, fields);
-                    }
-
-                    @Override
-                    public EntryRows nextEntries() {
-                        return input.nextEntries();
-                    }
-
-                    @Override
-                    public Object[] next() {
-                        Object[] row = input.next();
-                        return row == null ? null : projected(row);
-                    }
-
-                    @Override
-                    public Supplier<Object[]> rowAt(int place) {
-                        Supplier<Object[]> row = input.rowAt(place);
-                        return () -> projected(row.get());
-                    }
-
-                    private Object[] projected(Object[] row) {
-                        Object[] out = new Object[fields.length];
-                        for (int i = 0; i < out.length; i++) {
-                            out[i] = row[fields[i]];
-                        }
-                        return out;
-                    }
-                });
+        RowFunction pick = row -> {
+            Object[] out = new Object[fields.length];
+            for (int i = 0; i < out.length; i++) {
+                out[i] = row[fields[i]];
+            }
+            return out;
+        };
+        return new Projection(input, columns == null ? null : Arrays.stream(fields).mapToObj(columns::get).toList(),
+                _ -> pick);
     }
 
     /** @param offset null: 0; @param fetch null: all; any kind of number, 22023 when negative or NULL */

@@ -6,17 +6,17 @@ import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.SessionRandom;
-import java.util.List;
+import io.nokv.sql.exec.StreamingOperator;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An operator that works in memory if it can, and otherwise on disk. The in-memory operator must read all that it keeps before it returns its first
  * row. If that fails for lack of memory, the input is read again by the external operator. So the in-memory operators need no code for spilling.
  */
-public final class Spilling implements Operator {
+public final class Spilling implements StreamingOperator {
     private final Operator inMemory;
     private final Operator external;
 
@@ -26,9 +26,9 @@ public final class Spilling implements Operator {
     }
 
     @Override
-    public Cursor open(Execution x) {
+    public Cursor open(Execution x, ReadRequest request) {
         AtomicBoolean spilled = x.stateOf(this, AtomicBoolean::new);
-        return spilled.get() ? external.open(x) : new Attempt(x, spilled);
+        return spilled.get() ? external.open(x) : new Attempt(x, spilled, request);
     }
 
     private final class Attempt implements Cursor {
@@ -38,10 +38,13 @@ public final class Spilling implements Operator {
         private boolean started;
         private boolean divided;
 
-        Attempt(Execution x, AtomicBoolean spilled) {
+        Attempt(Execution x, AtomicBoolean spilled, ReadRequest request) {
             this.x = x;
             this.spilled = spilled;
-            this.cursor = inMemory.open(x);
+            this.cursor = inMemory.open(x, request.ordered().through(part -> {
+                divided = true;
+                return part;
+            }));
         }
 
         @Override
@@ -72,14 +75,6 @@ public final class Spilling implements Operator {
             spilled.set(true);
             cursor = external.open(x);
             return cursor.next();
-        }
-
-        @Override
-        public void whenLong(Consumer<List<Operator>> rest) {
-            cursor.whenLong(parts -> {
-                divided = true;
-                rest.accept(parts);
-            });
         }
 
         @Override

@@ -1,10 +1,12 @@
 package io.nokv.sql.exec.aggregate;
 
+import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Division;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.RowKey;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.aggregate.Accumulators.Accumulator;
@@ -265,7 +267,7 @@ public final class Aggregate implements Operator {
         Gathered gathered = new Gathered();
         Optional<Gathered> others = Optional.empty();
         if (mergeable) {
-            others = Division.gather(input, x, gathered, Gathered::new, this::gather);
+            others = Division.gather(input, inputForm(), x, gathered, Gathered::new, this::gather);
         } else {
             try (Cursor cursor = input.open(x)) {
                 gather(0, cursor, x, gathered);
@@ -370,13 +372,17 @@ public final class Aggregate implements Operator {
         }
     }
 
+    private ReadRequest.Form inputForm() {
+        if (groupColumns != null) {
+            return ReadRequest.Form.BATCHES;
+        }
+        return mergeable ? ReadRequest.Form.UNORDERED_ROWS : ReadRequest.Form.ORDERED_ROWS;
+    }
+
     private void gather(int part, Cursor cursor, Execution x, Gathered into) {
         into.place = Math.max(into.place, (long) part << PLACES_OF_PART);
-        if (mergeable) {
-            cursor.ignoreOrder(groupColumns == null);
-        }
-        if (groupColumns != null && !cursor.hasOnlyRows()) {
-            addEntries(cursor, into, x);
+        if (groupColumns != null && cursor instanceof BatchCursor batches) {
+            addEntries(batches, into, x);
         } else {
             addRows(cursor, into, x);
         }
@@ -394,11 +400,11 @@ public final class Aggregate implements Operator {
     }
 
     /** As {@link #addRows}, of entries side by side. */
-    private void addEntries(Cursor cursor, Gathered into, Execution x) {
+    private void addEntries(BatchCursor cursor, Gathered into, Execution x) {
         List<Group> known = into.tables.getFirst().groups();
         int[] groups = {};
         long[] cells = {};
-        for (EntryRows rows = cursor.nextEntries(); rows != null; rows = cursor.nextEntries()) {
+        for (EntryRows rows = cursor.nextBatch(null); rows != null; rows = cursor.nextBatch(null)) {
             int count = rows.count();
             x.tick(count);
             if (groups.length < count) {

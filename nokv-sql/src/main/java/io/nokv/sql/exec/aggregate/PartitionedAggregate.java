@@ -1,9 +1,11 @@
 package io.nokv.sql.exec.aggregate;
 
+import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Division;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.column.EntryRows;
 import io.nokv.sql.scratch.RowLog;
 import java.util.List;
@@ -89,7 +91,8 @@ public final class PartitionedAggregate implements Operator {
             x.budget().charge(EntryPartitions.MEMORY_BYTES);
             EntryPartitions own = new EntryPartitions(layout, log);
             List<EntryPartitions> all = Division
-                    .gather(input, x, own, () -> new EntryPartitions(layout, log), this::gather)
+                    .gather(input, ReadRequest.Form.BATCHES, x, own, () -> new EntryPartitions(layout, log),
+                            this::gather)
                     .map(other -> List.of(own, other)).orElse(List.of(own));
             all.forEach(EntryPartitions::flush);
             x.budget().release(EntryPartitions.MEMORY_BYTES);
@@ -97,13 +100,12 @@ public final class PartitionedAggregate implements Operator {
         }
 
         private void gather(int part, Cursor cursor, Execution in, EntryPartitions into) {
-            cursor.ignoreOrder(false);
-            if (cursor.hasOnlyRows()) {
+            if (!(cursor instanceof BatchCursor batches)) {
                 groups = otherwise.open(x);
                 nextPartition = EntryPartitions.COUNT;
                 return;
             }
-            for (EntryRows rows = cursor.nextEntries(); rows != null; rows = cursor.nextEntries()) {
+            for (EntryRows rows = batches.nextBatch(null); rows != null; rows = batches.nextBatch(null)) {
                 in.tick(rows.count());
                 into.add(rows);
             }

@@ -8,6 +8,8 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
+import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
 import io.nokv.sql.exec.column.EntryColumn;
@@ -15,7 +17,7 @@ import io.nokv.sql.expr.Expr;
 import java.util.List;
 
 /** Two plans for the same rows, one of which reads an index. Plans are shared by mounts and outlive indexes, so the choice is made when they run. */
-public final class IndexChoice implements Operator {
+public final class IndexChoice implements StreamingOperator {
     /** The rule for the choice. */
     public interface Selector {
         /** Returns whether the plan with the index is to be opened now. */
@@ -76,7 +78,7 @@ public final class IndexChoice implements Operator {
     }
 
     @Override
-    public Cursor open(Execution x) {
-        return (selector.select(x) ? byIndex : otherwise).open(x);
+    public Cursor open(Execution x, ReadRequest request) {
+        return (selector.select(x) ? byIndex : otherwise).open(x, request);
     }
 }

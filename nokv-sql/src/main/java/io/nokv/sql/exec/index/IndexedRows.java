@@ -113,11 +113,6 @@ public final class IndexedRows {
             }
 
             @Override
-            public boolean hasOnlyRows() {
-                return true;
-            }
-
-            @Override
             public void close() {
                 at = keys.size();
                 batch = Cursor.empty();

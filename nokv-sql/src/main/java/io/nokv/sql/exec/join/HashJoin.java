@@ -7,7 +7,9 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.RowKey;
+import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.join.JoinTable.Kept;
 import io.nokv.sql.expr.Expr;
 import java.util.Collections;
@@ -15,7 +17,6 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * Keeps the right side in a hash table within the budget and streams the left. Without keys it is a nested loop over the
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
  * <p>The planner cannot know which side is the smaller. When the right one proves long, the left one is read ahead; if that fits, only right rows
  * with one of its keys are kept. Once the right side has taken as long as lookups of these keys would, the lookups take its place.
  */
-public final class HashJoin implements Operator {
+public final class HashJoin implements StreamingOperator {
     private static final long MOST_BYTES_AHEAD = MemoryBudget.DEFAULT_BYTES / 4;
     /** A lookup takes as long as so many rows of a scan. */
     private static final long ROWS_PER_LOOKUP = 24;
@@ -89,39 +90,33 @@ public final class HashJoin implements Operator {
     }
 
     @Override
-    public Cursor open(Execution x) {
-        return new Running(x);
+    public Cursor open(Execution x, ReadRequest request) {
+        return new Running(x, kind == JoinKind.FULL ? ReadRequest.ORDERED : request.ordered());
     }
 
     /** Builds the table when the first row is asked for. */
     private final class Running implements Cursor {
         private final Execution x;
-        private Consumer<List<Operator>> whenLong;
+        private final ReadRequest request;
         /** The left side when all of it was read ahead, and a row for each of its keys; else null. */
         private List<Object[]> leftRows;
         private Map<RowKey, Object[]> wanted;
         private MemoryBudget ahead;
         private Cursor probe;
 
-        Running(Execution x) {
+        Running(Execution x, ReadRequest request) {
             this.x = x;
-        }
-
-        @Override
-        public void whenLong(Consumer<List<Operator>> rest) {
-            whenLong = kind == JoinKind.FULL ? null : rest;
+            this.request = request;
         }
 
         @Override
         public Object[] next() {
             if (probe == null) {
                 JoinTable table = build();
-                Cursor input = leftRows == null ? left.open(x) : Cursor.of(leftRows);
+                Cursor input = leftRows == null
+                        ? left.open(x, request.through(part -> in -> new Probe(table, part.open(in), in)))
+                        : Cursor.of(leftRows);
                 probe = new Probe(table, input, x);
-                if (whenLong != null) {
-                    input.whenLong(parts -> whenLong.accept(parts.stream()
-                            .<Operator>map(part -> in -> new Probe(table, part.open(in), in)).toList()));
-                }
             }
             return probe.next();
         }

@@ -10,6 +10,8 @@ import io.nokv.sql.catalog.TableColumn;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
+import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.bounds.KeyBounds;
 import io.nokv.sql.exec.bounds.KeyRanges;
 import io.nokv.sql.exec.scan.EntrySource;
@@ -22,13 +24,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * Joins each left row with the rows of a table whose whole key it names, 256 left rows per round: one batch of lookups
  * per mount. Keeps the order of the left side.
  */
-public final class LookupJoin implements Operator {
+public final class LookupJoin implements StreamingOperator {
     private static final int LEFT_ROWS_PER_BATCH = 256;
     /** The first round is small, so that a limit above does not pay for a whole batch. */
     private static final int FIRST_BATCH = 16;
@@ -77,12 +78,14 @@ public final class LookupJoin implements Operator {
     private record Wanted(String mount, Object key) {}
 
     @Override
-    public Cursor open(Execution x) {
-        return over(left, x);
+    public Cursor open(Execution x, ReadRequest request) {
+        // Another thread could take a time that is not over yet for a later version.
+        return over(left.open(x, asOf == null
+                ? request.ordered().through(part -> in -> over(part.open(in), in))
+                : ReadRequest.ORDERED), x);
     }
 
-    private Cursor over(Operator outer, Execution x) {
-        Cursor input = outer.open(x);
+    private Cursor over(Cursor input, Execution x) {
         NamespaceView view = x.tables(asOf);
         return new Cursor() {
             private final ArrayDeque<Object[]> ready = new ArrayDeque<>();
@@ -95,15 +98,6 @@ public final class LookupJoin implements Operator {
                     round();
                 }
                 return ready.poll();
-            }
-
-            @Override
-            public void whenLong(Consumer<List<Operator>> rest) {
-                // Another thread could take a time that is not over yet for a later version.
-                if (asOf == null) {
-                    input.whenLong(parts -> rest
-                            .accept(parts.stream().<Operator>map(part -> in -> over(part, in)).toList()));
-                }
             }
 
             private void round() {

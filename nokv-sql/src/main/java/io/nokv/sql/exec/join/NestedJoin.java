@@ -3,15 +3,15 @@ package io.nokv.sql.exec.join;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
+import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.expr.Expr;
-import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Runs the right side once per left row, which it sees as an outer row: lateral functions, correlated subqueries and
  * scans of the key prefix that the left row names. Keeps the order of the left side; holds nothing.
  */
-public final class NestedJoin implements Operator {
+public final class NestedJoin implements StreamingOperator {
     private final Operator left;
     private final Operator right;
     private final int slot;
@@ -30,8 +30,9 @@ public final class NestedJoin implements Operator {
     }
 
     @Override
-    public Cursor open(Execution x) {
-        Cursor outer = left.open(x);
+    public Cursor open(Execution x, ReadRequest request) {
+        Cursor outer = left.open(x,
+                request.ordered().through(part -> new NestedJoin(part, right, slot, rightFields, kind, condition)));
         return new Cursor() {
             private Object[] leftRow;
             private Cursor inner;
@@ -74,13 +75,6 @@ public final class NestedJoin implements Operator {
                         return leftRow;
                     }
                 }
-            }
-
-            @Override
-            public void whenLong(Consumer<List<Operator>> rest) {
-                outer.whenLong(parts -> rest.accept(parts.stream()
-                        .<Operator>map(part -> new NestedJoin(part, right, slot, rightFields, kind, condition))
-                        .toList()));
             }
 
             private Object[] nextInner() {

@@ -13,6 +13,7 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Fragment;
 import io.nokv.sql.exec.OuterSlots;
+import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.ScanExtent;
 import io.nokv.sql.exec.StatementFragments;
 import io.nokv.sql.exec.ValueCodec;
@@ -141,7 +142,7 @@ public final class FragmentRunner implements RegionScans.Program {
             ScanExtent.Slice slice = new ScanExtent.Slice(view, List.of(ScanExtent.read(in)), false);
             ByteWriter rows = new ByteWriter();
             stopWhen.accept(isFull(x, rows, in.varint(MAX_RESULT_BYTES)));
-            try (Cursor cursor = x.open(fragment.rows(), fragment.scan(), slice)) {
+            try (Cursor cursor = x.open(fragment.rows(), ReadRequest.ORDERED, fragment.scan(), slice)) {
                 for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
                     ValueCodec.writeRow(rows, row);
                     if (rows.size() > MAX_RESULT_BYTES) {

@@ -11,11 +11,13 @@ import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Fragment;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.ScanExtent;
 import io.nokv.sql.exec.ScanExtent.Slice;
 import io.nokv.sql.exec.StatementFragments;
+import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.aggregate.Aggregate;
 import io.nokv.sql.exec.column.EntryColumn;
 import io.nokv.sql.exec.sort.Sort;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * An operator that runs its {@link Fragment} in the regions when this node lacks their rows, and otherwise runs as planned. The results arrive in key
  * order, so rows, groups and ties have the same order as on a single server.
  */
-public final class RegionScan implements Operator {
+public final class RegionScan implements StreamingOperator {
     /** A region returns at most this many rows for a top-N. For more, the gateway sorts all rows. */
     private static final long MAX_TOP_ROWS = 10_000;
     private static final int FIRST_PAGE_BYTES = 32 << 10;
@@ -115,10 +117,10 @@ public final class RegionScan implements Operator {
     }
 
     @Override
-    public Cursor open(Execution x) {
+    public Cursor open(Execution x, ReadRequest read) {
         Fragment.Scan scan = fragment.scan();
         if (x.slice(scan) != null || !x.view().hasRegions()) {
-            return local.open(x);
+            return local.open(x, read);
         }
         Slice whole = scan.wholeSlice(x);
         List<Mount> mounts = whole.extents().stream()
@@ -128,7 +130,7 @@ public final class RegionScan implements Operator {
                 ? null
                 : FragmentRunner.request(fragment, x);
         if (request == null) {
-            return x.open(local, scan, whole);
+            return x.open(local, read, scan, whole);
         }
         fragment.measured().forEach(operator -> operator.counts(x).opened());
         Cursor rows = new Results(x, whole.view(), mounts.iterator(), request);
@@ -219,13 +221,8 @@ public final class RegionScan implements Operator {
         }
 
         private Cursor runHere(NamespaceView part) {
-            return x.open(fragment.rows(), fragment.scan(),
+            return x.open(fragment.rows(), ReadRequest.ORDERED, fragment.scan(),
                     new Slice(part, List.of(Objects.requireNonNull(extent)), false));
-        }
-
-        @Override
-        public boolean hasOnlyRows() {
-            return true;
         }
 
         private void closeParts() {

@@ -4,9 +4,10 @@ import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.sql.exec.Cursor;
+import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.bounds.EntryEdge;
 import io.nokv.sql.exec.bounds.KeyRanges;
 import io.nokv.sql.exec.column.BlockConditions;
@@ -21,7 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A scan of all entries of a mount in key order, in place of a walk from its root. A row is built only when it is requested. */
-public final class MountEntries implements Cursor {
+public final class MountEntries implements BatchCursor {
     private static final int PARTS = 16;
 
     /**
@@ -48,8 +49,9 @@ public final class MountEntries implements Cursor {
     private int at;
     private boolean ended;
 
-    public MountEntries(Execution x, Tree tree, Plan plan) {
+    public MountEntries(Execution x, Tree tree, Plan plan, ReadRequest request) {
         this(x, tree, plan, new KeyRanges.Longs(1, Long.MAX_VALUE));
+        this.whenLong = request.parts();
     }
 
     private MountEntries(Execution x, Tree tree, Plan plan, KeyRanges.Longs parents) {
@@ -76,7 +78,7 @@ public final class MountEntries implements Cursor {
     @Override
     public Object @Nullable [] next() {
         if (current == null || at == current.count()) {
-            nextEntries();
+            nextBatch(null);
             at = 0;
         }
         x.tick();
@@ -84,7 +86,8 @@ public final class MountEntries implements Cursor {
     }
 
     @Override
-    public @Nullable EntryRows nextEntries() {
+    public @Nullable EntryRows nextBatch(@Nullable Predicate<EntryBlock> unwanted) {
+        source.skipBlocks(unwanted);
         do {
             x.tickOfBlock();
             current = ended ? null : read();
@@ -121,16 +124,6 @@ public final class MountEntries implements Cursor {
     public Supplier<Object[]> rowAt(int place) {
         EntryBlock entry = Objects.requireNonNull(current).block().copyOf(place);
         return () -> plan.rows.row(x, tree, entry, 0);
-    }
-
-    @Override
-    public void skipBlocks(Predicate<EntryBlock> unwanted) {
-        source.skipBlocks(unwanted);
-    }
-
-    @Override
-    public void whenLong(Consumer<List<Operator>> rest) {
-        whenLong = rest;
     }
 
     @Override

@@ -11,10 +11,12 @@ import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.NamespaceTable;
 import io.nokv.sql.catalog.TableColumn;
+import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Fragment;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.ScanExtent;
 import io.nokv.sql.exec.bounds.EntryEdge;
 import io.nokv.sql.exec.bounds.KeyBounds;
@@ -212,22 +214,26 @@ public final class TableScan implements Fragment.Scan {
     }
 
     @Override
-    public Cursor open(Execution x) {
+    public Cursor open(Execution x, ReadRequest request) {
         ScanExtent.Slice slice = x.slice(this);
         if (slice != null) {
             Iterator<ScanExtent> extents = slice.extents().iterator();
-            Scan scan = new Scan(x, slice.extents().stream().map(ScanExtent::mount).iterator(),
-                    _ -> source(x, slice.view(), extents.next()));
-            scan.isDivisible = slice.isWhole();
-            return scan;
+            return scan(x, slice.extents().stream().map(ScanExtent::mount).iterator(),
+                    _ -> source(x, slice.view(), extents.next()), slice.isWhole() ? request.parts() : null);
         }
         NamespaceView view = x.tables(asOf);
         List<String> mounts = KeyRanges.texts(bounds, 0, null, x);
         if (table == NamespaceTable.MOUNTS) {
-            return new Scan(x, List.of("").iterator(), _ -> SmallTables.mounts(view, mounts));
+            return scan(x, List.of("").iterator(), _ -> SmallTables.mounts(view, mounts), null);
         }
         Iterator<String> each = (mounts != null ? mounts : mountsOf(view)).iterator();
-        return new Scan(x, each, mount -> source(x, view, mount));
+        return scan(x, each, mount -> source(x, view, mount), request.parts());
+    }
+
+    private Cursor scan(Execution x, Iterator<String> mounts, MountReader reader, Consumer<List<Operator>> whenLong) {
+        return entryColumns == null
+                ? new Scan(x, mounts, reader, whenLong)
+                : new BatchScan(x, mounts, reader, whenLong);
     }
 
     private Source source(Execution x, NamespaceView view, String mount) {
@@ -266,101 +272,54 @@ public final class TableScan implements Fragment.Scan {
         Source open(String mount);
     }
 
-    private final class Scan implements Cursor {
-        private final Execution x;
+    private class Scan implements Cursor {
+        final Execution x;
         private final Iterator<String> mounts;
         private final MountReader reader;
         private String mount;
-        private Source source;
+        /** Of the current mount; null between mounts. */
+        Source source;
+        /** Null once the scan is divided, or if it may not be. */
         private Consumer<List<Operator>> whenLong;
-        private boolean isDivisible = true;
-        private Predicate<EntryBlock> unwanted;
 
-        Scan(Execution x, Iterator<String> mounts, MountReader reader) {
+        Scan(Execution x, Iterator<String> mounts, MountReader reader, Consumer<List<Operator>> whenLong) {
             this.x = x;
             this.mounts = mounts;
             this.reader = reader;
+            this.whenLong = whenLong;
         }
 
         @Override
         public Object[] next() {
-            while (true) {
-                x.tick();
-                if (source == null) {
-                    if (!mounts.hasNext()) {
-                        return null;
-                    }
-                    mount = mounts.next();
-                    source = openOrNull();
-                    continue;
-                }
+            while (hasSource()) {
                 Object[] values = nextOrNull();
                 if (values == null) {
-                    source.close();
-                    source = null;
+                    closeSource();
                     continue;
                 }
-                if (whenLong != null && source instanceof EntrySource entries && entries.seen() >= x.longScan()) {
-                    divide(entries);
-                }
-                if (values == EntrySource.PASSED) {
-                    continue;
-                }
-                if (residual == null || residual.holds(values, x)) {
+                divideIfLong();
+                if (values != EntrySource.PASSED && (residual == null || residual.holds(values, x))) {
                     return values;
                 }
             }
+            return null;
         }
 
-        @Override
-        public EntryRows nextEntries() {
-            while (true) {
+        /** Opens the next mount unless one is open. Returns false after the last one. */
+        final boolean hasSource() {
+            x.tick();
+            while (source == null && mounts.hasNext()) {
+                mount = mounts.next();
+                source = openOrNull();
                 x.tick();
-                if (source == null) {
-                    if (!mounts.hasNext()) {
-                        return null;
-                    }
-                    mount = mounts.next();
-                    source = openOrNull();
-                    continue;
-                }
-                EntrySource entries = (EntrySource) source;
-                entries.skipBlocks(unwanted);
-                EntryRows rows = nextRowsOrNull(entries);
-                if (rows == null) {
-                    source.close();
-                    source = null;
-                    continue;
-                }
-                if (whenLong != null && entries.seen() >= x.longScan()) {
-                    divide(entries);
-                }
-                if (residual != null) {
-                    rows.retain(place -> {
-                        x.tick();
-                        return residual.holds(entries.rowAt(place), x);
-                    });
-                }
-                if (rows.count() > 0) {
-                    return rows;
-                }
             }
+            return source != null;
         }
 
-        @Override
-        public Supplier<Object[]> rowAt(int place) {
-            Object[] row = ((EntrySource) source).rowAt(place);
-            return () -> row;
-        }
-
-        @Override
-        public void skipBlocks(Predicate<EntryBlock> blocks) {
-            unwanted = blocks;
-        }
-
-        @Override
-        public void whenLong(Consumer<List<Operator>> rest) {
-            whenLong = isDivisible ? rest : null;
+        final void divideIfLong() {
+            if (whenLong != null && source instanceof EntrySource entries && entries.seen() >= x.longScan()) {
+                divide(entries);
+            }
         }
 
         /** The directories behind the one that it is in, as scans of their own. */
@@ -374,7 +333,7 @@ public final class TableScan implements Fragment.Scan {
             long version = entries.version();
             List<Operator> parts = entries.handOver(PARTS).stream().map(range -> (Operator) part -> {
                 NamespaceView view = part.tablesAt(version);
-                return new Scan(part, List.of(ofMount).iterator(), _ -> entries.over(view, range));
+                return scan(part, List.of(ofMount).iterator(), _ -> entries.over(view, range), null);
             }).toList();
             if (!parts.isEmpty()) {
                 rest.accept(parts);
@@ -397,6 +356,52 @@ public final class TableScan implements Fragment.Scan {
             }
         }
 
+        final void closeSource() {
+            if (source != null) {
+                source.close();
+                source = null;
+            }
+        }
+
+        @Override
+        public void close() {
+            closeSource();
+            while (mounts.hasNext()) {
+                mounts.next();
+            }
+        }
+    }
+
+    /** A scan of entries that looks up no names. */
+    private final class BatchScan extends Scan implements BatchCursor {
+        BatchScan(Execution x, Iterator<String> mounts, MountReader reader, Consumer<List<Operator>> whenLong) {
+            super(x, mounts, reader, whenLong);
+        }
+
+        @Override
+        public EntryRows nextBatch(Predicate<EntryBlock> unwanted) {
+            while (hasSource()) {
+                EntrySource entries = (EntrySource) source;
+                entries.skipBlocks(unwanted);
+                EntryRows rows = nextRowsOrNull(entries);
+                if (rows == null) {
+                    closeSource();
+                    continue;
+                }
+                divideIfLong();
+                if (residual != null) {
+                    rows.retain(place -> {
+                        x.tick();
+                        return residual.holds(entries.rowAt(place), x);
+                    });
+                }
+                if (rows.count() > 0) {
+                    return rows;
+                }
+            }
+            return null;
+        }
+
         private EntryRows nextRowsOrNull(EntrySource entries) {
             try {
                 return entries.nextRows();
@@ -405,22 +410,17 @@ public final class TableScan implements Fragment.Scan {
             }
         }
 
-        private <T> T noMount(NamespaceException e) {
-            if (e.reason() == Reason.MOUNT_NOT_FOUND) {
-                return null;
-            }
-            throw e;
-        }
-
         @Override
-        public void close() {
-            if (source != null) {
-                source.close();
-                source = null;
-            }
-            while (mounts.hasNext()) {
-                mounts.next();
-            }
+        public Supplier<Object[]> rowAt(int place) {
+            Object[] row = ((EntrySource) source).rowAt(place);
+            return () -> row;
         }
+    }
+
+    private static <T> T noMount(NamespaceException e) {
+        if (e.reason() == Reason.MOUNT_NOT_FOUND) {
+            return null;
+        }
+        throw e;
     }
 }

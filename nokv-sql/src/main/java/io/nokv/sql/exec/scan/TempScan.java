@@ -4,6 +4,8 @@ import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
+import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.scratch.RowLog;
@@ -17,7 +19,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A scan of a temporary table in the order of insertion, or the lookup of one row by a unique key. */
-public final class TempScan implements Operator {
+public final class TempScan implements StreamingOperator {
     private static final int PARTS = 16;
 
     private final TempTable.Relation relation;
@@ -40,7 +42,7 @@ public final class TempScan implements Operator {
     }
 
     @Override
-    public Cursor open(Execution x) {
+    public Cursor open(Execution x, ReadRequest request) {
         if (relation.form() == TempTable.Form.CURRENT) {
             return Cursor.of(current(x));
         }
@@ -51,7 +53,7 @@ public final class TempScan implements Operator {
             int number = Arrays.asList(values).contains(null) ? -1 : rows.find(key.index, values, reader);
             return number < 0 ? Cursor.empty() : Cursor.of(List.<Object[]>of(read(reader, number)));
         }
-        return new Scan(x, rows, 0, rows.end());
+        return new Scan(x, rows, 0, rows.end(), request.parts());
     }
 
     /** A scan of a range of row numbers. */
@@ -64,7 +66,8 @@ public final class TempScan implements Operator {
         private int end;
         private @Nullable Consumer<List<Operator>> whenLong;
 
-        Scan(Execution x, TempRows rows, int from, int end) {
+        Scan(Execution x, TempRows rows, int from, int end, @Nullable Consumer<List<Operator>> whenLong) {
+            this.whenLong = whenLong;
             this.x = x;
             this.rows = rows;
             this.slot = x.rowMemory().newSlot();
@@ -93,12 +96,7 @@ public final class TempScan implements Operator {
             whenLong = null;
             end = from;
             rest.accept(IntStream.range(0, PARTS).<Operator>mapToObj(i -> part -> new Scan(part, rows,
-                    from + (int) (count * i / PARTS), from + (int) (count * (i + 1) / PARTS))).toList());
-        }
-
-        @Override
-        public void whenLong(Consumer<List<Operator>> rest) {
-            whenLong = rest;
+                    from + (int) (count * i / PARTS), from + (int) (count * (i + 1) / PARTS), null)).toList());
         }
 
         @Override

@@ -1,11 +1,14 @@
 package io.nokv.sql.exec.sort;
 
+import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.sql.exec.AllRows;
+import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Division;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
 import io.nokv.sql.exec.RowOperators;
 import io.nokv.sql.exec.RowOrder;
 import io.nokv.sql.exec.column.EntryColumn;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /** Sorts in memory within the budget; with a limit keeps only the rows that can be in the answer. Stable. */
 public final class Sort implements Operator {
@@ -85,16 +89,16 @@ public final class Sort implements Operator {
     /** The first rows by the order, in order; of equal ones those that came first. */
     private Iterator<Object[]> top(Execution x, int count) {
         Best best = new Best(count);
-        Division.gather(input, x, best, () -> new Best(count), this::gather)
+        ReadRequest.Form form = firstKey == null ? ReadRequest.Form.UNORDERED_ROWS : ReadRequest.Form.BATCHES;
+        Division.gather(input, form, x, best, () -> new Best(count), this::gather)
                 .ifPresent(others -> others.worstFirst.forEach(each -> best.add(each, x.budget())));
         return best.sorted().iterator();
     }
 
     private void gather(int part, Cursor cursor, Execution x, Best best) {
         best.number = Math.max(best.number, (long) part << ROWS_OF_PART);
-        cursor.ignoreOrder(firstKey == null);
-        if (firstKey != null && !cursor.hasOnlyRows()) {
-            addEntries(cursor, best, x);
+        if (firstKey != null && cursor instanceof BatchCursor batches) {
+            addEntries(batches, best, x);
         } else {
             for (Object[] row = cursor.next(); row != null; row = cursor.next()) {
                 x.tick();
@@ -104,7 +108,7 @@ public final class Sort implements Operator {
     }
 
     /** Makes rows of the entries that may be among the best. */
-    private void addEntries(Cursor cursor, Best best, Execution x) {
+    private void addEntries(BatchCursor cursor, Best best, Execution x) {
         long[] cells = {};
         boolean descending = order.keys().getFirst().descending();
         TopCandidates candidates = best.candidates;
@@ -113,8 +117,8 @@ public final class Sort implements Operator {
             x.tick();
             best.add(row, x.budget());
         };
-        cursor.skipBlocks(block -> isTooLate.test(firstKey.bound(block, descending)));
-        for (EntryRows rows = cursor.nextEntries(); rows != null; rows = cursor.nextEntries()) {
+        Predicate<EntryBlock> unwanted = block -> isTooLate.test(firstKey.bound(block, descending));
+        for (EntryRows rows = cursor.nextBatch(unwanted); rows != null; rows = cursor.nextBatch(unwanted)) {
             int count = rows.count();
             x.tick(count);
             cells = cells.length < count ? new long[count] : cells;

@@ -5,8 +5,11 @@ import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.fsmeta.api.EntryBlock.Field;
 import io.nokv.fsmeta.api.Rows;
 import io.nokv.sql.catalog.FileRow;
+import io.nokv.sql.exec.BatchCursor;
 import io.nokv.sql.exec.Division;
 import io.nokv.sql.exec.Execution;
+import io.nokv.sql.exec.ReadRequest;
+import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.BlockConditions.Condition;
 import io.nokv.sql.exec.column.EntryRows;
@@ -89,10 +92,11 @@ final class RareFiles implements Rows<FileRow>, PathOrderWalk.Filter {
     private @Nullable List<Entry> scanAll() {
         AtomicInteger found = new AtomicInteger();
         List<Entry> all = new ArrayList<>();
-        Division.<List<Entry>>gather(_ -> new MountEntries(x, tree, scan), x, all, ArrayList::new,
+        Division.<List<Entry>>gather((StreamingOperator) (_, request) -> new MountEntries(x, tree, scan, request),
+                ReadRequest.Form.BATCHES, x, all, ArrayList::new,
                 (_, cursor, _, into) -> {
                     while (found.get() <= MAX_MATCHES) {
-                        EntryRows entries = cursor.nextEntries();
+                        EntryRows entries = ((BatchCursor) cursor).nextBatch(null);
                         if (entries == null || found.addAndGet(entries.count()) > MAX_MATCHES) {
                             return;
                         }

@@ -1,22 +1,19 @@
 package io.nokv.sql.exec.tree;
 
-import io.nokv.fsmeta.api.EntryBlock;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.exec.ReadRequest;
+import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.column.BlockConditions;
 import io.nokv.sql.exec.column.EntryColumn;
-import io.nokv.sql.exec.column.EntryRows;
 import io.nokv.sql.exec.scan.MountEntries;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A walk of a tree that turns into a scan in key order if the tree is a whole mount and the consumer {@linkplain Cursor#ignoreOrder ignores the order}. */
-final class WalkOrScan implements Operator {
+/** A walk of a tree that turns into a scan in key order if the tree is a whole mount and the consumer ignores the order. */
+final class WalkOrScan implements StreamingOperator {
     private final Operator walk;
     private final Function<Execution, MountEntries.@Nullable Tree> tree;
     private final MountEntries.Plan scan;
@@ -42,68 +39,11 @@ final class WalkOrScan implements Operator {
     }
 
     @Override
-    public Cursor open(Execution x) {
-        return new Choice(x, walk.open(x));
-    }
-
-    private final class Choice implements Cursor {
-        private final Execution x;
-        private Cursor rows;
-        private @Nullable Consumer<List<Operator>> whenLong;
-        private boolean scans;
-
-        Choice(Execution x, Cursor rows) {
-            this.x = x;
-            this.rows = rows;
-        }
-
-        @Override
-        public void ignoreOrder(boolean buildsAllRows) {
-            // A walk gets the paths of all rows almost for free.
-            MountEntries.Tree whole = buildsAllRows && hasCostlyRows ? null : tree.apply(x);
-            if (whole != null) {
-                rows.close();
-                rows = new MountEntries(x, whole, scan);
-                scans = true;
-                if (whenLong != null) {
-                    rows.whenLong(whenLong);
-                }
-            }
-        }
-
-        @Override
-        public void whenLong(Consumer<List<Operator>> rest) {
-            whenLong = rest;
-        }
-
-        @Override
-        public boolean hasOnlyRows() {
-            return !scans;
-        }
-
-        @Override
-        public Object @Nullable [] next() {
-            return rows.next();
-        }
-
-        @Override
-        public @Nullable EntryRows nextEntries() {
-            return rows.nextEntries();
-        }
-
-        @Override
-        public Supplier<Object[]> rowAt(int place) {
-            return rows.rowAt(place);
-        }
-
-        @Override
-        public void skipBlocks(Predicate<EntryBlock> unwanted) {
-            rows.skipBlocks(unwanted);
-        }
-
-        @Override
-        public void close() {
-            rows.close();
-        }
+    public Cursor open(Execution x, ReadRequest request) {
+        // A walk gets the paths of all rows almost for free.
+        boolean walks = request.form() == ReadRequest.Form.ORDERED_ROWS
+                || (request.form() == ReadRequest.Form.UNORDERED_ROWS && hasCostlyRows);
+        MountEntries.Tree whole = walks ? null : tree.apply(x);
+        return whole == null ? walk.open(x) : new MountEntries(x, whole, scan, request);
     }
 }

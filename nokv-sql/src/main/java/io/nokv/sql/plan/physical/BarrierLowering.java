@@ -4,6 +4,7 @@ import io.nokv.fsmeta.api.RowLockRequest.Mode;
 import io.nokv.fsmeta.api.RowLockRequest.Policy;
 import io.nokv.sql.exec.Operator;
 import io.nokv.sql.exec.RowOperators;
+import io.nokv.sql.exec.StreamingOperator;
 import io.nokv.sql.exec.subquery.SharedRows;
 import io.nokv.sql.expr.Expr;
 import io.nokv.sql.expr.ExprCompiler;
@@ -67,9 +68,9 @@ final class BarrierLowering {
         List<SharedRows> stored = items.stream().map(WithQuery.Item::rows).toList();
         return new PlanNode("With", String.join(", ", items.stream().map(WithQuery.Item::name).toList()), List.of(body),
                 node.getRowType(),
-                body.rows(), body.ordering(), x -> {
+                body.rows(), body.ordering(), (StreamingOperator) (x, request) -> {
                     stored.forEach(each -> each.discard(x));
-                    return rows.open(x);
+                    return rows.open(x, request);
                 });
     }
 

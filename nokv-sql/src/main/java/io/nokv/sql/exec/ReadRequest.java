@@ -1,0 +1,33 @@
+package io.nokv.sql.exec;
+
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The freedom that a consumer gives to the operator that it opens. An operator may ignore it, and return all rows in order on one thread.
+ *
+ * @param parts receives the rest of a long scan, in order, as operators that several threads can read. The cursor then returns only the rows before
+ *     theirs. Null if the cursor must return all rows
+ */
+public record ReadRequest(Form form, @Nullable Consumer<List<Operator>> parts) {
+    public static final ReadRequest ORDERED = new ReadRequest(Form.ORDERED_ROWS, null);
+
+    /** The form in which the consumer can take its input. */
+    public enum Form {
+        ORDERED_ROWS, UNORDERED_ROWS,
+        /** Any order, preferably from a {@link BatchCursor}. The consumer builds few of the rows. */
+        BATCHES
+    }
+
+    /** Returns the request for the input of an operator that handles each row by itself. {@code step} applies that operator to a part of its input. */
+    public ReadRequest through(UnaryOperator<Operator> step) {
+        return parts == null ? this : new ReadRequest(form, input -> parts.accept(input.stream().map(step).toList()));
+    }
+
+    /** Returns this request with the rows in order. */
+    public ReadRequest ordered() {
+        return form == Form.ORDERED_ROWS ? this : new ReadRequest(Form.ORDERED_ROWS, parts);
+    }
+}
