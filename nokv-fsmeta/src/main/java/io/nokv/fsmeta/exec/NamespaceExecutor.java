@@ -73,6 +73,7 @@ import io.nokv.fsmeta.exec.snapshot.TreeDifferences;
 import io.nokv.fsmeta.exec.snapshot.TreeSide;
 import io.nokv.fsmeta.exec.support.ExecutorOptions;
 import io.nokv.fsmeta.fsck.Fsck;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.fsmeta.watch.ChangeFeed;
@@ -259,7 +260,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public long safePoint() {
-        return call(parts.runner::safePoint);
+        return call(parts.runner.history()::safePoint);
     }
 
     @Override
@@ -384,8 +385,8 @@ public final class NamespaceExecutor implements LocalNamespace {
     @Override
     public Rows<Difference> diff(String mount, long directory, long from, long to, LongConsumer progress) {
         return call(() -> {
-            Deque<TxnRunner.Retention> held = new ArrayDeque<>();
-            Runnable end = () -> held.forEach(TxnRunner.Retention::close);
+            Deque<History.Retention> held = new ArrayDeque<>();
+            Runnable end = () -> held.forEach(History.Retention::close);
             try {
                 TreeSide before = side(mount, directory, from, held);
                 TreeSide after = side(mount, directory, to, held);
@@ -399,10 +400,10 @@ public final class NamespaceExecutor implements LocalNamespace {
     }
 
     /** The tree at {@code version}, which {@code held} keeps. */
-    private TreeSide side(String mount, long directory, long version, Deque<TxnRunner.Retention> held) {
+    private TreeSide side(String mount, long directory, long version, Deque<History.Retention> held) {
         Permissions.notForIdentities("comparing, cloning or restoring a tree");
         View view = parts.viewAt(version);
-        held.add(parts.runner.retain(view.version(), "comparison"));
+        held.add(parts.runner.history().retain(view.version(), "comparison"));
         return new TreeSide(parts.mounts.reads(view, mount), directory);
     }
 
@@ -410,7 +411,7 @@ public final class NamespaceExecutor implements LocalNamespace {
     public ExecutorView view(long version) {
         return call(() -> {
             View view = parts.viewAt(version);
-            TxnRunner.Retention retention = parts.runner.retain(view.version(), "view");
+            History.Retention retention = parts.runner.history().retain(view.version(), "view");
             return new ExecutorView(parts.viewSources, view, retention);
         });
     }
@@ -458,7 +459,7 @@ public final class NamespaceExecutor implements LocalNamespace {
                 parts.runner.viewAt(parts.runner.ordered().version());
             }
             if (version != 0 && leader != parts.asyncLeader && leader != AsynchronousChanges.ALWAYS_DURABLE
-                    && !parts.runner.hasCommitted(version,
+                    && !parts.runner.commitLog().hasCommitted(version,
                             annotation -> FeedEvents.concern(annotation, of -> of == number))) {
                 throw new NamespaceException(Reason.CHANGES_LOST,
                         "some asynchronous commits in mount " + mount + " up to version " + version
@@ -573,12 +574,12 @@ public final class NamespaceExecutor implements LocalNamespace {
     public long cloneSubtree(String mount, long directory, long version, long toParent, FileName toName,
             LongConsumer progress) {
         return change(() -> {
-            Deque<TxnRunner.Retention> held = new ArrayDeque<>();
+            Deque<History.Retention> held = new ArrayDeque<>();
             try {
                 return parts.newSubtreeClone(side(mount, directory, version, held), mount, toParent,
                         toName, progress).run();
             } finally {
-                held.forEach(TxnRunner.Retention::close);
+                held.forEach(History.Retention::close);
             }
         });
     }
@@ -659,7 +660,7 @@ public final class NamespaceExecutor implements LocalNamespace {
 
     @Override
     public ClusterCopy copyCluster() {
-        return call(parts.runner::copyCluster);
+        return call(parts::copyCluster);
     }
 
     @Override

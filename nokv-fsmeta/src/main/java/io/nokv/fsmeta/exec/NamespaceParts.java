@@ -1,8 +1,11 @@
 package io.nokv.fsmeta.exec;
 
 import io.nokv.base.port.Ports;
+import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.api.FileName;
 import io.nokv.fsmeta.api.Namespace;
+import io.nokv.fsmeta.api.NamespaceException;
+import io.nokv.fsmeta.api.Reason;
 import io.nokv.fsmeta.api.StoredViews;
 import io.nokv.fsmeta.exec.auth.UserTable;
 import io.nokv.fsmeta.exec.change.ChangeSets;
@@ -182,5 +185,14 @@ final class NamespaceParts {
 
     SubtreeClone newSubtreeClone(TreeSide from, String mount, long parent, FileName name, LongConsumer progress) {
         return new SubtreeClone(ports, reclaimer, transactions, from, mount, parent, name, progress);
+    }
+
+    ClusterCopy copyCluster() {
+        ClusterCopy copy = runner.isDistributed() ? runner.peers().copyCluster() : null;
+        if (copy == null) {
+            throw new NamespaceException(Reason.UNSUPPORTED,
+                    "this operation requires a cluster, but the database is not a cluster");
+        }
+        return copy;
     }
 }

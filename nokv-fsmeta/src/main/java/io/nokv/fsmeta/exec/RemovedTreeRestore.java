@@ -11,7 +11,7 @@ import io.nokv.fsmeta.exec.snapshot.RestoreRequest;
 import io.nokv.fsmeta.exec.snapshot.SubtreeRestore;
 import io.nokv.fsmeta.exec.snapshot.TreeSide;
 import io.nokv.fsmeta.record.Inodes;
-import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.History;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.LongConsumer;
@@ -45,7 +45,7 @@ final class RemovedTreeRestore {
         if (root == Namespace.ROOT_INODE || request.fromItself()) {
             return restore.run();
         }
-        Deque<TxnRunner.Retention> held = new ArrayDeque<>();
+        Deque<History.Retention> held = new ArrayDeque<>();
         try {
             TreeSide then = trees.at(request.version(), held);
             NamespaceReads reads = parts.mounts.reads(parts.viewAt(request.version()), mount);
@@ -60,7 +60,7 @@ final class RemovedTreeRestore {
                     : parts.newSubtreeClone(then, mount, place.parent(), place.name(), progress)
                             .restore(request.missing());
         } finally {
-            held.forEach(TxnRunner.Retention::close);
+            held.forEach(History.Retention::close);
         }
     }
 

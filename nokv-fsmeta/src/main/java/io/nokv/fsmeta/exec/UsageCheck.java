@@ -27,8 +27,8 @@ import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.Usage;
 import io.nokv.fsmeta.record.UsageCounter;
+import io.nokv.fsmeta.txn.History.Retention;
 import io.nokv.fsmeta.txn.TxnRunner;
-import io.nokv.fsmeta.txn.TxnRunner.Retention;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,7 +67,7 @@ final class UsageCheck {
     /** @param progress is told all along how many directories were counted; what it throws ends the check */
     UsageReport run(String mount, boolean repair, LongConsumer progress) {
         View view = runner.latest();
-        try (Retention _ = runner.retain(view.version(), "check of the usage of " + mount)) {
+        try (Retention _ = runner.history().retain(view.version(), "check of the usage of " + mount)) {
             return check(mount, runner.viewAt(view.version()), repair, progress);
         }
     }

@@ -6,8 +6,8 @@ import io.nokv.control.time.Timestamp;
 import io.nokv.fsmeta.api.ClusterCopy;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.txn.FragmentHandler;
+import io.nokv.fsmeta.txn.Peers;
 import io.nokv.fsmeta.txn.Txn;
-import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.cluster.ClusterExport;
@@ -16,7 +16,7 @@ import io.nokv.kv.layout.VersionedKey;
 import java.util.List;
 
 /** The store of a cluster, as one of its nodes uses it. Closing it leaves the node's store open. Thread-safe. */
-public final class ClusterTxnRunner extends KvTxnRunner {
+public final class ClusterTxnRunner extends KvTxnRunner implements Peers {
     private final ClusterKv kv;
     private final boolean readOnly;
 
@@ -64,8 +64,8 @@ public final class ClusterTxnRunner extends KvTxnRunner {
     }
 
     @Override
-    public boolean isDistributed() {
-        return true;
+    public Peers peers() {
+        return this;
     }
 
     @Override
@@ -85,7 +85,7 @@ public final class ClusterTxnRunner extends KvTxnRunner {
     }
 
     @Override
-    public List<Long> claimAll(List<TxnRunner.Claim> claims) {
+    public List<Long> claimAll(List<Peers.Claim> claims) {
         return kv.claimAll(
                 claims.stream().map(one -> new io.nokv.kv.cluster.Claim(one.key(), one.floor(), one.count())).toList());
     }

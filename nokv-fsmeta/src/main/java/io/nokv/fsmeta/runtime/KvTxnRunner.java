@@ -4,30 +4,26 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.txn.CommitLog;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
-import io.nokv.fsmeta.txn.WriteFeed;
 import io.nokv.kv.KvOptions;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.TransactionalStore;
 import io.nokv.kv.client.RowReader;
 import io.nokv.kv.gc.SafePoint;
-import io.nokv.kv.mvcc.ChangedKeys;
 import io.nokv.lsm.EngineOptions;
-import java.util.List;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /** The transactional store, in a local directory as a rule. Thread-safe. Views are thread-safe, too; transactions are not. */
 public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, SharedPostgresTxnRunner {
-    private record Kept(long version, String holder) {}
-
     private final TransactionalStore kv;
-    private final ConcurrentHashMap<Kept, SafePoint.Hold> kept = new ConcurrentHashMap<>();
+    private final History history;
+    private final CommitLog commitLog;
 
     /** Keeps the safe point where it was when the store was opened; empty from the first transaction on. */
     private final AtomicReference<SafePoint.Hold> opening;
@@ -40,6 +36,8 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     /** @param opening null for none */
     KvTxnRunner(TransactionalStore kv, SafePoint.Hold opening) {
         this.kv = kv;
+        this.history = new KvHistory(kv);
+        this.commitLog = new KvCommitLog(kv);
         this.opening = new AtomicReference<>(opening);
     }
 
@@ -131,76 +129,13 @@ public sealed class KvTxnRunner implements TxnRunner permits ClusterTxnRunner, S
     }
 
     @Override
-    public Retention retain(long version, String holder) {
-        return kv.hold(new Timestamp(version), holder)::close;
+    public History history() {
+        return history;
     }
 
     @Override
-    public void keep(long version, String holder) {
-        kept.computeIfAbsent(new Kept(version, holder), _ -> kv.hold(new Timestamp(version), holder));
-    }
-
-    @Override
-    public void letGo(long version, String holder) {
-        SafePoint.Hold hold = kept.remove(new Kept(version, holder));
-        if (hold != null) {
-            hold.close();
-        }
-    }
-
-    @Override
-    public List<Hold> holds() {
-        return kv.holds().stream().map(hold -> new Hold(hold.version().value(), hold.holder())).toList();
-    }
-
-    @Override
-    public long retainedFrom() {
-        return kv.retainedFrom().value();
-    }
-
-    @Override
-    public long safePoint() {
-        return kv.safePoint().value();
-    }
-
-    @Override
-    public void observe(CommitObserver observer) {
-        kv.listen((commitTs, annotation) -> observer.committed(commitTs.value(), annotation));
-    }
-
-    @Override
-    public Changes changes(long after, long last) {
-        return new LoggedChanges(kv.changes(new Timestamp(after), new Timestamp(last)));
-    }
-
-    @Override
-    public ChangedKeys changedKeys(byte[] from, byte[] to, long after, long last) {
-        return StoredChanges.of(kv.changedKeys(from, to, new Timestamp(after), new Timestamp(last)));
-    }
-
-    @Override
-    public WriteFeed writeFeed() {
-        return !(kv instanceof LocalKv local) ? null : new WriteFeed() {
-            @Override
-            public long subscribe(ObjLongConsumer<byte[]> subscriber) {
-                return local.writtenKeys().subscribe(subscriber);
-            }
-
-            @Override
-            public boolean isCompleteAt(long version) {
-                return !local.showsSegments(new Timestamp(version));
-            }
-        };
-    }
-
-    @Override
-    public long lastChange(long topic) {
-        return kv.marks().last(topic).value();
-    }
-
-    @Override
-    public void onChange(Runnable listener) {
-        kv.marks().listen(listener);
+    public CommitLog commitLog() {
+        return commitLog;
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.nokv.fsmeta.runtime;
 
-import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.kv.store.CommittedChanges;
 
 /** Commits as the store has logged them. */
-record LoggedChanges(CommittedChanges changes) implements TxnRunner.Changes {
+record LoggedChanges(CommittedChanges changes) implements CommitLog.Changes {
     @Override
     public boolean next() {
         return changes.next();

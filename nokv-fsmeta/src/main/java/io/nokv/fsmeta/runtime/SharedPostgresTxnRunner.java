@@ -1,10 +1,11 @@
 package io.nokv.fsmeta.runtime;
 
 import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.txn.Peers;
 import io.nokv.kv.postgres.SharedPostgresKv;
 
 /** A PostgreSQL store, as one of its active servers uses it. The store has no regions, and one server leads all keys. Thread-safe. */
-public final class SharedPostgresTxnRunner extends KvTxnRunner {
+public final class SharedPostgresTxnRunner extends KvTxnRunner implements Peers {
     private final SharedPostgresKv kv;
 
     /** Takes over {@code kv}: closing this closes it. */
@@ -14,8 +15,8 @@ public final class SharedPostgresTxnRunner extends KvTxnRunner {
     }
 
     @Override
-    public boolean isDistributed() {
-        return true;
+    public Peers peers() {
+        return this;
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.nokv.fsmeta.runtime;
 
-import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.kv.mvcc.KeyCursor;
 
 /** Keys that changed, as the store finds them. */
-record StoredChanges(KeyCursor keys) implements TxnRunner.ChangedKeys {
+record StoredChanges(KeyCursor keys) implements CommitLog.ChangedKeys {
     /** Null for null. */
-    static TxnRunner.ChangedKeys of(KeyCursor keys) {
+    static CommitLog.ChangedKeys of(KeyCursor keys) {
         return keys == null ? null : new StoredChanges(keys);
     }
 

@@ -39,14 +39,14 @@ public interface Txn extends View, AutoCloseable {
     void add(byte[] key, List<CounterRecord.Delta> deltas);
 
     /**
-     * Bytes handed to the {@link TxnRunner.CommitObserver}s with the commit, and kept for {@link TxnRunner#changes}; replaces an
+     * Bytes handed to the {@link CommitLog.CommitObserver}s with the commit, and kept for {@link CommitLog#changes}; replaces an
      * earlier annotation.
      *
      * @param places how many versions the commit takes, at least 1: its own is the last, and the others are nobody's
      */
     void annotate(byte[] annotation, int places);
 
-    /** Declares that the commit changes what others cache under {@code topic}; see {@link TxnRunner#lastChange}. {@link #rollbackTo} does not undo it. */
+    /** Declares that the commit changes what others cache under {@code topic}; see {@link CommitLog#lastChange}. {@link #rollbackTo} does not undo it. */
     void announce(long topic);
 
     /** Makes the commit {@link CommitOutcome.Outdated} if another commit announces {@code topic} after {@code version}. */

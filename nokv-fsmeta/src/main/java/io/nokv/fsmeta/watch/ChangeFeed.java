@@ -9,8 +9,9 @@ import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.txn.CommitLog;
+import io.nokv.fsmeta.txn.CommitLog.CommitObserver;
 import io.nokv.fsmeta.txn.TxnRunner;
-import io.nokv.fsmeta.txn.TxnRunner.CommitObserver;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -381,7 +382,7 @@ public final class ChangeFeed implements CommitObserver {
         List<Commit> found = new ArrayList<>();
         int events = 0;
         long reached = position;
-        try (TxnRunner.Changes changes = store.changes(position, last)) {
+        try (CommitLog.Changes changes = store.commitLog().changes(position, last)) {
             for (int i = 0; changes.next(); i++) {
                 // Regions that were merged may have committed at one version.
                 if ((i >= COMMITS_PER_PART || events >= EVENTS_PER_PART) && changes.version() != reached) {

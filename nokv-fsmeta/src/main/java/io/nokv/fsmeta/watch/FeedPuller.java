@@ -6,6 +6,7 @@ import io.nokv.base.error.NokvException;
 import io.nokv.base.port.Ports;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.TxnRunner;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -45,7 +46,7 @@ final class FeedPuller {
             long healthyAt = ports.clock().monotonicNanos();
             while (feed.isWatched()) {
                 try {
-                    store.awaitChanges(feed.guarded(feed::newest), WAIT_NANOS);
+                    store.peers().awaitChanges(feed.guarded(feed::newest), WAIT_NANOS);
                     if (feed.isWatched()) {
                         pull(store.readVersion());
                     }
@@ -73,7 +74,7 @@ final class FeedPuller {
     void pull(long last) {
         long after = feed.guarded(feed::newest);
         if (last > after) {
-            try (TxnRunner.Changes changes = store.changes(after, last)) {
+            try (CommitLog.Changes changes = store.commitLog().changes(after, last)) {
                 while (changes.next()) {
                     feed.pulled(changes.version(), changes.annotation());
                 }

@@ -150,7 +150,7 @@ public final class NamespaceUnderTest implements AutoCloseable {
                 new Class<?>[]{TxnRunner.class},
                 (_, method, arguments) -> {
                     if (method.getName().equals("onChange")) {
-                        store.onChange(() -> {
+                        store.commitLog().onChange(() -> {
                             if (incarnations.get(node) == incarnation) {
                                 ((Runnable) arguments[0]).run();
                             }

@@ -36,8 +36,8 @@ import io.nokv.fsmeta.api.XattrName;
 import io.nokv.fsmeta.api.XattrValues;
 import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.record.Inodes;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.SeededEntropy;
-import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.testing.Tier;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -142,7 +142,9 @@ class RandomOperationsTest {
         /** Collects garbage. With several executors, the collector must ask for the oldest snapshot. */
         private void collect() {
             long oldest = fs.spread == null ? Long.MAX_VALUE : fs.namespace().oldestSnapshot();
-            try (TxnRunner.Retention _ = oldest == Long.MAX_VALUE ? null : fs.runner.retain(oldest, "snapshots")) {
+            try (History.Retention _ = oldest == Long.MAX_VALUE
+                    ? null
+                    : fs.runner.history().retain(oldest, "snapshots")) {
                 store.collect(fs);
             }
         }

@@ -190,7 +190,7 @@ class SharedCachesTest {
         nodes.node(2).retireSnapshot(MOUNT, ROOT, second);
         assertEquals(Long.MAX_VALUE, nodes.node(0).oldestSnapshot());
         assertEquals(List.of(),
-                nodes.store.holds().stream().filter(hold -> hold.holder().startsWith("snapshot")).toList());
+                nodes.store.history().holds().stream().filter(hold -> hold.holder().startsWith("snapshot")).toList());
     }
 
     @Test

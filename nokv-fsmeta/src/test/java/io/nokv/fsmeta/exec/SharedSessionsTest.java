@@ -159,9 +159,9 @@ class SharedSessionsTest {
         long waiter = session(2, file);
         nodes.front(1).setLock(MOUNT, FileLock.flock(file, holder, 1, FileLock.Type.WRITE), 0);
         CompletableFuture<LockResult> result = waitFor(2, FileLock.flock(file, waiter, 1, FileLock.Type.WRITE));
-        long mark = nodes.store.lastChange(Topic.LOCKS.of(1));
+        long mark = nodes.store.commitLog().lastChange(Topic.LOCKS.of(1));
         nodes.node(1).apply(new Mutation.Close(MOUNT, file, holder), null);
-        assertNotEquals(mark, nodes.store.lastChange(Topic.LOCKS.of(1)));
+        assertNotEquals(mark, nodes.store.commitLog().lastChange(Topic.LOCKS.of(1)));
         assertEquals(LockResult.Outcome.GRANTED, result.join().outcome());
     }
 

@@ -49,7 +49,7 @@ class SharedWatchesTest {
                 failures.incrementAndGet();
                 throw new NokvException(code, "the log is unavailable");
             }
-            Changes changes = store.changes(after, last);
+            Changes changes = store.commitLog().changes(after, last);
             return new Changes() {
                 @Override
                 public boolean next() {

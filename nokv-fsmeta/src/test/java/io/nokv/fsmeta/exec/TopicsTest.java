@@ -47,7 +47,7 @@ class TopicsTest {
                 Txn unrelated = write(fs.runner, 2);
                 Txn announcing = write(fs.runner, 3)) {
             AtomicBoolean notified = new AtomicBoolean();
-            fs.runner.onChange(() -> notified.set(true));
+            fs.runner.commitLog().onChange(() -> notified.set(true));
             requiring.requireUnchanged(TOPIC, requiring.version());
             checking.check(new byte[]{4});
             checking.requireUnchanged(TOPIC, checking.version());
@@ -55,7 +55,7 @@ class TopicsTest {
             announcing.requireUnchanged(TOPIC, announcing.version());
             announcing.announce(TOPIC);
             long version = assertInstanceOf(CommitOutcome.Committed.class, announcing.commit()).version();
-            assertEquals(version, fs.runner.lastChange(TOPIC));
+            assertEquals(version, fs.runner.commitLog().lastChange(TOPIC));
             assertTrue(notified.get());
             assertEquals(new CommitOutcome.Outdated(TOPIC), requiring.commit());
             assertEquals(new CommitOutcome.Outdated(TOPIC), checking.commit());

@@ -73,7 +73,7 @@ class UsageTest {
                     action.run();
                 }
             }
-            return store.retain(version, holder);
+            return store.history().retain(version, holder);
         }
     }
 

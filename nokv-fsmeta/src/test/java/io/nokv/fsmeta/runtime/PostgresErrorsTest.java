@@ -14,7 +14,7 @@ import io.nokv.fsmeta.exec.Replay;
 import io.nokv.fsmeta.runtime.PostgresRelay.Fault;
 import io.nokv.fsmeta.runtime.PostgresRelay.Point;
 import io.nokv.fsmeta.runtime.PostgresRelay.Timing;
-import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.kv.KvOptions;
 import io.nokv.testing.Await;
 import io.nokv.testing.Tier;
@@ -114,7 +114,7 @@ class PostgresErrorsTest {
     void aReadOfTheChangeLogIsRetriedOrFails() {
         long version = insert();
         injectEach(Point.CHANGES, PostgresErrorsTest::isRetryable, () -> {
-            try (TxnRunner.Changes changes = store.runner.changes(version - 1, version)) {
+            try (CommitLog.Changes changes = store.runner.commitLog().changes(version - 1, version)) {
                 assertTrue(changes.next());
             }
         });

@@ -108,7 +108,7 @@ class PostgresHotRowsTest {
             txn.put(bytes("rewritten"), counter(number));
             if (active && number % 2 == 0) {
                 txn.announce(7);
-                assertTrue(runner.claim(bytes("counter"), number, 2) >= number);
+                assertTrue(runner.peers().claim(bytes("counter"), number, 2) >= number);
             }
             commit(txn);
         }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.error.FailureCode;
+import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.Txn;
-import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.KvOptions;
 import io.nokv.testing.Tier;
 import java.sql.SQLException;
@@ -92,7 +92,7 @@ class PostgresLostCommitsTest {
     @Test
     void aReadOfTheChangeLogDetectsTheLoss() throws SQLException {
         long lostVersion = loseACommit();
-        assertDetectedBy(() -> store.runner.changes(keptVersion, lostVersion));
+        assertDetectedBy(() -> store.runner.commitLog().changes(keptVersion, lostVersion));
     }
 
     @Test
@@ -107,8 +107,8 @@ class PostgresLostCommitsTest {
         long lostVersion = loseACommit();
         assertDetectedBy(() -> store.runner.latest().get(key("uncached")));
         long latest = store.runner.readVersion();
-        assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner.changes(lostVersion, latest));
-        try (TxnRunner.Changes changes = store.runner.changes(keptVersion, latest)) {
+        assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner.commitLog().changes(lostVersion, latest));
+        try (CommitLog.Changes changes = store.runner.commitLog().changes(keptVersion, latest)) {
             assertTrue(changes.next());
             assertFalse(changes.next());
         }

@@ -27,7 +27,9 @@ import io.nokv.fsmeta.runtime.PostgresRelay.Fault;
 import io.nokv.fsmeta.runtime.PostgresRelay.Point;
 import io.nokv.fsmeta.runtime.PostgresRelay.Timing;
 import io.nokv.fsmeta.runtime.SharedStores.Server;
+import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.CommitOutcome;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.ManualClock;
 import io.nokv.fsmeta.txn.Txn;
 import io.nokv.fsmeta.txn.TxnRunner;
@@ -85,7 +87,7 @@ class SharedPostgresTest {
 
     private static List<String> changes(TxnRunner runner, long after) {
         List<String> names = new ArrayList<>();
-        try (TxnRunner.Changes changes = runner.changes(after, runner.readVersion())) {
+        try (CommitLog.Changes changes = runner.commitLog().changes(after, runner.readVersion())) {
             while (changes.next()) {
                 names.add(new String(changes.annotation(), UTF_8));
             }
@@ -172,7 +174,7 @@ class SharedPostgresTest {
         resumed.complete(null);
         assertEquals(new CommitOutcome.Outdated(TOPIC), outcome.get());
         long version = stalled.get();
-        Await.until("an idle server to learn the mark", () -> third.runner().lastChange(TOPIC) == version);
+        Await.until("an idle server to learn the mark", () -> third.runner().commitLog().lastChange(TOPIC) == version);
     }
 
     @Test
@@ -230,7 +232,7 @@ class SharedPostgresTest {
                     Txn txn = put(runner, prefix + step);
                     txn.annotate(new byte[1], size);
                     assertNull(places.put(commit(txn), size));
-                    assertTrue(numbers.add(runner.claim(key("counter"), 10, 1)));
+                    assertTrue(numbers.add(runner.peers().claim(key("counter"), 10, 1)));
                 }
             }));
         }
@@ -319,7 +321,7 @@ class SharedPostgresTest {
     void aHoldOnAnyServerKeepsHistoryForAll() {
         long old = commit(put(first.runner(), "row"));
         long held = commit(put(second.runner(), "row"));
-        try (TxnRunner.Retention _ = third.runner().retain(held, "a test")) {
+        try (History.Retention _ = third.runner().history().retain(held, "a test")) {
             commit(put(first.runner(), "row"));
             clock.passMillis(3 * KvOptions.defaults().retentionMillis());
             stores.collect();

@@ -92,9 +92,9 @@ class SharedPostgresTxnRunnerTest implements TxnRunnerConformance {
         }
 
         private long deliver(long after, CommitObserver observer) {
-            store.awaitChanges(after, 60_000_000_000L);
+            store.peers().awaitChanges(after, 60_000_000_000L);
             long last = store.readVersion();
-            try (Changes changes = store.changes(after, last)) {
+            try (Changes changes = store.commitLog().changes(after, last)) {
                 while (changes.next()) {
                     observer.committed(changes.version(), changes.annotation());
                 }

@@ -8,7 +8,7 @@ import java.util.List;
  * A store between the namespace and the real one that changes nothing: subclasses override what they are about, in the
  * runner or in its {@link ForwardingTxn}. As safe for threads as the store below.
  */
-public class ForwardingTxnRunner implements TxnRunner {
+public class ForwardingTxnRunner implements TxnRunner, History, CommitLog {
     protected final TxnRunner store;
 
     protected ForwardingTxnRunner(TxnRunner store) {
@@ -42,77 +42,62 @@ public class ForwardingTxnRunner implements TxnRunner {
 
     @Override
     public Retention retain(long version, String holder) {
-        return store.retain(version, holder);
+        return store.history().retain(version, holder);
     }
 
     @Override
     public void keep(long version, String holder) {
-        store.keep(version, holder);
+        store.history().keep(version, holder);
     }
 
     @Override
     public void letGo(long version, String holder) {
-        store.letGo(version, holder);
+        store.history().letGo(version, holder);
     }
 
     @Override
     public long retainedFrom() {
-        return store.retainedFrom();
+        return store.history().retainedFrom();
     }
 
     @Override
     public long safePoint() {
-        return store.safePoint();
+        return store.history().safePoint();
     }
 
     @Override
     public void observe(CommitObserver observer) {
-        store.observe(observer);
+        store.commitLog().observe(observer);
     }
 
     @Override
     public Changes changes(long after, long last) {
-        return store.changes(after, last);
+        return store.commitLog().changes(after, last);
     }
 
     @Override
     public long lastChange(long topic) {
-        return store.lastChange(topic);
+        return store.commitLog().lastChange(topic);
     }
 
     @Override
     public void onChange(Runnable listener) {
-        store.onChange(listener);
+        store.commitLog().onChange(listener);
     }
 
     @Override
-    public boolean isDistributed() {
-        return store.isDistributed();
+    public History history() {
+        return this;
     }
 
     @Override
-    public boolean leads(byte[] key) {
-        return store.leads(key);
+    public CommitLog commitLog() {
+        return this;
     }
 
     @Override
-    public byte[] regionStart(byte[] key) {
-        return store.regionStart(key);
-    }
-
-    @Override
-    public int writerNumber() {
-        return store.writerNumber();
-    }
-
-    @Override
-    public long claim(byte[] key, long floor, int count) {
-        return store.claim(key, floor, count);
-    }
-
-    @Override
-    public void awaitChanges(long after, long timeoutNanos) {
-        store.awaitChanges(after, timeoutNanos);
+    public Peers peers() {
+        return store.peers();
     }
 
     @Override

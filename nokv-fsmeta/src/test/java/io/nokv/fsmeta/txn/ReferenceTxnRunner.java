@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  * The whole store as one sorted map of all versions of all keys, under one lock that is never held across a wait. Right
  * by inspection, durable not at all. History is kept for ever unless {@link #collect} is called.
  */
-public final class ReferenceTxnRunner implements TxnRunner {
+public final class ReferenceTxnRunner implements TxnRunner, History, CommitLog {
     static final int MAX_KEY_BYTES = 4 << 10;
     static final int MAX_VALUE_BYTES = 1 << 20;
 
@@ -107,6 +107,16 @@ public final class ReferenceTxnRunner implements TxnRunner {
     public Txn begin(long version) {
         viewAt(version);
         return new ReferenceTxn(this, version, false);
+    }
+
+    @Override
+    public History history() {
+        return this;
+    }
+
+    @Override
+    public CommitLog commitLog() {
+        return this;
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class SpreadStore {
         this.nodes = nodes;
         leaders.put(Bytes.EMPTY, 0);
         lastAnnotated = store.readVersion();
-        store.observe((version, _) -> committed(version));
+        store.commitLog().observe((version, _) -> committed(version));
     }
 
     private synchronized void committed(long version) {
@@ -119,7 +119,7 @@ public final class SpreadStore {
         }
     }
 
-    private final class Node extends ForwardingTxnRunner {
+    private final class Node extends ForwardingTxnRunner implements Peers {
         private final int number;
 
         Node(int number) {
@@ -128,8 +128,8 @@ public final class SpreadStore {
         }
 
         @Override
-        public boolean isDistributed() {
-            return true;
+        public Peers peers() {
+            return this;
         }
 
         @Override
@@ -150,7 +150,7 @@ public final class SpreadStore {
         @Override
         public void onChange(Runnable listener) {
             listeners.add(listener);
-            store.onChange(listener);
+            store.commitLog().onChange(listener);
         }
 
         @Override
@@ -163,7 +163,7 @@ public final class SpreadStore {
 
         @Override
         public ChangedKeys changedKeys(byte[] from, byte[] to, long after, long last) {
-            return store.changedKeys(from, to, after, last);
+            return store.commitLog().changedKeys(from, to, after, last);
         }
 
         @Override

@@ -146,22 +146,22 @@ public interface VersionConformance {
             long early = put(store.runner(), "a", "1");
             put(store.runner(), "b", "1");
             long kept = put(store.runner(), "a", "2");
-            TxnRunner.Retention retention = store.runner().retain(kept, "a test");
+            History.Retention retention = store.runner().history().retain(kept, "a test");
             put(store.runner(), "a", "3");
             try (Txn txn = store.runner().begin()) {
                 txn.delete(bytes("b"));
                 commit(txn);
             }
             store.collect();
-            assertTrue(store.runner().safePoint() > early, "the safe point moved");
-            assertTrue(store.runner().safePoint() <= kept, "not past what is retained");
+            assertTrue(store.runner().history().safePoint() > early, "the safe point moved");
+            assertTrue(store.runner().history().safePoint() <= kept, "not past what is retained");
             assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().viewAt(early));
             assertEquals(List.of("a=2", "b=1"), rows(store.runner().viewAt(kept), "a", null, false));
             retention.close();
             store.collect();
             assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().viewAt(kept));
             assertEquals(List.of("a=3"), rows(store.runner().latest(), "a", null, false));
-            assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().retain(kept, "too late").close());
+            assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().history().retain(kept, "too late").close());
         }
     }
 
@@ -169,8 +169,8 @@ public interface VersionConformance {
     default void twoRetentionsOfOneVersionAreIndependent() {
         try (StoreUnderTest store = open()) {
             long version = put(store.runner(), "a", "1");
-            TxnRunner.Retention first = store.runner().retain(version, "first");
-            TxnRunner.Retention second = store.runner().retain(version, "second");
+            History.Retention first = store.runner().history().retain(version, "first");
+            History.Retention second = store.runner().history().retain(version, "second");
             put(store.runner(), "a", "2");
             first.close();
             first.close();
@@ -184,18 +184,18 @@ public interface VersionConformance {
     default void aKeptVersionStaysUntilItIsLetGo() {
         try (StoreUnderTest store = open()) {
             long version = put(store.runner(), "a", "1");
-            store.runner().keep(version, "a promise");
-            store.runner().keep(version, "a promise");
-            store.runner().retain(version, "a promise").close();
-            store.runner().letGo(version, "another's");
+            store.runner().history().keep(version, "a promise");
+            store.runner().history().keep(version, "a promise");
+            store.runner().history().retain(version, "a promise").close();
+            store.runner().history().letGo(version, "another's");
             put(store.runner(), "a", "2");
             store.collect();
             assertEquals("1", text(store.runner().viewAt(version).get(bytes("a"))));
-            store.runner().letGo(version, "a promise");
-            store.runner().letGo(version, "a promise");
+            store.runner().history().letGo(version, "a promise");
+            store.runner().history().letGo(version, "a promise");
             store.collect();
             assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().viewAt(version));
-            assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().keep(version, "too late"));
+            assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().history().keep(version, "too late"));
         }
     }
 
@@ -210,7 +210,7 @@ public interface VersionConformance {
             AtomicBoolean inside = new AtomicBoolean();
             AtomicBoolean overlapped = new AtomicBoolean();
             CountDownLatch all = new CountDownLatch(threads * rounds);
-            store.runner().observe((version, annotation) -> {
+            store.runner().commitLog().observe((version, annotation) -> {
                 overlapped.compareAndSet(false, !inside.compareAndSet(false, true));
                 versions.add(version);
                 annotations.add(text(annotation));
@@ -254,7 +254,7 @@ public interface VersionConformance {
 
     private static List<String> changes(TxnRunner store, long after, long last) {
         List<String> found = new ArrayList<>();
-        try (TxnRunner.Changes changes = store.changes(after, last)) {
+        try (CommitLog.Changes changes = store.commitLog().changes(after, last)) {
             while (changes.next()) {
                 found.add(changes.version() + ":" + text(changes.annotation()));
             }
@@ -287,14 +287,15 @@ public interface VersionConformance {
             assertEquals(committed.subList(2, 4), changes(store.runner(), versions.get(1), versions.get(3)));
             assertEquals(List.of(), changes(store.runner(), now, now));
             store.collect();
-            assertFails(FailureCode.VERSION_TOO_OLD, () -> store.runner().changes(versions.get(1), now).close());
+            assertFails(FailureCode.VERSION_TOO_OLD,
+                    () -> store.runner().commitLog().changes(versions.get(1), now).close());
             long later = store.runner().readVersion();
             assertEquals(List.of(), changes(store.runner(), later, later));
         }
     }
 
     private static List<String> changedKeys(TxnRunner store, String from, String to, long after, long last) {
-        try (TxnRunner.ChangedKeys keys = store.changedKeys(bytes(from), bytes(to), after, last)) {
+        try (CommitLog.ChangedKeys keys = store.commitLog().changedKeys(bytes(from), bytes(to), after, last)) {
             if (keys == null) {
                 return null;
             }
@@ -322,7 +323,7 @@ public interface VersionConformance {
                 commit(txn);
             }
             long after = store.runner().readVersion();
-            try (TxnRunner.Retention _ = store.runner().retain(before, "test")) {
+            try (History.Retention _ = store.runner().history().retain(before, "test")) {
                 put(store.runner(), "k9", "x");
                 for (int round = 0; round < 2; round++) {
                     List<String> found = changedKeys(store.runner(), "k", "l", before, after);
@@ -356,7 +357,7 @@ public interface VersionConformance {
         try (StoreUnderTest store = open()) {
             List<String> heard = Collections.synchronizedList(new ArrayList<>());
             CountDownLatch last = new CountDownLatch(1);
-            store.runner().observe((_, annotation) -> {
+            store.runner().commitLog().observe((_, annotation) -> {
                 heard.add(text(annotation));
                 if (text(annotation).equals("last")) {
                     last.countDown();

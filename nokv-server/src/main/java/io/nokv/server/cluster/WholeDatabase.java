@@ -5,6 +5,7 @@ import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.exec.TableFragments;
 import io.nokv.fsmeta.runtime.ClusterTxnRunner;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.lsm.Engine;
 import io.nokv.server.database.Database;
@@ -45,9 +46,9 @@ final class WholeDatabase implements ServedDatabase, AutoCloseable {
 
     /** Those of this node. */
     @Override
-    public List<TxnRunner.Hold> holds() {
+    public List<History.Hold> holds() {
         return regions.kv().store().holds().stream()
-                .map(hold -> new TxnRunner.Hold(hold.version().value(), hold.holder())).toList();
+                .map(hold -> new History.Hold(hold.version().value(), hold.holder())).toList();
     }
 
     @Override

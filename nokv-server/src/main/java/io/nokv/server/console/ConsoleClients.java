@@ -3,6 +3,7 @@ package io.nokv.server.console;
 import io.nokv.base.port.Scheduler;
 import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.Authenticator;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.server.database.HotDirectory;
 import io.nokv.server.metrics.Durations;
@@ -23,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param data null on a dedicated store, which serves no clients
  */
 public record ConsoleClients(AccessControl access, Authenticator logins, Statements statements,
-        Supplier<Counts> counts, Supplier<List<HotDirectory>> hot, Supplier<List<TxnRunner.Hold>> holds,
+        Supplier<Counts> counts, Supplier<List<HotDirectory>> hot, Supplier<List<History.Hold>> holds,
         @Nullable DataAccess data) {
     public ConsoleClients(AccessControl access, Authenticator logins, Statements statements, Supplier<Counts> counts,
-            Supplier<List<HotDirectory>> hot, Supplier<List<TxnRunner.Hold>> holds) {
+            Supplier<List<HotDirectory>> hot, Supplier<List<History.Hold>> holds) {
         this(access, logins, statements, counts, hot, holds, null);
     }
 

@@ -6,6 +6,7 @@ import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.NamespaceView;
 import io.nokv.fsmeta.api.SnapshotInfo;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.lsm.EngineStats;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ record PastPage(long retentionMillis, long nowMillis, long oldestMillis, List<Sn
 
     /** @param namespace as the user has it */
     static PastPage of(LocalNamespace namespace, long retentionMillis, boolean administrator,
-            List<TxnRunner.Hold> holds, EngineStats store) {
+            List<History.Hold> holds, EngineStats store) {
         List<Snapshot> snapshots = new ArrayList<>();
         try (NamespaceView view = namespace.view(0)) {
             for (Mount mount : view.mounts()) {

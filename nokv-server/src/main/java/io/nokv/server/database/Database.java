@@ -19,6 +19,7 @@ import io.nokv.fsmeta.fsck.Fsck;
 import io.nokv.fsmeta.fsck.FsckReport;
 import io.nokv.fsmeta.runtime.KvTxnRunner;
 import io.nokv.fsmeta.runtime.SharedPostgresTxnRunner;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.kv.LocalKv;
 import io.nokv.kv.gc.VersionFilter;
@@ -468,8 +469,8 @@ public final class Database implements ServedDatabase, AutoCloseable {
     }
 
     @Override
-    public List<TxnRunner.Hold> holds() {
-        return transactions.holds();
+    public List<History.Hold> holds() {
+        return transactions.history().holds();
     }
 
     /** The engine's value files. */

@@ -5,6 +5,7 @@ import io.nokv.fsmeta.access.AccessControl;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.sql.api.SqlEngine;
 import java.util.List;
@@ -27,5 +28,5 @@ public interface ServedDatabase {
     List<HotDirectory> hotDirectories();
 
     /** Who reads, or was promised, versions of the past, the oldest first. */
-    List<TxnRunner.Hold> holds();
+    List<History.Hold> holds();
 }

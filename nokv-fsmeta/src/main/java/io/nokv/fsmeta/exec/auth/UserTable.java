@@ -93,7 +93,7 @@ public final class UserTable implements Users {
     /** Starts renewing the lease, if other nodes change users too. */
     public void start() {
         if (shared) {
-            runner.onChange(() -> {
+            runner.commitLog().onChange(() -> {
                 if (isOutdated()) {
                     follower.wake();
                 }
@@ -116,7 +116,7 @@ public final class UserTable implements Users {
         long now = ports.clock().monotonicNanos();
         View view = runner.latest();
         Known before = known;
-        boolean unchanged = runner.lastChange(TOPIC) <= before.version;
+        boolean unchanged = runner.commitLog().lastChange(TOPIC) <= before.version;
         install(new Known(unchanged ? before.users : read(view), view.version(), now));
     }
 
@@ -127,7 +127,7 @@ public final class UserTable implements Users {
     }
 
     private boolean isOutdated() {
-        return runner.isDistributed() && runner.lastChange(TOPIC) > known.version;
+        return runner.isDistributed() && runner.commitLog().lastChange(TOPIC) > known.version;
     }
 
     private boolean isValidFor(long nanos) {
@@ -354,7 +354,7 @@ public final class UserTable implements Users {
             long now = ports.clock().monotonicNanos();
             done = attempts.run(txn -> {
                 Known cached = known;
-                boolean current = runner.lastChange(TOPIC) <= Math.min(cached.version, txn.version());
+                boolean current = runner.commitLog().lastChange(TOPIC) <= Math.min(cached.version, txn.version());
                 body.accept(txn, current ? cached.users : read(txn));
                 // The rights check depends on all users, so any concurrent change is a conflict.
                 txn.requireUnchanged(TOPIC, txn.version());

@@ -148,7 +148,8 @@ public final class PathDependencies {
      * @param later opens the version to compare with; it is not called if no topic has changed
      */
     public byte @Nullable [] findChanged(Supplier<View> later) {
-        List<byte[]> keys = ancestors.stream().filter(ancestor -> runner.lastChange(ancestor.topic()) > txn.version())
+        List<byte[]> keys = ancestors.stream()
+                .filter(ancestor -> runner.commitLog().lastChange(ancestor.topic()) > txn.version())
                 .map(Ancestor::key).toList();
         View view = keys.isEmpty() ? null : later.get();
         if (view == null || view.version() <= txn.version()) {

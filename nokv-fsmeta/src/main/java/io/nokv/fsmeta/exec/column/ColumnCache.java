@@ -69,7 +69,7 @@ public final class ColumnCache {
 
     /** Returns a cache, or null if the limit is 0 or the store does not report its writes. */
     public static @Nullable ColumnCache open(TxnRunner runner, Clock clock, long limitBytes, int pageRows) {
-        WriteFeed feed = limitBytes == 0 ? null : runner.writeFeed();
+        WriteFeed feed = limitBytes == 0 ? null : runner.commitLog().writeFeed();
         return feed == null ? null : new ColumnCache(runner, feed, clock, limitBytes, pageRows);
     }
 

@@ -63,7 +63,7 @@ public final class BlobCollector {
             return BackgroundRounds.NEVER;
         }
         List<Long> anchors = Anchors.all(view, mount);
-        long retained = Math.max(before.horizon(), runner.retainedFrom());
+        long retained = Math.max(before.horizon(), runner.history().retainedFrom());
         List<Long> due = anchors.stream().filter(anchor -> DropBatch.hasDue(view, mount, anchor, retained)).toList();
         if (!due.isEmpty() || !before.pinned().isEmpty()) {
             attempts.run(txn -> horizons.advance(txn, mount, due.isEmpty() ? 0 : retained, pins.at(txn, registered)));

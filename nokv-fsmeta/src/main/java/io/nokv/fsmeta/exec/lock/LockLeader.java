@@ -59,12 +59,12 @@ final class LockLeader implements LockService {
 
     /** Starts or ends a term if the leadership has changed. Returns null unless this node leads. Does not wait. */
     private @Nullable Term currentTerm() {
-        boolean leads = runner.leads(key);
+        boolean leads = runner.leadership().leads(key);
         return term.updateAndGet(known -> !leads ? null : known != null ? known : new Term(ports));
     }
 
     void followLeadership() {
-        runner.onChange(this::currentTerm);
+        runner.commitLog().onChange(this::currentTerm);
         currentTerm();
     }
 

@@ -100,7 +100,7 @@ public final class RowLocks {
             inUse = true;
             return service.acquire(request);
         }
-        long mark = runner.lastChange(TOPIC);
+        long mark = runner.commitLog().lastChange(TOPIC);
         if (mark == unusedAt) {
             return List.of();
         }

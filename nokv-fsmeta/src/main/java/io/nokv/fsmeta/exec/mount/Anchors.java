@@ -29,7 +29,7 @@ public final class Anchors {
 
     /** Returns the anchor for the row of {@code key}, and lists it if necessary. */
     public long of(Txn txn, long mount, byte[] key) {
-        RowKey.Place start = RowKey.place(runner.regionStart(key));
+        RowKey.Place start = RowKey.place(runner.leadership().regionStart(key));
         long anchor = start == null || start.mount() != mount ? Keys.MOUNT_GROUP : Inodes.group(start.directory());
         RowKey.Anchor entry = new RowKey.Anchor(mount, anchor);
         if (anchor != Keys.MOUNT_GROUP && !listed.contains(entry)) {

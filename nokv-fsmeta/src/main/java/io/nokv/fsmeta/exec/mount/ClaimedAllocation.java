@@ -4,12 +4,12 @@ import io.nokv.base.memory.BoundedCache;
 import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
-import io.nokv.fsmeta.txn.TxnRunner;
+import io.nokv.fsmeta.txn.Peers;
 import java.util.Comparator;
 import java.util.List;
 
 /**
- * The numbers of a transaction in a cluster. File numbers are {@linkplain TxnRunner#claim claimed} from the leader of their group, so that nodes which
+ * The numbers of a transaction in a cluster. File numbers are {@linkplain Peers#claim claimed} from the leader of their group, so that nodes which
  * create in one directory do not collide. A new leader may repeat a number. If it was committed before this transaction's version, it is below the
  * directory's {@code nextInode} and is not taken; otherwise the insert of the inode's row conflicts.
  */
@@ -29,13 +29,13 @@ final class ClaimedAllocation implements InodeAllocation {
         int claimed;
     }
 
-    private final TxnRunner runner;
+    private final Peers peers;
     private final InodeNumbers numbers;
     private final BoundedCache<Directory, Range> ranges = new BoundedCache<>(MAX_RANGES_BYTES, (_, _) -> RANGE_BYTES);
     private long lastGroup;
 
-    ClaimedAllocation(TxnRunner runner, InodeNumbers numbers) {
-        this.runner = runner;
+    ClaimedAllocation(Peers peers, InodeNumbers numbers) {
+        this.peers = peers;
         this.numbers = numbers;
     }
 
@@ -58,7 +58,7 @@ final class ClaimedAllocation implements InodeAllocation {
         }).sorted(Comparator.comparingLong(one -> one.seen().nextInode())).toList();
         List<Long> firsts = lacking.isEmpty()
                 ? List.of()
-                : runner.claimAll(lacking.stream().map(one -> new TxnRunner.Claim(
+                : peers.claimAll(lacking.stream().map(one -> new Peers.Claim(
                         Keys.directory(mount, Inodes.directory(Inodes.group(one.seen().nextInode()))),
                         one.seen().nextInode(), one.files())).toList());
         for (int i = 0; i < lacking.size(); i++) {
@@ -82,7 +82,7 @@ final class ClaimedAllocation implements InodeAllocation {
             long group = Inodes.group(floor);
             int count = Math.clamp(range.claimed, 1, MAX_CLAIM);
             range.claimed += count;
-            range.next = runner.claim(Keys.directory(mount, Inodes.directory(group)), floor, count);
+            range.next = peers.claim(Keys.directory(mount, Inodes.directory(group)), floor, count);
             floor = Inodes.directory(group + 1);
             range.end = Math.min(range.next + count, floor);
         }

@@ -69,7 +69,7 @@ public final class InodeNumbers {
 
     /** Returns the source of numbers for one transaction. */
     public InodeAllocation begin() {
-        return runner.isDistributed() ? new ClaimedAllocation(runner, this) : new LocalAllocation(this);
+        return runner.isDistributed() ? new ClaimedAllocation(runner.peers(), this) : new LocalAllocation(this);
     }
 
     SpreadGroups spread(long mount) {

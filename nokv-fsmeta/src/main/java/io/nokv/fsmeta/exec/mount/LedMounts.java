@@ -73,7 +73,9 @@ public final class LedMounts {
             return true;
         }
         Tracked state = tracked.get(mount);
-        return state == null ? runner.leads(leaderKey(mount)) : !state.lost && runner.leads(state.key);
+        return state == null
+                ? runner.leadership().leads(leaderKey(mount))
+                : !state.lost && runner.leadership().leads(state.key);
     }
 
     /** Throws OVERLOADED, on which a forwarding node looks for the leader again, unless this node leads the mount. */
@@ -109,7 +111,7 @@ public final class LedMounts {
         if (!resumes) {
             dispatch(false);
         }
-        runner.onChange(this::changed);
+        runner.commitLog().onChange(this::changed);
         rounds.wake();
     }
 
@@ -117,12 +119,12 @@ public final class LedMounts {
         if (rounds.isClosed()) {
             return;
         }
-        long mark = runner.lastChange(BACKGROUND);
+        long mark = runner.commitLog().lastChange(BACKGROUND);
         boolean due = backgroundMark.getAndSet(mark) != mark;
         if (runner.isDistributed()) {
             for (Tracked state : tracked.values()) {
                 boolean led = state.led;
-                if (runner.leads(state.key) != led) {
+                if (runner.leadership().leads(state.key) != led) {
                     due = true;
                     if (led) {
                         state.lost = true;
@@ -148,11 +150,11 @@ public final class LedMounts {
         // First, because the store may be unavailable.
         tracked.values().forEach(this::reportLoss);
         View view = runner.latest();
-        long announced = runner.lastChange(BACKGROUND);
+        long announced = runner.commitLog().lastChange(BACKGROUND);
         view = announced > view.version() ? runner.viewAt(announced) : view;
         for (Mounts.Registered mount : mounts.own(view)) {
             Tracked state = tracked.computeIfAbsent(mount.mount(), _ -> new Tracked(mount));
-            if (runner.leads(state.key)) {
+            if (runner.leadership().leads(state.key)) {
                 dispatch(state, view.version(), wakes);
             }
         }
@@ -162,7 +164,7 @@ public final class LedMounts {
         Set<Topic> changed = EnumSet.noneOf(Topic.class);
         for (Subscriber subscriber : subscribers) {
             for (Topic topic : subscriber.topics) {
-                long mark = runner.lastChange(topic.of(state.mount.mount()));
+                long mark = runner.commitLog().lastChange(topic.of(state.mount.mount()));
                 // A later mark belongs to a commit that workers may not see yet. It causes another round.
                 if (mark <= visible && !Objects.equals(state.marks.put(topic, mark), mark)) {
                     changed.add(topic);
@@ -183,7 +185,7 @@ public final class LedMounts {
     }
 
     private void reportLoss(Tracked state) {
-        if (state.lost || (state.led && !runner.leads(state.key))) {
+        if (state.lost || (state.led && !runner.leadership().leads(state.key))) {
             state.led = false;
             lossListeners.forEach(listener -> listener.accept(state.mount.mount()));
             state.lost = false;

@@ -55,7 +55,7 @@ public final class MountSettings {
             return true;
         }
         long topic = Topic.SETTINGS.of(mount);
-        long since = Math.max(txn.version(), runner.lastChange(topic));
+        long since = Math.max(txn.version(), runner.commitLog().lastChange(topic));
         // The mark also moves for a commit that fails and for a new timestamp service. Only the row tells whether anything changed.
         if (since > txn.version() && !txn.isReadOnly()
                 && state(runner.viewAt(since), mount, name).version() > txn.version()) {

@@ -5,21 +5,22 @@ import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.RowKind;
+import io.nokv.fsmeta.txn.Leadership;
 import io.nokv.fsmeta.txn.TxnRunner;
 
 /** Chooses the group whose counters a transaction adds to. Any choice is correct; a bad one costs the commit a second region. */
 final class CounterPlacement {
     private CounterPlacement() {}
 
-    /** Returns the first group of the mount whose counters are in the region of {@code directory}; group 0 if {@code directory} is 0. A {@linkplain TxnRunner#writerNumber writer} has one group of its own. */
+    /** Returns the first group of the mount whose counters are in the region of {@code directory}; group 0 if {@code directory} is 0. A {@linkplain Leadership#writerNumber writer} has one group of its own. */
     static long groupFor(TxnRunner runner, long mount, long directory) {
-        if (runner.writerNumber() >= 0) {
-            return Keys.MOUNT_GROUP + runner.writerNumber();
+        if (runner.leadership().writerNumber() >= 0) {
+            return Keys.MOUNT_GROUP + runner.leadership().writerNumber();
         }
-        if (directory == 0 || !runner.isDistributed()) {
+        if (directory == 0) {
             return Keys.MOUNT_GROUP;
         }
-        byte[] start = runner.regionStart(Keys.directory(mount, directory));
+        byte[] start = runner.leadership().regionStart(Keys.directory(mount, directory));
         if (!isBefore(mount, Keys.MOUNT_GROUP, start)) {
             return Keys.MOUNT_GROUP;
         }
@@ -29,7 +30,7 @@ final class CounterPlacement {
 
     /** Returns whether transactions no longer choose {@code group}, because its region was merged into another one. */
     static boolean isAbandoned(TxnRunner runner, long mount, long group) {
-        return group != Keys.MOUNT_GROUP && runner.writerNumber() < 0
+        return group != Keys.MOUNT_GROUP && runner.leadership().writerNumber() < 0
                 && groupFor(runner, mount, Inodes.directory(group)) != group;
     }
 

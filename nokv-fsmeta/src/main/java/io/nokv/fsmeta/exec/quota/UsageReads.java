@@ -10,6 +10,7 @@ import io.nokv.fsmeta.record.DirectoryState;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKind;
 import io.nokv.fsmeta.record.Usage;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.Collection;
@@ -75,7 +76,7 @@ public final class UsageReads {
         if (runner.isReadOnly()) {
             return countAll(view, mount, name, scopes, byTotals);
         }
-        try (TxnRunner.Retention _ = runner.retain(view.version(), "usage of " + name)) {
+        try (History.Retention _ = runner.history().retain(view.version(), "usage of " + name)) {
             return countAll(runner.viewAt(view.version()), mount, name, scopes, byTotals);
         }
     }

@@ -74,8 +74,9 @@ final class DirectoryCache {
             entry.uses++;
         }
         boolean isValid = version <= entry.readAt
-                || (runner.lastChange(Topic.ofPathComponent(mount, entry.directory)) <= entry.readAt
-                        && runner.lastChange(Topic.ofDirectoryRemoval(mount, entry.directory)) <= entry.readAt);
+                || (runner.commitLog().lastChange(Topic.ofPathComponent(mount, entry.directory)) <= entry.readAt
+                        && runner.commitLog()
+                                .lastChange(Topic.ofDirectoryRemoval(mount, entry.directory)) <= entry.readAt);
         return isValid ? entry.directory : 0;
     }
 

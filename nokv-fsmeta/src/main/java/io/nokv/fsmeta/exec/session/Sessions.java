@@ -87,7 +87,7 @@ public final class Sessions {
         this.transactions = transactions;
         this.ends = new SessionEnds(runner, ports, mounts, led, transactions);
         this.adoption = led.worker("sessions", this::adopt, Topic.SESSION_STARTS);
-        this.lastRestart = runner.lastChange(RESTARTS);
+        this.lastRestart = runner.commitLog().lastChange(RESTARTS);
         led.whenLost(this::forgetMount);
     }
 
@@ -217,7 +217,7 @@ public final class Sessions {
             }
             Lease lease = leases.get(key);
             if (leases.isEmpty()) {
-                lastRestart = runner.lastChange(RESTARTS);
+                lastRestart = runner.commitLog().lastChange(RESTARTS);
             }
             if (lease == null) {
                 lease = new Lease(ttlMillis, now);
@@ -265,7 +265,7 @@ public final class Sessions {
     public void expire() {
         List<Key> due = new ArrayList<>();
         boolean available = isStoreAvailable();
-        long restart = runner.lastChange(RESTARTS);
+        long restart = runner.commitLog().lastChange(RESTARTS);
         long now = ports.clock().monotonicNanos();
         lock.lock();
         try {

@@ -128,13 +128,13 @@ public final class RestoreJobs {
     }
 
     private void keep(Job job) {
-        runner.keep(job.request.version(), job.holder());
+        runner.history().keep(job.request.version(), job.holder());
         kept.put(job.holder(), job);
     }
 
     private void letGo(Job job) {
         kept.remove(job.holder());
-        runner.letGo(job.request.version(), job.holder());
+        runner.history().letGo(job.request.version(), job.holder());
     }
 
     /** Waits a few seconds for the jobs that {@link #keepAll} found, so that clients rarely see a partial restore. */
@@ -298,7 +298,7 @@ public final class RestoreJobs {
         RestoreRequest request = job.request;
         SubtreeRestore.Trees trees = (version, held) -> {
             View view = version == 0 ? runner.latest() : runner.viewAt(version);
-            held.add(runner.retain(view.version(), "comparison"));
+            held.add(runner.history().retain(view.version(), "comparison"));
             return new TreeSide(mounts.reads(view, request.mount()), request.directory());
         };
         try {

@@ -19,8 +19,8 @@ import io.nokv.fsmeta.exec.support.Topic;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
 import io.nokv.fsmeta.record.SnapshotRecord;
+import io.nokv.fsmeta.txn.History.Retention;
 import io.nokv.fsmeta.txn.TxnRunner;
-import io.nokv.fsmeta.txn.TxnRunner.Retention;
 import io.nokv.fsmeta.txn.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ public final class Snapshots {
                 if (ttlMillis != 0) {
                     Topic.EXPIRING_SNAPSHOTS.announce(txn, reads.mount);
                 }
-                last.set(new Attempt(published, runner.retain(version, holder(published))));
+                last.set(new Attempt(published, runner.history().retain(version, holder(published))));
                 txn.insert(Keys.snapshot(reads.mount, root, version),
                         new SnapshotRecord(label, published.createdAtMillis(), published.owner(),
                                 published.expiresAtMillis()).encode());
@@ -93,7 +93,7 @@ public final class Snapshots {
             keep(info);
             if (ttlMillis != 0 && !list(mounts.reads(runner.latest(), name)).contains(info)) {
                 // It expired before its hold was taken.
-                runner.letGo(info.readVersion(), holder(info));
+                runner.history().letGo(info.readVersion(), holder(info));
             }
             return info;
         } catch (NokvException e) {
@@ -109,7 +109,7 @@ public final class Snapshots {
 
     private void keep(SnapshotInfo info) {
         if (!runner.isDistributed()) {
-            runner.keep(info.readVersion(), holder(info));
+            runner.history().keep(info.readVersion(), holder(info));
         }
     }
 
@@ -138,7 +138,7 @@ public final class Snapshots {
             txn.delete(key);
             return info(name, root, version, NamespaceReads.decoded(key, row, SnapshotRecord::decode));
         }).value();
-        runner.letGo(version, holder(info));
+        runner.history().letGo(version, holder(info));
         return info;
     }
 

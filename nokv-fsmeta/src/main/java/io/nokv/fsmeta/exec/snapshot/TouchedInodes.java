@@ -12,6 +12,7 @@ import io.nokv.fsmeta.exec.support.Limits;
 import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.watch.FeedEvents;
 import io.nokv.fsmeta.watch.PagedEvents;
@@ -83,7 +84,7 @@ public final class TouchedInodes {
 
     /** Takes what watchers were told of; false when that is not kept for so long, or includes a large commit. */
     private boolean readLog(TxnRunner runner) {
-        try (TxnRunner.Changes changes = runner.changes(earlier.version(), later.version())) {
+        try (CommitLog.Changes changes = runner.commitLog().changes(earlier.version(), later.version())) {
             while (changes.next()) {
                 progress.accept(0);
                 if (PagedEvents.of(changes.annotation()) != null) {
@@ -123,7 +124,8 @@ public final class TouchedInodes {
     /** Takes the inodes whose rows have changed anywhere in the mount; false when the store cannot tell. */
     private boolean readRows(TxnRunner runner) {
         byte[] mount = Keys.mountPrefix(later.reads.mount);
-        try (TxnRunner.ChangedKeys keys = runner.changedKeys(mount, Bytes.prefixEnd(mount), earlier.version(),
+        try (CommitLog.ChangedKeys keys = runner.commitLog().changedKeys(mount, Bytes.prefixEnd(mount),
+                earlier.version(),
                 later.version())) {
             List<EntryKey> dentries = new ArrayList<>();
             for (byte[] key = keys == null ? null : keys.next(); key != null; key = keys.next()) {

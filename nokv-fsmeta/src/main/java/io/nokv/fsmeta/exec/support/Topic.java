@@ -1,11 +1,12 @@
 package io.nokv.fsmeta.exec.support;
 
 import io.nokv.fsmeta.record.Keys;
+import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.Txn;
 
 /**
  * The kinds of rows that executors cache or wait for. A commit that changes such rows announces the topic, which tells every executor of the store; see
- * {@link TxnRunner#lastChange}. The codes travel between nodes and must not change.
+ * {@link CommitLog#lastChange}. The codes travel between nodes and must not change.
  */
 public enum Topic {
     /** Accompanies every topic that starts background work, so that an idle executor compares one number. Of mount 0. */

@@ -29,7 +29,9 @@ public final class TopicCache<T> {
 
     private @Nullable T at(@Nullable Entry<T> entry, long version) {
         return entry != null && entry.from <= version
-                && (version <= entry.readAt || runner.lastChange(topic) <= entry.readAt) ? entry.value : null;
+                && (version <= entry.readAt || runner.commitLog().lastChange(topic) <= entry.readAt)
+                        ? entry.value
+                        : null;
     }
 
     /** Returns the value at {@code version}, which {@code read} supplies if it is not cached. */
@@ -37,7 +39,7 @@ public final class TopicCache<T> {
         T value = at(version);
         if (value == null) {
             value = read.get();
-            put(value, Math.min(runner.lastChange(topic), version), version);
+            put(value, Math.min(runner.commitLog().lastChange(topic), version), version);
         }
         return value;
     }

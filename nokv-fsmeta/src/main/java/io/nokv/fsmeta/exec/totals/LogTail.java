@@ -1,6 +1,7 @@
 package io.nokv.fsmeta.exec.totals;
 
 import io.nokv.base.codec.ByteReader;
+import io.nokv.fsmeta.txn.CommitLog;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.watch.Annotations;
 import java.util.Collection;
@@ -45,7 +46,7 @@ final class LogTail {
         Pass pass = new Pass(tails);
         long commits = 0;
         long reached = last;
-        try (TxnRunner.Changes changes = runner.changes(after, last)) {
+        try (CommitLog.Changes changes = runner.commitLog().changes(after, last)) {
             while (changes.next()) {
                 if (++commits % COMMITS_PER_TICK == 0) {
                     tick.run();

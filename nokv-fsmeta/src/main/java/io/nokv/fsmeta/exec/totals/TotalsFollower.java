@@ -199,7 +199,8 @@ final class TotalsFollower {
         }
         long now = Math.max(ports.clock().wallMillis(), millis(layer.version));
         return layer.changedAt > layer.checkpoint || layer.commits >= MAX_FOREIGN_COMMITS
-                || now - millis(layer.checkpoint) > (now - millis(runner.retainedFrom())) / CHECKPOINTS_PER_RETENTION;
+                || now - millis(layer.checkpoint) > (now - millis(runner.history().retainedFrom()))
+                        / CHECKPOINTS_PER_RETENTION;
     }
 
     private static long millis(long version) {

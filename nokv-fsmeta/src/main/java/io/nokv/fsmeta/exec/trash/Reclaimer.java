@@ -33,6 +33,7 @@ import io.nokv.fsmeta.record.Inodes;
 import io.nokv.fsmeta.record.Keys;
 import io.nokv.fsmeta.record.MountRecord;
 import io.nokv.fsmeta.record.RowKey;
+import io.nokv.fsmeta.txn.History;
 import io.nokv.fsmeta.txn.TxnRunner;
 import io.nokv.fsmeta.txn.View;
 import java.util.ArrayDeque;
@@ -261,7 +262,7 @@ public final class Reclaimer {
         while (!done && !shouldStop.getAsBoolean()) {
             NamespaceReads reads = TreeReadAhead.of(latest(mount), 0);
             long end = ports.clock().monotonicNanos() + WALK_NANOS;
-            try (TxnRunner.Retention _ = runner.retain(reads.view.version(), "reclaimer")) {
+            try (History.Retention _ = runner.history().retain(reads.view.version(), "reclaimer")) {
                 done = reclaim(mount, new Level(top.directory, top.inode), () -> reads, REMOTE_STEPS, rest,
                         () -> shouldStop.getAsBoolean() || ports.clock().monotonicNanos() - end > 0);
             }

@@ -194,7 +194,7 @@ final class NamespaceWorkload implements Workload {
             NamespaceStory.audit(process.namespace(), process.runner());
             requireWithinLimit(process);
             snapshots.forEach((version, tree) -> {
-                rule(version >= process.runner().safePoint(), "the safe point", "snapshot " + version);
+                rule(version >= process.runner().history().safePoint(), "the safe point", "snapshot " + version);
                 List<?> findings = Fsck.findings(process.runner().viewAt(version), 5);
                 rule(findings.isEmpty(), "the consistency of a snapshot", findings);
                 List<Entry> again = Clients.tree(process.namespace(), version);

@@ -1,0 +1,53 @@
+package io.nokv.fsmeta.runtime;
+
+import io.nokv.control.time.Timestamp;
+import io.nokv.fsmeta.txn.History;
+import io.nokv.kv.TransactionalStore;
+import io.nokv.kv.gc.SafePoint;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The holds on the safe point of a {@link TransactionalStore}. Thread-safe. */
+final class KvHistory implements History {
+    private record Kept(long version, String holder) {}
+
+    private final TransactionalStore kv;
+    private final ConcurrentHashMap<Kept, SafePoint.Hold> kept = new ConcurrentHashMap<>();
+
+    KvHistory(TransactionalStore kv) {
+        this.kv = kv;
+    }
+
+    @Override
+    public Retention retain(long version, String holder) {
+        return kv.hold(new Timestamp(version), holder)::close;
+    }
+
+    @Override
+    public void keep(long version, String holder) {
+        kept.computeIfAbsent(new Kept(version, holder), _ -> kv.hold(new Timestamp(version), holder));
+    }
+
+    @Override
+    public void letGo(long version, String holder) {
+        SafePoint.Hold hold = kept.remove(new Kept(version, holder));
+        if (hold != null) {
+            hold.close();
+        }
+    }
+
+    @Override
+    public List<Hold> holds() {
+        return kv.holds().stream().map(hold -> new Hold(hold.version().value(), hold.holder())).toList();
+    }
+
+    @Override
+    public long retainedFrom() {
+        return kv.retainedFrom().value();
+    }
+
+    @Override
+    public long safePoint() {
+        return kv.safePoint().value();
+    }
+}
