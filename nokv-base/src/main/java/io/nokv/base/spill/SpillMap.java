@@ -26,7 +26,7 @@ public final class SpillMap implements AutoCloseable {
     /** The estimated size of a page that is not cached, without its lower bound. */
     private static final int INDEX_BYTES_PER_PAGE = 128;
 
-    private final SpillSpace space;
+    private final TemporarySpace space;
     private final Reservation memory;
     private final long cacheBytes;
     /** By lower bound. Only the first page can be empty. */
@@ -40,7 +40,12 @@ public final class SpillMap implements AutoCloseable {
     private @Nullable VfsFile file;
     private long fileBytes;
 
-    public SpillMap(SpillSpace space, long cacheBytes) {
+    /** Creates an empty map with a cache of 4 MiB; close it. */
+    public SpillMap(TemporarySpace space) {
+        this(space, 4L << 20);
+    }
+
+    public SpillMap(TemporarySpace space, long cacheBytes) {
         this.space = space;
         this.cacheBytes = cacheBytes;
         this.memory = space.newReservation();
@@ -122,7 +127,6 @@ public final class SpillMap implements AutoCloseable {
     private void write(SpillPage page) {
         if (page.bytes > page.fileBytes) {
             int size = Math.max(PAGE_BYTES, page.bytes);
-            space.take(size);
             page.fileOffset = fileBytes;
             page.fileBytes = size;
             fileBytes += size;
@@ -227,7 +231,6 @@ public final class SpillMap implements AutoCloseable {
         recent = null;
         clock.clear();
         memory.close();
-        space.release(fileBytes);
         fileBytes = 0;
         VfsFile open = file;
         file = null;

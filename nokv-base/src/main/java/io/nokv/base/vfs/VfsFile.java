@@ -9,6 +9,13 @@ public interface VfsFile extends AutoCloseable {
     /** Reads up to {@code into.remaining()} bytes at {@code offset}; returns how many, 0 at or past the end. May be short. */
     int read(long offset, ByteBuffer into);
 
+    /** Returns a range outside the heap, for reading. A file that supports it maps the range; the default copies it. */
+    default ByteBuffer map(long offset, int length) {
+        ByteBuffer copy = ByteBuffer.allocateDirect(length);
+        VfsIo.readFully(this, offset, copy);
+        return copy.flip();
+    }
+
     /** Writes up to {@code from.remaining()} bytes at {@code offset}, growing the file; returns how many. May be short. */
     int write(long offset, ByteBuffer from);
 

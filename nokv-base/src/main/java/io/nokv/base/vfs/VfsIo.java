@@ -2,6 +2,7 @@ package io.nokv.base.vfs;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /** Whole reads and writes over a port that may be short. */
@@ -32,6 +33,31 @@ public final class VfsIo {
             }
             at += n;
         }
+    }
+
+    /** Returns a stream of a file from its start. Closing the stream leaves the file open. */
+    public static InputStream inputStream(VfsFile file) {
+        return new InputStream() {
+            private long position;
+
+            @Override
+            public int read() {
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) {
+                int count = file.read(position, ByteBuffer.wrap(into, offset, length));
+                position += count;
+                return count == 0 && length > 0 ? -1 : count;
+            }
+
+            @Override
+            public int available() {
+                return Math.clamp(file.size() - position, 0, Integer.MAX_VALUE);
+            }
+        };
     }
 
     /** The whole file. */

@@ -3,12 +3,12 @@ package io.nokv.server.load;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.nokv.base.vfs.VfsFile;
 import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputOptions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -49,14 +49,14 @@ record InventoryManifest(String schema, List<DataFile> files) {
                             + ", or load the manifest by its s3:// address"));
         }
 
-        void verify(FileChannel file) throws IOException {
+        void verify(VfsFile file) {
             if (md5.isEmpty()) {
                 return;
             }
             try {
                 MessageDigest digest = MessageDigest.getInstance("MD5");
                 ByteBuffer buffer = ByteBuffer.allocate(1 << 16);
-                for (long position = 0; file.read(buffer.clear(), position) > 0; position += buffer.position()) {
+                for (long position = 0; file.read(position, buffer.clear()) > 0; position += buffer.position()) {
                     digest.update(buffer.flip());
                 }
                 String actual = HexFormat.of().formatHex(digest.digest());

@@ -1,15 +1,16 @@
 package io.nokv.server.load;
 
+import io.nokv.base.spill.TemporarySpace;
+import io.nokv.base.system.LocalFile;
+import io.nokv.base.vfs.VfsFile;
+import io.nokv.base.vfs.VfsIo;
 import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputFile;
 import io.nokv.load.input.InputOptions;
-import io.nokv.load.input.TempDirectory;
 import io.nokv.load.list.ListReader;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,11 +22,11 @@ public final class ListFiles {
     private static final String S3 = "s3://";
 
     private final ListReader reader;
-    private final TempDirectory scratch;
+    private final TemporarySpace scratch;
     private final InputStream standardInput;
     private final ObjectStore objects;
 
-    public ListFiles(ListReader reader, TempDirectory scratch, InputStream standardInput, ObjectStore objects) {
+    public ListFiles(ListReader reader, TemporarySpace scratch, InputStream standardInput, ObjectStore objects) {
         this.reader = reader;
         this.scratch = scratch;
         this.standardInput = standardInput;
@@ -79,7 +80,7 @@ public final class ListFiles {
      */
     private void read(String name, String label, InputOptions options, InventoryManifest.@Nullable DataFile listed) {
         InventoryManifest manifest;
-        try (FileChannel file = randomAccess(name); InputFile input = new InputFile(stream(name, file, listed))) {
+        try (VfsFile file = randomAccess(name); InputFile input = new InputFile(stream(name, file, listed))) {
             if (listed != null || !input.isInventoryManifest()) {
                 reader.read(input.rows(name, file, options, ListReader.knownColumns(options), scratch), label, options);
                 return;
@@ -99,16 +100,16 @@ public final class ListFiles {
     }
 
     /** Returns the file, or null for a pipe. An object is downloaded first, so that a slow load does not hold its connection open. */
-    private @Nullable FileChannel randomAccess(String name) throws IOException {
+    private @Nullable VfsFile randomAccess(String name) throws IOException {
         if (name.startsWith(S3)) {
             try (InputStream object = objects.open(name)) {
                 return scratch.copy(object);
             }
         }
-        return name.equals("-") || !Files.isRegularFile(Path.of(name)) ? null : FileChannel.open(Path.of(name));
+        return name.equals("-") || !Files.isRegularFile(Path.of(name)) ? null : LocalFile.open(Path.of(name));
     }
 
-    private InputStream stream(String name, @Nullable FileChannel file, InventoryManifest.@Nullable DataFile listed)
+    private InputStream stream(String name, @Nullable VfsFile file, InventoryManifest.@Nullable DataFile listed)
             throws IOException {
         if (file == null) {
             return name.equals("-") ? standardInput : new FileInputStream(name);
@@ -116,6 +117,6 @@ public final class ListFiles {
         if (listed != null) {
             listed.verify(file);
         }
-        return Channels.newInputStream(file);
+        return VfsIo.inputStream(file);
     }
 }

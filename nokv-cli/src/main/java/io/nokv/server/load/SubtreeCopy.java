@@ -1,10 +1,10 @@
 package io.nokv.server.load;
 
+import io.nokv.base.system.LocalFile;
 import io.nokv.fsmeta.api.Attributes;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
-import io.nokv.load.input.TempDirectory;
 import io.nokv.load.list.PathEntry;
 import io.nokv.load.list.PathField;
 import io.nokv.load.list.PathList;
@@ -20,7 +20,7 @@ public final class SubtreeCopy {
     /** Copies the latest version of a directory to a place where nothing is, and returns the number of names created. */
     public static long run(Namespace from, String fromMount, byte[] fromPath, Namespace to, String toMount,
             byte[] toPath) {
-        try (PathList list = new PathList(TempDirectory.system(), PathList.SORT_BYTES, rejection -> {
+        try (PathList list = new PathList(LocalFile.temporarySpace(), PathList.SORT_BYTES, rejection -> {
             throw new NamespaceException(Reason.ALREADY_EXISTS, rejection.message());
         })) {
             Trees.export(from, List.of(fromMount), fromPath, 0, node -> list.add(toMount, entry(node)));

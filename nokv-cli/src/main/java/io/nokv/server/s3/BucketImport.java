@@ -2,12 +2,12 @@ package io.nokv.server.s3;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.Xattr;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.input.InputException;
-import io.nokv.load.input.TempDirectory;
 import io.nokv.load.list.ObjectKeys;
 import io.nokv.load.list.PathEntry;
 import io.nokv.load.list.PathField;
@@ -41,7 +41,7 @@ public final class BucketImport {
     private final Namespace namespace;
     private final LoadOptions options;
     private final LoadCounters counters;
-    private final TempDirectory scratch;
+    private final TemporarySpace scratch;
     private final Consumer<Rejection> rejects;
     private final Consumer<String> notices;
 
@@ -52,7 +52,7 @@ public final class BucketImport {
     private boolean sorted = true;
 
     public BucketImport(S3Connection s3, S3Address source, Namespace namespace, LoadOptions options,
-            LoadCounters counters, TempDirectory scratch, Consumer<Rejection> rejects, Consumer<String> notices) {
+            LoadCounters counters, TemporarySpace scratch, Consumer<Rejection> rejects, Consumer<String> notices) {
         this.s3 = s3;
         this.source = source.asFolder();
         this.namespace = namespace;

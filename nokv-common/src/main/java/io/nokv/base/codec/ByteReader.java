@@ -2,6 +2,7 @@ package io.nokv.base.codec;
 
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -125,6 +126,14 @@ public final class ByteReader {
         long length = varint();
         need(length);
         return raw((int) length);
+    }
+
+    /** Decodes as UTF-8 what {@link ByteWriter#bytes} wrote. */
+    public String utf8() {
+        long length = varint();
+        need(length);
+        at += (int) length;
+        return new String(bytes, at - (int) length, (int) length, StandardCharsets.UTF_8);
     }
 
     /** Passes over what {@link ByteWriter#bytes} wrote. */

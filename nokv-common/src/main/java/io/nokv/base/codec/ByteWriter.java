@@ -122,6 +122,11 @@ public final class ByteWriter {
         return (70 - Long.numberOfLeadingZeros(value | 1)) / 7;
     }
 
+    /** Discards the bytes after the first {@code newSize}. */
+    public void truncate(int newSize) {
+        size = Math.min(size, newSize);
+    }
+
     /** Empties the writer and keeps its array. */
     public void reset() {
         size = 0;

@@ -173,7 +173,7 @@ final class KvTxn extends BufferedTxn implements Spillable {
             // The cache of the files takes the place of the buffer.
             memory.close();
         }
-        buffer.spill(oldestMark, () -> new SpilledChanges(new TransactionSpace(staging.ports(), staging.spilledBytes()),
+        buffer.spill(oldestMark, () -> new SpilledChanges(staging.newSpace(MAX_SPILLED_BYTES),
                 (long) staging.options().bufferedWrites() * CACHE_BYTES_PER_WRITE));
         if (wasUnderPressure) {
             buffer.shrinkCache();

@@ -5,7 +5,7 @@ import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.NokvException;
 import io.nokv.base.spill.SpillMap;
-import io.nokv.base.spill.SpillSpace;
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.runtime.WriteBuffer.Change;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -29,7 +29,7 @@ final class SpilledChanges implements AutoCloseable {
     /** Null until a file has failed. The maps are then in an unknown state. */
     private @Nullable NokvException failure;
 
-    SpilledChanges(SpillSpace space, long cacheBytes) {
+    SpilledChanges(TemporarySpace space, long cacheBytes) {
         this.changes = new SpillMap(space, cacheBytes);
         this.undo = new SpillMap(space, cacheBytes / 16);
     }

@@ -3,29 +3,32 @@ package io.nokv.fsmeta.runtime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.codec.CounterRecord;
 import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
-import io.nokv.base.memory.Reservation;
-import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Entropy;
 import io.nokv.base.port.Ports;
-import io.nokv.base.spill.SpillSpace;
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.system.ThreadScheduler;
 import io.nokv.base.vfs.VfsFile;
+import io.nokv.base.vfs.VfsIo;
 import io.nokv.fsmeta.exec.Replay;
 import io.nokv.fsmeta.txn.ManualClock;
+import io.nokv.fsmeta.txn.Txn;
+import io.nokv.kv.KvOptions;
+import io.nokv.kv.Staging;
 import io.nokv.lsm.vfs.MemVfs;
 import io.nokv.testing.Tier;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -55,14 +58,18 @@ class SpilledBufferTest {
             try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
                 // A single transaction with all the steps would exceed the heap limit of a database without a disk.
                 for (int round = 0; round < Tier.size(1, 20); round++) {
-                    compare(entropy, new TransactionSpace(
-                            new Ports(new ManualClock(), entropy, scheduler, new MemVfs()), new AtomicLong()));
+                    compare(entropy, staging(new Ports(new ManualClock(), entropy, scheduler, new MemVfs()))
+                            .newSpace(Txn.MAX_SPILLED_BYTES));
                 }
             }
         });
     }
 
-    private static void compare(Entropy entropy, TransactionSpace space) {
+    private static Staging staging(Ports ports) {
+        return new Staging(KvOptions.defaults(), ports, _ -> fail("nothing is committed"));
+    }
+
+    private static void compare(Entropy entropy, TemporarySpace space) {
         WriteBuffer plain = new WriteBuffer();
         WriteBuffer spilling = new WriteBuffer();
         List<Integer> marks = new ArrayList<>();
@@ -118,37 +125,24 @@ class SpilledBufferTest {
     void transactionsWithoutADiskShareALimitOnTheHeap() {
         try (ThreadScheduler scheduler = new ThreadScheduler(1)) {
             Ports ports = new Ports(new ManualClock(), () -> 1, scheduler, new MemVfs());
-            AtomicLong all = new AtomicLong(TransactionSpace.MAX_HEAP_BYTES - 100);
-            TransactionSpace first = new TransactionSpace(ports, all);
-            TransactionSpace second = new TransactionSpace(ports, all);
-            first.take(60);
-            assertEquals(FailureCode.TOO_LARGE, assertThrows(NokvException.class, () -> second.take(60)).code());
-            first.release(60);
-            second.take(100);
+            Staging staging = staging(ports);
+            ByteBuffer data = ByteBuffer.allocate(33 << 20);
+            try (VfsFile second = staging.newSpace(Txn.MAX_SPILLED_BYTES).create()) {
+                try (VfsFile first = staging.newSpace(Txn.MAX_SPILLED_BYTES).create()) {
+                    VfsIo.writeFully(first, 0, data.duplicate());
+                    assertEquals(FailureCode.TOO_LARGE,
+                            assertThrows(NokvException.class, () -> second.write(0, data.duplicate())).code());
+                }
+                VfsIo.writeFully(second, 0, data);
+            }
         }
     }
 
     @Test
     void aFailedSpillLeavesOnlyARollbackOfEverything() {
-        SpillSpace full = new SpillSpace() {
-            @Override
-            public Reservation newReservation() {
-                return new Reservation(ServerMemory.unlimited().transactions(), 0);
-            }
-
-            @Override
-            public VfsFile create() {
-                throw new AssertionError("there is no space for a file");
-            }
-
-            @Override
-            public void take(long bytes) {
-                throw new NokvException(FailureCode.NO_SPACE, "the disk is full");
-            }
-
-            @Override
-            public void release(long bytes) {}
-        };
+        TemporarySpace full = TemporarySpace.of(() -> {
+            throw new NokvException(FailureCode.NO_SPACE, "the disk is full");
+        });
         WriteBuffer buffer = new WriteBuffer();
         IntStream.range(0, 100).forEach(i -> buffer.put(key(i), new byte[1_000], 0));
         assertThrows(NokvException.class, () -> buffer.spill(1, () -> new SpilledChanges(full, 10_000)));

@@ -3,11 +3,12 @@ package io.nokv.load.input;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.github.luben.zstd.ZstdInputStream;
+import io.nokv.base.spill.TemporarySpace;
+import io.nokv.base.vfs.VfsFile;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -28,7 +29,7 @@ public final class InputFile implements AutoCloseable {
     private final InputStream in;
     private final String start;
     private final boolean compressed;
-    private @Nullable FileChannel spooled;
+    private @Nullable VfsFile spooled;
     private @Nullable RowSource rows;
 
     /** @param raw the bytes of the file, which {@link #close} closes */
@@ -86,8 +87,8 @@ public final class InputFile implements AutoCloseable {
      * @param name the file name, whose extension tells a table with one column from a plain list
      * @param file the same bytes with random access, or null. Without it a Parquet file is copied to {@code scratch}.
      */
-    public RowSource rows(String name, @Nullable FileChannel file, InputOptions options, KnownColumns known,
-            TempDirectory scratch) {
+    public RowSource rows(String name, @Nullable VfsFile file, InputOptions options, KnownColumns known,
+            TemporarySpace scratch) {
         try {
             InputFormat format = options.format();
             boolean parquet = isParquet();
@@ -141,7 +142,7 @@ public final class InputFile implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        try (InputStream _ = in; FileChannel _ = spooled) {
+        try (InputStream _ = in; VfsFile _ = spooled) {
             if (rows != null) {
                 rows.close();
             }

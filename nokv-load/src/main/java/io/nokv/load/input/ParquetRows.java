@@ -9,12 +9,12 @@ import dev.hardwood.row.PqList;
 import dev.hardwood.row.PqMap;
 import dev.hardwood.row.PqStruct;
 import dev.hardwood.schema.SchemaNode;
+import io.nokv.base.vfs.VfsFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,32 +42,21 @@ public final class ParquetRows implements RowSource {
     private final List<String> columns;
     private long number;
 
-    private record ChannelFile(FileChannel channel) implements InputFile {
-        private static final int MIN_MAPPED_BYTES = 1 << 20;
-
+    private record MappedFile(VfsFile source) implements InputFile {
         @Override
         public void open() {}
 
         @Override
         public ByteBuffer readRange(long offset, int length) throws IOException {
-            if (offset < 0 || length < 0 || offset + length > channel.size()) {
+            if (offset < 0 || length < 0 || offset + length > source.size()) {
                 throw new EOFException("the Parquet footer points past the end of the file");
             }
-            if (length >= MIN_MAPPED_BYTES) {
-                return channel.map(FileChannel.MapMode.READ_ONLY, offset, length);
-            }
-            ByteBuffer buffer = ByteBuffer.allocateDirect(length);
-            while (buffer.hasRemaining()) {
-                if (channel.read(buffer, offset + buffer.position()) < 0) {
-                    throw new EOFException("the file was truncated while it was read");
-                }
-            }
-            return buffer.flip();
+            return source.map(offset, length);
         }
 
         @Override
-        public long length() throws IOException {
-            return channel.size();
+        public long length() {
+            return source.size();
         }
 
         @Override
@@ -79,9 +68,9 @@ public final class ParquetRows implements RowSource {
         public void close() {}
     }
 
-    ParquetRows(FileChannel channel) {
+    ParquetRows(VfsFile source) {
         try {
-            file = ParquetFileReader.open(new ChannelFile(channel));
+            file = ParquetFileReader.open(new MappedFile(source));
         } catch (IOException | RuntimeException e) {
             throw unreadable("", e);
         }

@@ -1,9 +1,9 @@
 package io.nokv.load.list;
 
 import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.XattrName;
 import io.nokv.load.input.InputException;
-import io.nokv.load.input.TempDirectory;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,7 +40,7 @@ public final class PathList implements AutoCloseable {
     private @Nullable PathEntry pending;
 
     /** @param rejects receives each row that cannot be loaded; it may throw to end the work */
-    public PathList(TempDirectory scratch, int sortBytes, Consumer<Rejection> rejects) {
+    public PathList(TemporarySpace scratch, int sortBytes, Consumer<Rejection> rejects) {
         this.byPath = new ExternalSorter(scratch, sortBytes);
         this.links = new HardLinks(new ExternalSorter(scratch, sortBytes), this::sort, this::place);
         this.rejects = rejects;

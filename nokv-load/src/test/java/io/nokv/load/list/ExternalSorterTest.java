@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.nokv.base.codec.Bytes;
-import io.nokv.load.input.TempDirectory;
+import io.nokv.base.system.LocalFile;
 import io.nokv.testing.TestSeed;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ class ExternalSorterTest {
         TestSeed.check(getClass(), random -> {
             for (int memoryBytes : List.of(1 << 13, 1 << 20)) {
                 List<Map.Entry<byte[], byte[]>> pairs = new ArrayList<>();
-                try (ExternalSorter sorter = new ExternalSorter(TempDirectory.system(), memoryBytes)) {
+                try (ExternalSorter sorter = new ExternalSorter(LocalFile.temporarySpace(), memoryBytes)) {
                     for (int i = 0; i < 3_000; i++) {
                         byte[] earlier = i == 0 ? new byte[0] : pairs.get(random.nextInt(i)).getKey();
                         byte[] key = Arrays.copyOf(earlier, Math.max(0, earlier.length - 3 + random.nextInt(11)));

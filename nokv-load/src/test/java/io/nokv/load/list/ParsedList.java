@@ -2,11 +2,11 @@ package io.nokv.load.list;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nokv.base.system.LocalFile;
 import io.nokv.fsmeta.api.NameEscapes;
 import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputFile;
 import io.nokv.load.input.InputOptions;
-import io.nokv.load.input.TempDirectory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,11 +30,12 @@ record ParsedList(List<String> entries, List<String> errors, List<String> notice
         }
         List<String> entries = new ArrayList<>();
         List<String> errors = new ArrayList<>();
-        try (PathList list = new PathList(TempDirectory.system(), 1 << 16, row -> errors.add(row.message()));
+        try (PathList list = new PathList(LocalFile.temporarySpace(), 1 << 16, row -> errors.add(row.message()));
                 InputFile input = new InputFile(new ByteArrayInputStream(file))) {
             InputOptions options = new InputOptions(values, false);
             ListReader reader = new ListReader(list, "m", () -> {});
-            reader.read(input.rows("-", null, options, ListReader.knownColumns(options), TempDirectory.system()), "",
+            reader.read(input.rows("-", null, options, ListReader.knownColumns(options), LocalFile.temporarySpace()),
+                    "",
                     options);
             reader.finish();
             list.mounts().forEach(mount -> list.read(mount, entry -> entries.add(show(entry))));

@@ -1,10 +1,10 @@
 package io.nokv.sql.change;
 
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.sql.error.SqlState;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.SelectedPaths;
 import io.nokv.sql.parse.Change;
-import io.nokv.sql.scratch.ScratchSpace;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntPredicate;
@@ -57,7 +57,7 @@ final class ChangeRows {
         return SelectedPaths.of(execution);
     }
 
-    ScratchSpace scratch() {
+    TemporarySpace scratch() {
         return execution.terms().workspace().scratch();
     }
 

@@ -41,7 +41,7 @@ final class EntryOrder {
 
     /** Passes the rows that are not directories, then each directory after all directories below it. */
     static void childrenFirst(ChangeRows rows, ObjIntConsumer<Object[]> action) {
-        try (SpillMap parents = rows.scratch().newMap();
+        try (SpillMap parents = new SpillMap(rows.scratch());
                 RankedRows found = new RankedRows(rows.scratch());
                 RankedRows deepestFirst = new RankedRows(rows.scratch())) {
             rows.forEach((row, number) -> {

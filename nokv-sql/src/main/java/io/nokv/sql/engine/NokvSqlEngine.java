@@ -3,6 +3,7 @@ package io.nokv.sql.engine;
 import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.memory.ServerMemory;
 import io.nokv.base.port.Ports;
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.fsmeta.api.CallContext;
 import io.nokv.fsmeta.api.LocalNamespace;
 import io.nokv.fsmeta.api.Mount;
@@ -23,7 +24,6 @@ import io.nokv.sql.exec.region.FragmentRunner;
 import io.nokv.sql.parse.SqlGrammar;
 import io.nokv.sql.plan.PlannedStatement;
 import io.nokv.sql.plan.SqlPlanner;
-import io.nokv.sql.scratch.ScratchSpace;
 import io.nokv.sql.type.Dialect;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
@@ -47,6 +47,11 @@ public final class NokvSqlEngine implements SqlEngine {
     /** Some milliseconds of work. */
     private static final int LONG_SCAN = 20_000;
 
+    /** A map needs no reservation up to this size, so that a statement can spill when the budget is exhausted. */
+    private static final long MAP_ALLOWANCE_BYTES = 128L << 10;
+    /** The last blocks of temporary tables may take this part of the sessions' memory. */
+    private static final int TAILS_SHARE = 8;
+
     private final LocalNamespace namespace;
     private final Ports ports;
     private final Topology topology;
@@ -54,7 +59,8 @@ public final class NokvSqlEngine implements SqlEngine {
     private final PlanCache plans;
     private final MemoryPool memory;
     private final int longScan;
-    private final ScratchSpace scratch;
+    private final TemporarySpace scratch;
+    private final MemoryPool tableTails;
     /** Clients take turns with the warm-up: two threads that initialize Calcite's classes gain nothing and may deadlock. */
     private final ReentrantLock coldPlanner = new ReentrantLock(true);
     private volatile boolean warmingUp;
@@ -68,7 +74,11 @@ public final class NokvSqlEngine implements SqlEngine {
                 ? Topology.alone(() -> namespace.mounts().stream().map(Mount::name).toList())
                 : topology;
         this.longScan = longScan;
-        this.scratch = new ScratchSpace(ports, tempFileBytes);
+        this.scratch = TemporarySpace.of(ports, ports.memory().rows(), MAP_ALLOWANCE_BYTES).withLimit(tempFileBytes,
+                () -> SqlState.TEMP_FILE_LIMIT.failure("the temporary files of all sessions would exceed the limit of "
+                        + tempFileBytes + " bytes; raise jdbc.tempFileBytes, or reduce the size of temporary tables, "
+                        + "sorts and joins"));
+        this.tableTails = ports.memory().sessions().limitedTo(ports.memory().sessions().limitBytes() / TAILS_SHARE);
         this.memory = ports.memory().operators().limitedTo(memoryBytes);
         this.namespace = namespace;
         this.ports = ports;
@@ -231,8 +241,13 @@ public final class NokvSqlEngine implements SqlEngine {
     }
 
     /** Returns the temporary files of all sessions. */
-    public ScratchSpace scratch() {
+    public TemporarySpace scratch() {
         return scratch;
+    }
+
+    /** Returns the pool for the last blocks of temporary tables, which stay in memory between statements. */
+    MemoryPool tableTails() {
+        return tableTails;
     }
 
     MemoryPool memory() {

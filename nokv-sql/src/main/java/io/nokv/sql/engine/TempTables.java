@@ -1,7 +1,9 @@
 package io.nokv.sql.engine;
 
 import io.nokv.base.error.NokvException;
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.memory.Reservation;
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.catalog.ViewDefinition;
@@ -11,7 +13,6 @@ import io.nokv.sql.exec.SessionRandom;
 import io.nokv.sql.exec.Workspace;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.scratch.RowLog;
-import io.nokv.sql.scratch.ScratchSpace;
 import io.nokv.sql.temp.TempRows;
 import io.nokv.sql.temp.TempSchema;
 import io.nokv.sql.temp.TempStorage;
@@ -28,7 +29,8 @@ final class TempTables implements AutoCloseable {
     private static final int MAX_RELATIONS = 256;
     private static final int VIEW_COLUMN_BYTES = 120;
 
-    private final ScratchSpace scratch;
+    private final TemporarySpace scratch;
+    private final MemoryPool tails;
     private final SessionRandom random;
     private final Reservation memory;
     private final Reservation viewMemory;
@@ -42,6 +44,7 @@ final class TempTables implements AutoCloseable {
     /** @param beingRead returns the versions that open results read */
     TempTables(NokvSqlEngine engine, Supplier<Stream<TempSchema>> beingRead) {
         this.scratch = engine.scratch();
+        this.tails = engine.tableTails();
         this.random = new SessionRandom(engine.ports().entropy());
         this.memory = new Reservation(engine.serverMemory().sessions(), 0);
         this.viewMemory = new Reservation(engine.serverMemory().sessions(), 0);
@@ -81,7 +84,7 @@ final class TempTables implements AutoCloseable {
 
     /** Creates an empty table. Its storage is released unless {@link #set} installs it. */
     TempRows create(TempTable table) {
-        TempStorage storage = new TempStorage(table, scratch, this::charge);
+        TempStorage storage = new TempStorage(table, new RowLog(scratch, tails), this::charge);
         storages.add(storage);
         return TempRows.empty(table, storage);
     }

@@ -9,6 +9,7 @@ import io.nokv.fsmeta.api.RegionScans;
 import io.nokv.sql.exec.bounds.EntryEdge;
 import io.nokv.sql.exec.bounds.KeyRanges.Longs;
 import io.nokv.sql.exec.bounds.KeyRanges.Names;
+import io.nokv.sql.expr.ValueCodec;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

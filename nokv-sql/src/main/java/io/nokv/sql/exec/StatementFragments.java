@@ -3,6 +3,7 @@ package io.nokv.sql.exec;
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
 import io.nokv.sql.api.Column;
+import io.nokv.sql.expr.ValueCodec;
 import io.nokv.sql.type.Dialect;
 import java.util.ArrayList;
 import java.util.List;

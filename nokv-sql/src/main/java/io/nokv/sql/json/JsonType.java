@@ -61,20 +61,6 @@ public enum JsonType implements DataType {
     }
 
     @Override
-    public void spill(Object value, ByteBuf out) {
-        if (this == JSON) {
-            write(value, out);
-        } else {
-            JsonbTrees.write((Jsonb) value, out);
-        }
-    }
-
-    @Override
-    public JsonValue readSpilled(ByteBuf in) {
-        return this == JSON ? read(in) : JsonbTrees.read(in);
-    }
-
-    @Override
     public int compare(Object a, Object b) {
         if (this == JSON) {
             throw SqlState.UNDEFINED_FUNCTION.failure("values of type json cannot be compared; cast them to jsonb");

@@ -1,7 +1,7 @@
 package io.nokv.sql.json;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufUtil;
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -10,26 +10,32 @@ import java.util.Map;
 
 /** The encoding of a {@link Jsonb} in a temporary file. Unlike the text, it is read without parsing and without sorting keys. */
 @SuppressWarnings("EnumOrdinal") // The bytes never outlive the process.
-final class JsonbTrees {
+public final class JsonbTrees {
     private static final List<JsonValue.Kind> KINDS = List.of(JsonValue.Kind.values());
 
     private JsonbTrees() {}
 
-    static void write(Jsonb value, ByteBuf out) {
-        out.writeByte(value.kind().ordinal());
+    public static byte[] encode(Jsonb value) {
+        ByteWriter out = new ByteWriter();
+        write(value, out);
+        return out.finish();
+    }
+
+    private static void write(Jsonb value, ByteWriter out) {
+        out.u8(value.kind().ordinal());
         switch (value.kind()) {
             case NULL -> {}
-            case BOOLEAN -> out.writeBoolean((Boolean) value.scalar());
+            case BOOLEAN -> out.u8((Boolean) value.scalar() ? 1 : 0);
             case STRING, NUMBER -> writeText(value.scalar().toString(), out);
             case ARRAY -> {
-                out.writeInt(value.elements().size());
+                out.varint(value.elements().size());
                 for (Jsonb element : value.elements()) {
                     write(element, out);
                 }
             }
             case OBJECT -> {
                 List<Map.Entry<String, Jsonb>> members = value.members();
-                out.writeInt(members.size());
+                out.varint(members.size());
                 for (Map.Entry<String, Jsonb> member : members) {
                     writeText(member.getKey(), out);
                     write(member.getValue(), out);
@@ -38,37 +44,32 @@ final class JsonbTrees {
         }
     }
 
-    private static void writeText(String text, ByteBuf out) {
-        int at = out.writerIndex();
-        out.setInt(at, ByteBufUtil.writeUtf8(out.writeInt(0), text));
+    private static void writeText(String text, ByteWriter out) {
+        out.bytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    static Jsonb read(ByteBuf in) {
-        return switch (KINDS.get(in.readByte())) {
+    public static Jsonb read(ByteReader in) {
+        return switch (KINDS.get(in.u8())) {
             case NULL -> Jsonb.NULL;
-            case BOOLEAN -> Jsonb.of(in.readBoolean());
-            case STRING -> Jsonb.of(readText(in));
-            case NUMBER -> Jsonb.of(new BigDecimal(readText(in)));
+            case BOOLEAN -> Jsonb.of(in.u8() != 0);
+            case STRING -> Jsonb.of(in.utf8());
+            case NUMBER -> Jsonb.of(new BigDecimal(in.utf8()));
             case ARRAY -> {
                 List<Jsonb> elements = new ArrayList<>();
-                for (int left = in.readInt(); left > 0; left--) {
+                for (int left = in.varint(in.remaining()); left > 0; left--) {
                     elements.add(read(in));
                 }
                 yield Jsonb.array(elements);
             }
             case OBJECT -> {
-                String[] keys = new String[in.readInt()];
+                String[] keys = new String[in.varint(in.remaining())];
                 Jsonb[] values = new Jsonb[keys.length];
                 for (int i = 0; i < keys.length; i++) {
-                    keys[i] = readText(in);
+                    keys[i] = in.utf8();
                     values[i] = read(in);
                 }
                 yield Jsonb.sortedObject(List.of(keys), List.of(values));
             }
         };
-    }
-
-    private static String readText(ByteBuf in) {
-        return in.readCharSequence(in.readInt(), StandardCharsets.UTF_8).toString();
     }
 }

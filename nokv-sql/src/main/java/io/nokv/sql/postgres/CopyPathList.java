@@ -142,7 +142,7 @@ final class CopyPathList implements CopyReceiver {
     }
 
     private long insert(NamespaceTxn txn, Runnable tick, long nowMillis) {
-        try (PathList list = new PathList(CopySpool.DIRECTORY, SORT_BYTES, CopyPathList::reject);
+        try (PathList list = new PathList(CopySpool.SPACE, SORT_BYTES, CopyPathList::reject);
                 InputFile input = spool.open(options, binary, administrator)) {
             if (input.isInventoryManifest()) {
                 throw SqlState.NOT_SUPPORTED.failure("COPY cannot open the files that an S3 Inventory manifest names; "
@@ -151,7 +151,7 @@ final class CopyPathList implements CopyReceiver {
             }
             RowSource rows = postgresRows
                     ? new CopyTextRows(input.stream(), statement.columns(), rowOptions)
-                    : input.rows("", spool.file(), options, ListReader.knownColumns(options), CopySpool.DIRECTORY);
+                    : input.rows("", spool.file(), options, ListReader.knownColumns(options), CopySpool.SPACE);
             ListReader reader = new ListReader(list, mount, tick);
             reader.read(rows, "", options);
             if (reader.truncatedAt() != 0) {

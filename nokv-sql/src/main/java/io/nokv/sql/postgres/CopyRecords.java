@@ -70,7 +70,7 @@ final class CopyRecords implements CopyReceiver {
     @Override
     public long end() {
         try (InputFile input = spool.open(options, isBinary(), administrator)) {
-            return insert(input.rows("", spool.file(), options, _ -> false, CopySpool.DIRECTORY));
+            return insert(input.rows("", spool.file(), options, _ -> false, CopySpool.SPACE));
         } catch (InputException e) {
             throw CopySpool.failure(e);
         } catch (IOException e) {

@@ -1,17 +1,20 @@
 package io.nokv.sql.postgres;
 
+import io.nokv.base.error.FailureCode;
+import io.nokv.base.error.NokvException;
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.system.DescriptorBudget;
+import io.nokv.base.system.LocalFile;
+import io.nokv.base.vfs.VfsFile;
+import io.nokv.base.vfs.VfsIo;
 import io.nokv.load.input.InputException;
 import io.nokv.load.input.InputFile;
 import io.nokv.load.input.InputFormat;
 import io.nokv.load.input.InputOptions;
-import io.nokv.load.input.TempDirectory;
 import io.nokv.sql.api.SqlFailure;
 import io.nokv.sql.error.SqlState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,7 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The data of a COPY in a temporary file, for formats that cannot be read as they arrive. */
 final class CopySpool implements AutoCloseable {
-    static final TempDirectory DIRECTORY = new TempDirectory(TempDirectory.system().directory(), 256L << 20);
+    private static final long MAX_FILE_BYTES = 256L << 20;
+    static final TemporarySpace SPACE = LocalFile.temporarySpace().withFileLimit(MAX_FILE_BYTES,
+            () -> new NokvException(FailureCode.TOO_LARGE, "the input exceeds the limit of " + MAX_FILE_BYTES
+                    + " bytes; use the command nokv load for larger files"));
 
     /** The line with which psql ends the data of a script. */
     private static final Pattern END_MARKER = Pattern.compile("(?:\\A|\\n)(\\\\\\.\\r?\\n?)\\z");
@@ -30,14 +36,14 @@ final class CopySpool implements AutoCloseable {
     /** Decompressing and parsing make the data about this much larger. */
     private static final int EXPANSION = 16;
 
-    private @Nullable FileChannel file;
+    private @Nullable VfsFile file;
     private long spooledBytes;
     private int descriptors;
 
-    FileChannel file() throws IOException {
+    VfsFile file() {
         if (file == null) {
             acquire(1);
-            file = DIRECTORY.create();
+            file = SPACE.create();
         }
         return file;
     }
@@ -56,13 +62,8 @@ final class CopySpool implements AutoCloseable {
     }
 
     void add(byte[] data) {
-        try {
-            DIRECTORY.checkSize(file().position() + data.length);
-            Channels.newOutputStream(file()).write(data);
-            spooledBytes += data.length;
-        } catch (IOException e) {
-            throw failure(e);
-        }
+        VfsIo.writeFully(file(), spooledBytes, ByteBuffer.wrap(data));
+        spooledBytes += data.length;
     }
 
     /** Opens the data. Parquet needs an administrator, because a damaged file can make the library allocate any amount of memory. */
@@ -70,12 +71,12 @@ final class CopySpool implements AutoCloseable {
         long size = file().size();
         acquire(DESCRIPTORS_FOR_READING);
         ByteBuffer tail = ByteBuffer.allocate(END_MARKER_BYTES);
-        int length = Math.max(0, file().read(tail, Math.max(0, size - END_MARKER_BYTES)));
+        int length = file().read(Math.max(0, size - END_MARKER_BYTES), tail);
         Matcher marker = END_MARKER.matcher(new String(tail.array(), 0, length, StandardCharsets.ISO_8859_1));
         if (!binary && marker.find()) {
             file().truncate(size - marker.group(1).length());
         }
-        InputFile input = new InputFile(Channels.newInputStream(file().position(0)));
+        InputFile input = new InputFile(VfsIo.inputStream(file()));
         if (!administrator && (options.format() == InputFormat.PARQUET || input.isParquet())) {
             input.close();
             throw SqlState.NOT_PERMITTED.failure(
@@ -99,7 +100,7 @@ final class CopySpool implements AutoCloseable {
             if (file != null) {
                 file.close();
             }
-        } catch (IOException _) {
+        } catch (NokvException _) {
             // The file has no name and is no longer needed.
         }
         DescriptorBudget.ofProcess().temporaryFiles().release(descriptors);

@@ -1,14 +1,15 @@
 package io.nokv.sql.scratch;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.buffer.UnpooledHeapByteBuf;
+import io.nokv.base.codec.ByteReader;
+import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.error.Invariant;
+import io.nokv.base.memory.MemoryPool;
 import io.nokv.base.memory.Reservation;
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.base.vfs.VfsFile;
 import io.nokv.base.vfs.VfsIo;
 import io.nokv.sql.error.SqlState;
+import io.nokv.sql.expr.ValueCodec;
 import io.nokv.sql.expr.Values;
 import io.nokv.sql.limit.RowMemory;
 import java.nio.ByteBuffer;
@@ -23,24 +24,31 @@ public final class RowLog implements AutoCloseable {
 
     private static final int FIRST_TAIL_BYTES = 256;
 
-    private final ScratchSpace space;
+    private final TemporarySpace space;
     private final Reservation tailMemory;
     private @Nullable VfsFile file;
     /** The offset and the first row of each block. The entry after those of the file's blocks describes the tail. */
     private long[] offsets = new long[2];
     private int[] firstRows = new int[2];
     private int blocks;
-    private ByteBuf tail = newTail();
+    /** Each row is preceded by its length. */
+    private ByteWriter tail = newTail();
     private int size;
     private boolean closed;
 
-    public RowLog(ScratchSpace space) {
-        this.space = space;
-        this.tailMemory = space.newTailReservation();
+    /** Creates a log that ends with its statement. */
+    public RowLog(TemporarySpace space) {
+        this(space, space.memory());
     }
 
-    private static ByteBuf newTail() {
-        return new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, FIRST_TAIL_BYTES, Integer.MAX_VALUE);
+    /** @param tails the pool for the last block, once the log is {@linkplain #settle settled} */
+    public RowLog(TemporarySpace space, MemoryPool tails) {
+        this.space = space;
+        this.tailMemory = new Reservation(tails, 0);
+    }
+
+    private static ByteWriter newTail() {
+        return new ByteWriter(FIRST_TAIL_BYTES);
     }
 
     public synchronized int size() {
@@ -52,29 +60,36 @@ public final class RowLog implements AutoCloseable {
         if (size == Integer.MAX_VALUE) {
             throw SqlState.LIMIT_EXCEEDED.failure("a temporary table or a sort exceeds the limit of " + size + " rows");
         }
+        try (Reservation _ = reserveEncoding(space, row)) {
+            return write(row);
+        }
+    }
+
+    /** Reserves the memory for encoding a row. Returns null for a row that is too small to count. */
+    public static @Nullable Reservation reserveEncoding(TemporarySpace space, Object[] row) {
         long largeBytes = 0;
         for (Object value : row) {
             largeBytes += Values.weightIfLarge(value);
         }
         if (largeBytes < BLOCK_BYTES) {
-            return write(row);
+            return null;
         }
-        try (Reservation encoding = space.newRowReservation()) {
-            // The buffer is copied when it grows.
-            encoding.resize(2 * largeBytes);
-            return write(row);
-        }
+        Reservation encoding = new Reservation(space.memory(), RowMemory.ALLOWANCE_BYTES);
+        // A value is converted to bytes, which are then copied into the buffer.
+        encoding.resize(2 * largeBytes);
+        return encoding;
     }
 
     private int write(Object[] row) {
         flushIfFull();
-        int end = tail.writerIndex();
+        int end = tail.size();
         try {
-            RowCodec.write(row, tail);
+            ValueCodec.writeLocalRow(tail.u32(0), row);
         } catch (RuntimeException | Error e) {
-            tail.writerIndex(end);
+            tail.truncate(end);
             throw e;
         }
+        ByteBuffer.wrap(tail.array()).putInt(end, tail.size() - end - Integer.BYTES);
         size++;
         flushIfFull();
         return size - 1;
@@ -82,32 +97,26 @@ public final class RowLog implements AutoCloseable {
 
     /** Prepares the log to outlive its statement. Its last block stays in memory only if the budget has room for it. */
     public synchronized void settle() {
-        if (!tailMemory.tryResize(tail.capacity() - FIRST_TAIL_BYTES)) {
+        if (!tailMemory.tryResize(tail.array().length - FIRST_TAIL_BYTES)) {
             flush();
         }
     }
 
     private void flushIfFull() {
-        if (tail.writerIndex() >= BLOCK_BYTES) {
+        if (tail.size() >= BLOCK_BYTES) {
             flush();
         }
     }
 
     private void flush() {
-        int length = tail.writerIndex();
+        int length = tail.size();
         if (length == 0) {
             tail = newTail();
             tailMemory.close();
             return;
         }
-        space.take(length);
-        try {
-            file = file == null ? space.create() : file;
-            VfsIo.writeFully(file, offsets[blocks], ByteBuffer.wrap(tail.array(), 0, length));
-        } catch (RuntimeException e) {
-            space.release(length);
-            throw e;
-        }
+        file = file == null ? space.create() : file;
+        VfsIo.writeFully(file, offsets[blocks], ByteBuffer.wrap(tail.array(), 0, length));
         if (++blocks == offsets.length) {
             offsets = Arrays.copyOf(offsets, 2 * blocks);
             firstRows = Arrays.copyOf(firstRows, 2 * blocks);
@@ -122,7 +131,7 @@ public final class RowLog implements AutoCloseable {
     /**
      * Returns a reader for one thread.
      *
-     * @param wanted the fields to decode; the others may be NULL. Null for all
+     * @param wanted the fields to decode; the others are NULL. Null for all
      */
     public Reader reader(@Nullable BitSet wanted) {
         return new Reader(wanted, null);
@@ -137,7 +146,7 @@ public final class RowLog implements AutoCloseable {
     public final class Reader {
         private final @Nullable BitSet wanted;
         private final RowMemory.@Nullable Slot slot;
-        private ByteBuf block = Unpooled.EMPTY_BUFFER;
+        private ByteBuffer block = ByteBuffer.allocate(0);
         private int first;
         private int next;
         private int end;
@@ -151,14 +160,22 @@ public final class RowLog implements AutoCloseable {
             if (number < first || number >= end) {
                 load(number);
             } else if (number < next) {
-                block.readerIndex(0);
+                block.rewind();
                 next = first;
             }
             for (; next < number; next++) {
-                RowCodec.skip(block);
+                skipRow();
             }
             next++;
-            return RowCodec.read(block, wanted);
+            int length = skipRow();
+            return ValueCodec.readRow(new ByteReader(block.array(), block.position() - length, length), wanted);
+        }
+
+        /** Moves past a row and returns its length. */
+        private int skipRow() {
+            int length = block.getInt();
+            block.position(block.position() + length);
+            return length;
         }
 
         private void load(int number) {
@@ -168,7 +185,7 @@ public final class RowLog implements AutoCloseable {
                 int found = Arrays.binarySearch(firstRows, 0, blocks + 1, number);
                 int index = found < 0 ? -found - 2 : found;
                 if (index == blocks) {
-                    block = Unpooled.wrappedBuffer(tail.array(), 0, tail.writerIndex());
+                    block = ByteBuffer.wrap(tail.array(), 0, tail.size());
                 } else {
                     int length = (int) (offsets[index + 1] - offsets[index]);
                     if (slot != null) {
@@ -177,7 +194,7 @@ public final class RowLog implements AutoCloseable {
                     }
                     byte[] bytes = new byte[length];
                     VfsIo.readFully(Objects.requireNonNull(file), offsets[index], ByteBuffer.wrap(bytes));
-                    block = Unpooled.wrappedBuffer(bytes);
+                    block = ByteBuffer.wrap(bytes);
                 }
                 first = firstRows[index];
                 next = first;
@@ -191,7 +208,6 @@ public final class RowLog implements AutoCloseable {
         if (!closed) {
             closed = true;
             tailMemory.close();
-            space.release(offsets[blocks]);
             if (file != null) {
                 file.close();
             }

@@ -1,8 +1,11 @@
 package io.nokv.sql.scratch;
 
 import com.google.common.hash.Hashing;
+import io.nokv.base.codec.ByteWriter;
 import io.nokv.base.codec.Bytes;
 import io.nokv.base.spill.SpillMap;
+import io.nokv.base.spill.TemporarySpace;
+import io.nokv.sql.expr.ValueCodec;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -10,17 +13,19 @@ import org.jspecify.annotations.Nullable;
 public final class RowSet implements AutoCloseable {
     /** A longer row is represented by its beginning, which keeps neighbours together, and a digest. */
     private static final int MAX_PLAIN_BYTES = 160;
+    /** Marks a big-endian number. No tag of {@link ValueCodec} has this value. */
+    private static final int FIXED_WIDTH = 0xFF;
 
-    private final ScratchSpace space;
+    private final TemporarySpace space;
     private @Nullable SpillMap rows;
 
-    public RowSet(ScratchSpace space) {
+    public RowSet(TemporarySpace space) {
         this.space = space;
     }
 
     /** Returns whether the row is new. */
     public boolean add(@Nullable Object[] row) {
-        rows = rows == null ? space.newMap() : rows;
+        rows = rows == null ? new SpillMap(space) : rows;
         return rows.put(key(row), Bytes.EMPTY);
     }
 
@@ -29,13 +34,19 @@ public final class RowSet implements AutoCloseable {
     }
 
     private static byte[] key(@Nullable Object[] row) {
-        byte[] encoded = RowCodec.encode(row);
-        // Without the length, which comes first and would scatter similar rows.
-        byte[] key = Arrays.copyOfRange(encoded, Integer.BYTES,
-                Math.min(encoded.length, Integer.BYTES + MAX_PLAIN_BYTES));
-        return encoded.length - Integer.BYTES <= MAX_PLAIN_BYTES
-                ? key
-                : Bytes.concat(key, Hashing.sha256().hashBytes(encoded).asBytes());
+        ByteWriter out = new ByteWriter();
+        for (Object value : row) {
+            if (value instanceof Long number) {
+                // A varint starts with the lowest bits, which would scatter consecutive numbers over all pages.
+                out.u8(FIXED_WIDTH).u64(number);
+            } else {
+                ValueCodec.write(out, value);
+            }
+        }
+        return out.size() <= MAX_PLAIN_BYTES
+                ? out.finish()
+                : Bytes.concat(Arrays.copyOf(out.array(), MAX_PLAIN_BYTES),
+                        Hashing.sha256().hashBytes(out.array(), 0, out.size()).asBytes());
     }
 
     @Override

@@ -1,15 +1,19 @@
 package io.nokv.sql.spill;
 
+import io.nokv.base.codec.ByteWriter;
+import io.nokv.base.memory.Reservation;
+import io.nokv.base.spill.SortedRuns;
+import io.nokv.base.spill.TemporarySpace;
 import io.nokv.sql.exec.Cursor;
 import io.nokv.sql.exec.Execution;
 import io.nokv.sql.exec.MemoryBudget;
 import io.nokv.sql.exec.Operator;
+import io.nokv.sql.expr.ValueCodec;
 import io.nokv.sql.limit.RowMemory;
 import io.nokv.sql.scratch.RowLog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /** A stable merge sort in bounded memory. */
@@ -34,37 +38,35 @@ public final class ExternalSort implements Operator {
         return new Sorting(x);
     }
 
-    /** The next row of a run. */
-    @SuppressWarnings("ArrayRecordComponent") // Heads are never compared for equality.
-    private record Head(Object[] row, int number, int end, RowLog.Reader reader) {}
-
     private final class Sorting implements Cursor {
         private final Execution x;
         private final MemoryBudget mergeBudget;
         private final RowMemory.Slot inFlight;
         private long widestRow = 1;
-        private RowLog log;
-        /** The number of the first row of each run. */
-        private List<Integer> runs = new ArrayList<>();
-        private @Nullable Cursor merged;
+        private final TemporarySpace space;
+        private final SortedRuns<Object[]> runs;
+        private SortedRuns<Object[]>.@Nullable Merge merged;
+        private boolean closed;
 
         Sorting(Execution x) {
             this.x = x;
             this.mergeBudget = x.furtherBudget();
             this.inFlight = x.rowMemory().newSlot();
-            this.log = new RowLog(x.terms().workspace().scratch());
+            this.space = x.terms().workspace().scratch();
+            this.runs = new SortedRuns<>(space, RowLog.BLOCK_BYTES, ValueCodec::readRow, order);
         }
 
         @Override
         public Object @Nullable [] next() {
+            if (closed) {
+                return null;
+            }
             if (merged == null) {
                 writeRuns();
-                int width = reserveMerge();
-                while (runs.size() > width) {
-                    mergePass(width);
-                }
-                merged = new Merge(0, runs.size());
+                runs.reduceTo(reserveMerge(), RowLog.BLOCK_BYTES, x::tick);
+                merged = runs.merge(RowLog.BLOCK_BYTES);
             }
+            x.tick();
             return merged.next();
         }
 
@@ -79,12 +81,25 @@ public final class ExternalSort implements Operator {
                             x.tick();
                             return order.compare(a, b);
                         });
-                        runs.add(log.size());
-                        run.forEach(log::append);
+                        write(run);
                     }
                 }
             }
             x.budget().release(x.budget().used() - held);
+        }
+
+        private void write(List<Object[]> run) {
+            ByteWriter out = new ByteWriter();
+            for (Object[] row : run) {
+                try (Reservation encoding = RowLog.reserveEncoding(space, row)) {
+                    ValueCodec.writeLocalRow(out, row);
+                    runs.append(out.array(), 0, out.size());
+                    out.reset();
+                    // The buffer of a wide row must not outlive its reservation.
+                    out = encoding == null ? out : new ByteWriter();
+                }
+            }
+            runs.endRun();
         }
 
         /** Reads one run, and returns false at the end of the input. */
@@ -105,12 +120,12 @@ public final class ExternalSort implements Operator {
 
         /** Returns how many runs to merge at a time. A merge keeps one row of each run, both encoded and decoded. */
         private int reserveMerge() {
-            int width = Math.clamp(runs.size(), 2, MAX_MERGED_RUNS);
+            int width = Math.clamp(runs.runCount(), 2, MAX_MERGED_RUNS);
             long runBytes = 2 * widestRow + RowLog.BLOCK_BYTES;
             inFlight.set(0);
             while (!mergeBudget.tryCharge(runBytes * width)) {
                 if (width == 2 || runBytes * width <= MIN_MERGE_BYTES) {
-                    inFlight.set(runBytes * Math.min(width, runs.size()));
+                    inFlight.set(runBytes * Math.min(width, runs.runCount()));
                     break;
                 }
                 width = (width + 1) / 2;
@@ -118,62 +133,13 @@ public final class ExternalSort implements Operator {
             return width;
         }
 
-        private void mergePass(int width) {
-            RowLog longer = new RowLog(x.terms().workspace().scratch());
-            List<Integer> starts = new ArrayList<>();
-            try {
-                for (int first = 0; first < runs.size(); first += width) {
-                    starts.add(longer.size());
-                    Merge merge = new Merge(first, Math.min(runs.size(), first + width));
-                    for (Object[] row = merge.next(); row != null; row = merge.next()) {
-                        longer.append(row);
-                    }
-                }
-            } finally {
-                // After a failure, the new log is closed with this cursor.
-                log.close();
-                log = longer;
-                runs = starts;
-            }
-        }
-
         @Override
         public void close() {
-            merged = Cursor.empty();
+            closed = true;
+            merged = null;
             mergeBudget.close();
             inFlight.set(0);
-            log.close();
-        }
-
-        private final class Merge implements Cursor {
-            private final PriorityQueue<Head> heads = new PriorityQueue<>(
-                    Comparator.comparing(Head::row, order).thenComparingInt(Head::number));
-
-            Merge(int firstRun, int endRun) {
-                for (int run = firstRun; run < endRun; run++) {
-                    push(runs.get(run), run + 1 < runs.size() ? runs.get(run + 1) : log.size(), log.reader(null));
-                }
-            }
-
-            private void push(int number, int end, RowLog.Reader reader) {
-                if (number < end) {
-                    heads.add(new Head(reader.get(number), number, end, reader));
-                }
-            }
-
-            @Override
-            public Object @Nullable [] next() {
-                x.tick();
-                Head head = heads.poll();
-                if (head == null) {
-                    return null;
-                }
-                push(head.number + 1, head.end, head.reader);
-                return head.row;
-            }
-
-            @Override
-            public void close() {}
+            runs.close();
         }
     }
 }

@@ -2,7 +2,6 @@ package io.nokv.sql.temp;
 
 import io.nokv.sql.catalog.TempTable;
 import io.nokv.sql.scratch.RowLog;
-import io.nokv.sql.scratch.ScratchSpace;
 import java.util.List;
 import java.util.function.LongConsumer;
 
@@ -17,12 +16,12 @@ public final class TempStorage implements AutoCloseable {
     private final Runnable releaseDefinition;
 
     /** @param memory receives each change of the size of the definition and the indexes in bytes, and throws to prevent growth */
-    public TempStorage(TempTable table, ScratchSpace space, LongConsumer memory) {
+    public TempStorage(TempTable table, RowLog log, LongConsumer memory) {
         long definitionBytes = TABLE_BYTES
                 + table.columns().stream().mapToLong(column -> COLUMN_BYTES + column.name().length()).sum();
         memory.accept(definitionBytes);
         releaseDefinition = () -> memory.accept(-definitionBytes);
-        log = new RowLog(space);
+        this.log = log;
         indexes = table.uniqueIndexes().stream().map(index -> new KeyIndex(index.columns(), memory)).toList();
     }
 

@@ -40,16 +40,6 @@ public interface DataType {
      */
     Object read(ByteBuf in);
 
-    /** Writes a value to a temporary file, in a form that only {@link #readSpilled} of this process reads. */
-    default void spill(Object value, ByteBuf out) {
-        write(value, out);
-    }
-
-    /** Reads the form of {@link #spill} from a buffer that holds exactly one value. */
-    default Object readSpilled(ByteBuf in) {
-        return read(in);
-    }
-
     int compare(Object a, Object b);
 
     /** Returns a hash code that is equal for values that compare as equal. */

@@ -27,7 +27,7 @@ final class LargeStatementsTest {
     @AfterEach
     void close() {
         assertEquals(List.of(), Fsck.findings(sql.fs.runner.latest(), 10));
-        assertEquals(0, sql.engine.scratch().usedBytes());
+        assertEquals(0, sql.engine.scratch().usedBytes(), "temporary files remain");
         sql.close();
     }
 

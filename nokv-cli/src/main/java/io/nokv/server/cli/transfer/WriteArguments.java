@@ -1,6 +1,7 @@
 package io.nokv.server.cli.transfer;
 
-import io.nokv.load.input.TempDirectory;
+import io.nokv.base.spill.TemporarySpace;
+import io.nokv.base.system.LocalFile;
 import io.nokv.server.cli.support.CommandFailure;
 import io.nokv.server.cli.support.ExitCode;
 import io.nokv.server.load.LoadOptions;
@@ -46,10 +47,10 @@ final class WriteArguments {
         return new LoadOptions(sync, delete, dryRun, batch, inFlight);
     }
 
-    TempDirectory scratch() {
+    TemporarySpace scratch() {
         if (temporary != null && !(Files.isDirectory(temporary) && Files.isWritable(temporary))) {
             throw new CommandFailure(ExitCode.USAGE, "--temp-dir " + temporary + " is not a writable directory");
         }
-        return temporary == null ? TempDirectory.system() : new TempDirectory(temporary, Long.MAX_VALUE);
+        return temporary == null ? LocalFile.temporarySpace() : LocalFile.temporarySpace(temporary);
     }
 }

@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.nokv.base.system.LocalFile;
 import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NamespaceException;
 import io.nokv.fsmeta.api.Reason;
 import io.nokv.load.input.InputOptions;
-import io.nokv.load.input.TempDirectory;
 import io.nokv.load.list.ListReader;
 import io.nokv.load.list.PathList;
 import io.nokv.server.database.Database;
@@ -72,9 +72,10 @@ class ListLoadTest {
 
     private static LoadCounters load(Namespace into, String file, String mount, String path, LoadOptions options) {
         LoadCounters counters = new LoadCounters();
-        try (PathList list = new PathList(TempDirectory.system(), 1 << 12, row -> fail(row.message()))) {
+        try (PathList list = new PathList(LocalFile.temporarySpace(), 1 << 12, row -> fail(row.message()))) {
             ListReader reader = new ListReader(list, mount, () -> {});
-            new ListFiles(reader, TempDirectory.system(), new ByteArrayInputStream(file.getBytes(UTF_8)), _ -> fail())
+            new ListFiles(reader, LocalFile.temporarySpace(), new ByteArrayInputStream(file.getBytes(UTF_8)),
+                    _ -> fail())
                     .read(List.of("-"), new InputOptions(Map.of(), false));
             reader.finish();
             new ListLoad(into, options, counters, _ -> {}).run(list, mount, mount, path.getBytes(UTF_8));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.nokv.base.system.LocalFile;
 import io.nokv.fsmeta.api.BlobId;
 import io.nokv.fsmeta.api.Content;
 import io.nokv.fsmeta.api.ContentChange;
@@ -14,7 +15,6 @@ import io.nokv.fsmeta.api.Namespace;
 import io.nokv.fsmeta.api.NewInode;
 import io.nokv.fsmeta.api.RestoreResult;
 import io.nokv.fsmeta.api.XattrName;
-import io.nokv.load.input.TempDirectory;
 import io.nokv.load.list.PathEntry;
 import io.nokv.load.list.PathList;
 import io.nokv.server.cli.CapturedRun;
@@ -140,7 +140,7 @@ class SyncSafetyTest {
     @Test
     void aFailedLoadKeepsWhatAnotherClientHasCreatedInTheRoot() {
         namespace.registerMount(mount);
-        try (PathList list = new PathList(TempDirectory.system(), PathList.SORT_BYTES, _ -> {})) {
+        try (PathList list = new PathList(LocalFile.temporarySpace(), PathList.SORT_BYTES, _ -> {})) {
             PathEntry entry = new PathEntry();
             entry.path = "a/listed".getBytes(UTF_8);
             list.add(mount, entry);

@@ -1,4 +1,4 @@
-package io.nokv.sql.exec;
+package io.nokv.sql.expr;
 
 import io.nokv.base.codec.ByteReader;
 import io.nokv.base.codec.ByteWriter;
@@ -6,8 +6,9 @@ import io.nokv.base.error.FailureCode;
 import io.nokv.base.error.NokvException;
 import io.nokv.sql.api.Column;
 import io.nokv.sql.array.ArrayValue;
-import io.nokv.sql.expr.DataTypes;
 import io.nokv.sql.json.JsonValue;
+import io.nokv.sql.json.Jsonb;
+import io.nokv.sql.json.JsonbTrees;
 import io.nokv.sql.type.DataType;
 import io.nokv.sql.type.Interval;
 import io.nokv.sql.type.ObjectNameType;
@@ -18,18 +19,22 @@ import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The encoding of SQL values between nodes. It is self-describing and lossless, down to the Java class of a number. */
+/**
+ * The encoding of SQL values between nodes and in temporary files. It is self-describing and lossless, down to the Java class of a number. Nodes of
+ * different releases exchange it, so a tag never changes its meaning.
+ */
 public final class ValueCodec {
     /** Signals a value that has no encoding. Its fragment then runs on the gateway. */
     public static final class UnsupportedValueException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         UnsupportedValueException(Object value) {
-            super("cannot send a value of " + value.getClass() + " to another node");
+            super("cannot encode a value of " + value.getClass());
         }
     }
 
@@ -48,6 +53,10 @@ public final class ValueCodec {
     private static final int ARRAY = 12;
     private static final int JSON = 13;
     private static final int OBJECT_NAME = 14;
+    /** A jsonb value that is read without parsing. Release 0.3.0 cannot read it, so it is only written to temporary files. */
+    private static final int JSONB_TREE = 15;
+
+    private static final BitSet NO_FIELDS = new BitSet();
 
     private ValueCodec() {}
 
@@ -58,15 +67,56 @@ public final class ValueCodec {
         }
     }
 
+    /** Writes a row that only this process will read. */
+    public static void writeLocalRow(ByteWriter out, @Nullable Object[] row) {
+        out.varint(row.length);
+        for (Object value : row) {
+            if (value instanceof Jsonb tree) {
+                out.u8(JSONB_TREE).bytes(JsonbTrees.encode(tree));
+            } else {
+                write(out, value);
+            }
+        }
+    }
+
     public static Object[] readRow(ByteReader in) {
+        return readRow(in, null);
+    }
+
+    /** Reads a row and decodes only the {@code wanted} fields, or all if that is null. The other fields are NULL. */
+    public static Object[] readRow(ByteReader in, @Nullable BitSet wanted) {
         Object[] row = new Object[in.varint(in.remaining())];
         for (int i = 0; i < row.length; i++) {
-            row[i] = read(in);
+            if (wanted == null || wanted.get(i)) {
+                row[i] = read(in);
+            } else {
+                skip(in);
+            }
         }
         return row;
     }
 
-    static void write(ByteWriter out, @Nullable Object value) {
+    private static void skip(ByteReader in) {
+        int tag = in.u8();
+        switch (tag) {
+            case INTEGER, BIGINT -> in.varint();
+            case UTF8, UTF16, BYTES, JSONB_TREE -> in.skipBytes();
+            case JSON -> {
+                skip(in);
+                skip(in);
+            }
+            case ARRAY -> {
+                skip(in);
+                for (long left = 2 * in.varint(); left > 0; left--) {
+                    in.varint();
+                }
+                readRow(in, NO_FIELDS);
+            }
+            default -> read(tag, in);
+        }
+    }
+
+    public static void write(ByteWriter out, @Nullable Object value) {
         switch (value) {
             case null -> out.u8(NULL);
             case Long number -> out.u8(BIGINT).signedVarint(number);
@@ -99,7 +149,7 @@ public final class ValueCodec {
     }
 
     /** Uses UTF-16 for a text with surrogates, because UTF-8 would lose an unpaired one. */
-    static void writeText(ByteWriter out, String text) {
+    public static void writeText(ByteWriter out, String text) {
         for (int i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {
                 ByteBuffer chars = ByteBuffer.allocate(2 * text.length());
@@ -111,12 +161,15 @@ public final class ValueCodec {
         out.u8(UTF8).bytes(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    static String readText(ByteReader in) {
+    public static String readText(ByteReader in) {
         return (String) Objects.requireNonNull(read(in));
     }
 
-    static @Nullable Object read(ByteReader in) {
-        int tag = in.u8();
+    public static @Nullable Object read(ByteReader in) {
+        return read(in.u8(), in);
+    }
+
+    private static @Nullable Object read(int tag, ByteReader in) {
         return switch (tag) {
             case NULL -> null;
             case FALSE -> false;
@@ -125,13 +178,17 @@ public final class ValueCodec {
             case BIGINT -> Long.valueOf(in.signedVarint());
             case DOUBLE -> Double.valueOf(Double.longBitsToDouble(in.u64()));
             case DECIMAL -> new BigDecimal(new BigInteger(in.bytes()), (int) in.signedVarint());
-            case UTF8 -> new String(in.bytes(), StandardCharsets.UTF_8);
+            case UTF8 -> in.utf8();
             case UTF16 -> ByteBuffer.wrap(in.bytes()).asCharBuffer().toString();
             case BYTES -> in.bytes();
             case ROW -> readRow(in);
             case INTERVAL -> new Interval((int) in.signedVarint(), (int) in.signedVarint(), in.signedVarint());
             case ARRAY -> readArray(in);
             case JSON -> readType(in).parse(readText(in), ZoneOffset.UTC);
+            case JSONB_TREE -> {
+                in.varint();
+                yield JsonbTrees.read(in);
+            }
             case OBJECT_NAME -> new ObjectNameType.Named(readType(in), in.signedVarint(), readText(in));
             default -> throw new NokvException(FailureCode.UNSUPPORTED_VERSION,
                     "another node sent a value of unknown kind " + tag + "; check that all nodes run the same release");
